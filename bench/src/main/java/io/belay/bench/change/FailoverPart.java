@@ -9,8 +9,6 @@ import java.util.TreeMap;
 
 import io.belay.bench.audit.Violations;
 import io.belay.bench.audit.Violations.Kind;
-import io.belay.bench.command.Duration;
-import io.belay.bench.command.SystemOptions;
 import io.belay.bench.floor.PeerCommand;
 import io.belay.bench.load.ChildResult;
 import io.belay.bench.load.LoadException;
@@ -20,6 +18,8 @@ import io.belay.bench.process.RunDirectories;
 import io.belay.bench.process.RunException;
 import io.belay.bench.process.RunProcesses;
 import io.belay.bench.result.ChangeGoals;
+import io.belay.bench.run.Duration;
+import io.belay.bench.run.SystemOptions;
 import org.HdrHistogram.Histogram;
 import picocli.CommandLine.Option;
 

@@ -9,6 +9,8 @@ import io.belay.bench.load.LoadPlan;
 import io.belay.bench.process.RunException;
 import io.belay.bench.result.BenchFile;
 import io.belay.bench.result.Measurement;
+import io.belay.bench.run.BenchOutput;
+import io.belay.bench.run.BenchScreen;
 import io.belay.node.cli.ExitCodes;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

@@ -15,6 +15,8 @@ import io.belay.bench.process.QuietDisk;
 import io.belay.bench.process.RunException;
 import io.belay.bench.result.BenchFile;
 import io.belay.bench.result.Measurement;
+import io.belay.bench.run.BenchScreen;
+import io.belay.bench.run.Environments;
 import io.belay.bench.system.BelayRun;
 
 /**

@@ -1,5 +1,7 @@
 package io.belay.bench.command;
 
+import io.belay.bench.run.Duration;
+import io.belay.bench.run.SystemOptions;
 import io.belay.bench.system.BelaySettings;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;

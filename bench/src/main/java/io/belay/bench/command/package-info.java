@@ -1,2 +1,2 @@
-/** The command {@code belay bench}. */
+/** The command {@code belay bench}, with the benchmarks of Belay alone. */
 package io.belay.bench.command;

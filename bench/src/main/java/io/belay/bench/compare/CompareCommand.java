@@ -7,11 +7,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 
-import io.belay.bench.command.BenchOutput;
-import io.belay.bench.command.BenchScreen;
-import io.belay.bench.command.SystemOptions;
 import io.belay.bench.load.LoadException;
 import io.belay.bench.result.Goals;
+import io.belay.bench.run.BenchOutput;
+import io.belay.bench.run.BenchScreen;
+import io.belay.bench.run.SystemOptions;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;

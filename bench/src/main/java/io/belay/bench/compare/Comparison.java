@@ -11,9 +11,6 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 
-import io.belay.bench.command.BenchOutput;
-import io.belay.bench.command.BenchScreen;
-import io.belay.bench.command.Environments;
 import io.belay.bench.load.ChildResult;
 import io.belay.bench.load.LoadPlan;
 import io.belay.bench.process.QuietDisk;
@@ -21,6 +18,9 @@ import io.belay.bench.process.RunException;
 import io.belay.bench.result.BenchFile;
 import io.belay.bench.result.Goal;
 import io.belay.bench.result.Measurement;
+import io.belay.bench.run.BenchOutput;
+import io.belay.bench.run.BenchScreen;
+import io.belay.bench.run.Environments;
 import io.belay.node.cli.ExitCodes;
 import org.agrona.IoUtil;
 

@@ -5,11 +5,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
 
-import io.belay.bench.command.BenchOutput;
-import io.belay.bench.command.BenchScreen;
-import io.belay.bench.command.ProfileOption;
 import io.belay.bench.load.LoadException;
 import io.belay.bench.result.BenchFile;
+import io.belay.bench.run.BenchOutput;
+import io.belay.bench.run.BenchScreen;
+import io.belay.bench.run.ProfileOption;
 import io.belay.bench.system.BelaySettings;
 import io.belay.node.cli.ExitCodes;
 import picocli.CommandLine.Command;

@@ -15,13 +15,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-import io.belay.bench.command.BenchScreen;
 import io.belay.bench.load.ChildResult;
 import io.belay.bench.load.LoadPlan;
 import io.belay.bench.process.RunException;
 import io.belay.bench.result.HistogramText;
 import io.belay.bench.result.Load;
 import io.belay.bench.result.Measurement;
+import io.belay.bench.run.BenchScreen;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.AnnotatedElementContext;
 import org.junit.jupiter.api.extension.ExtensionContext;

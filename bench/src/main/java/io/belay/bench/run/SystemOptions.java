@@ -1,4 +1,4 @@
-package io.belay.bench.command;
+package io.belay.bench.run;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.belay.bench.command;
+package io.belay.bench.run;
 
 import io.belay.driver.DriverProfile;
 import picocli.CommandLine.ITypeConverter;

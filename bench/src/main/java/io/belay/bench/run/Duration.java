@@ -1,4 +1,4 @@
-package io.belay.bench.command;
+package io.belay.bench.run;
 
 import java.util.Locale;
 import java.util.regex.Matcher;

@@ -1,4 +1,4 @@
-package io.belay.bench.command;
+package io.belay.bench.run;
 
 import java.io.IOException;
 import java.lang.management.ManagementFactory;

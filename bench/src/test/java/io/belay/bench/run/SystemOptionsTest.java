@@ -1,4 +1,4 @@
-package io.belay.bench.command;
+package io.belay.bench.run;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
