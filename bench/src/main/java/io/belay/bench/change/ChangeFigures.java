@@ -1,12 +1,10 @@
 package io.belay.bench.change;
 
-import java.io.PrintWriter;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Locale;
 
 import io.belay.bench.result.BenchFile.Figure;
 import io.belay.bench.result.ChangeGoals;
+import io.belay.bench.run.Findings;
 import org.HdrHistogram.Histogram;
 
 /**
@@ -17,12 +15,11 @@ final class ChangeFigures
     private static final double NS_PER_MS = 1e6;
     private static final long TIME_NS_MAX = 600_000_000_000L;
 
-    private final PrintWriter screen;
-    private final List<Figure> figures = new ArrayList<>();
+    private final Findings found;
 
-    ChangeFigures(final PrintWriter screen)
+    ChangeFigures(final Findings found)
     {
-        this.screen = screen;
+        this.found = found;
     }
 
     static Histogram newTimes()
@@ -35,27 +32,21 @@ final class ChangeFigures
         final double p50 = times.getValueAtPercentile(50) / NS_PER_MS;
         final double p99 = times.getValueAtPercentile(99) / NS_PER_MS;
         final double max = times.getMaxValue() / NS_PER_MS;
-        figures.add(new Figure(name + ChangeGoals.P50, 1, p50, "ms", what + ", p50"));
-        figures.add(new Figure(name + ChangeGoals.P99, 1, p99, "ms", what + ", p99"));
-        figures.add(new Figure(name + ChangeGoals.MAX, 1, max, "ms", what + ", longest"));
+        found.add(new Figure(name + ChangeGoals.P50, 1, p50, "ms", what + ", p50"));
+        found.add(new Figure(name + ChangeGoals.P99, 1, p99, "ms", what + ", p99"));
+        found.add(new Figure(name + ChangeGoals.MAX, 1, max, "ms", what + ", longest"));
         line(String.format(Locale.ROOT, "%-80s n=%d p50 %.2f ms, p99 %.2f ms, max %.2f ms", what,
             times.getTotalCount(), p50, p99, max));
     }
 
     void count(final String name, final String what, final long count)
     {
-        figures.add(new Figure(name, 1, count, "", what));
+        found.add(new Figure(name, 1, count, "", what));
         line(String.format(Locale.ROOT, "%-80s %,d", what, count));
     }
 
     void line(final String text)
     {
-        screen.println(text);
-        screen.flush();
-    }
-
-    List<Figure> all()
-    {
-        return figures;
+        found.screen().line(text);
     }
 }

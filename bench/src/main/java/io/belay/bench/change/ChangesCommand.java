@@ -2,7 +2,6 @@ package io.belay.bench.change;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -10,17 +9,15 @@ import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 
-import io.belay.bench.load.LoadPlan;
 import io.belay.bench.process.JavaCommand;
 import io.belay.bench.process.NodeFile;
 import io.belay.bench.process.RunDirectories;
 import io.belay.bench.process.RunException;
 import io.belay.bench.process.RunProcesses;
-import io.belay.bench.result.BenchFile;
 import io.belay.bench.result.ChangeGoals;
 import io.belay.bench.run.BenchOutput;
 import io.belay.bench.run.Duration;
-import io.belay.bench.run.Environments;
+import io.belay.bench.run.Findings;
 import io.belay.bench.run.SystemOptions;
 import io.belay.client.BelayClient;
 import io.belay.client.Change;
@@ -28,10 +25,7 @@ import io.belay.node.cli.ExitCodes;
 import org.HdrHistogram.Histogram;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /**
  * Measures how long appends pause at a planned hand-over, how soon a promoted standby acknowledges after its owner was
@@ -91,9 +85,6 @@ public final class ChangesCommand implements Callable<Integer>
     @Mixin
     private BenchOutput output;
 
-    @Spec
-    private CommandSpec spec;
-
     private RunDirectories directories;
     private long errors;
     private long durable;
@@ -104,37 +95,25 @@ public final class ChangesCommand implements Callable<Integer>
     @Override
     public Integer call() throws IOException, InterruptedException
     {
-        if (null != failovers.refusal())
-        {
-            throw new ParameterException(spec.commandLine(), failovers.refusal());
-        }
+        return output.run(false, this::measure);
+    }
 
-        final String startedAt = Instant.now().toString();
-        figures = new ChangeFigures(output.words(spec.commandLine()));
-        try
-        {
-            directories = RunDirectories.create(output.directory(spec.name()));
-            measureCommands();
-            final boolean isSound = failovers.measure(directories.out(), system, warmup, keep, figures);
-            final Map<String, String> settings = system.settings(PacedTrader.IDLE, 1).describe();
-            settings.put("appends a second", Integer.toString(rate));
-            settings.put("failovers", FailoverPart.conditions());
-            settings.put(LoadPlan.WARM_UP, warmup + " of appends, then " + warmUpHandovers() + " hand-overs");
-            final Map<String, Map<String, String>> all = new TreeMap<>(failovers.settings());
-            all.put("belay", settings);
-            output.write(new BenchFile(
-                BenchFile.SCHEMA, spec.name(), startedAt, system.profile(), 1, false,
-                Environments.here(directories.out(), system.profile()),
-                all, List.of(), figures.all(), new ChangeGoals(figures.all()).rows()));
+    private int measure(final Findings found) throws RunException, IOException, InterruptedException
+    {
+        failovers.check();
+        figures = new ChangeFigures(found);
+        directories = RunDirectories.create(found.directory());
+        measureCommands();
+        final boolean isSound = failovers.measureBelay(found, system, warmup, keep);
+        failovers.measureCluster(found);
 
-            return isSound && 0 == errors ? ExitCodes.OK : ExitCodes.NEGATIVE;
-        }
-        catch (final RunException ex)
-        {
-            spec.commandLine().getErr().println("belay bench changes: " + ex.getMessage());
+        final Map<String, String> settings = system.settings(PacedTrader.IDLE, 1).describe();
+        settings.put("appends a second", Integer.toString(rate));
+        settings.put("failovers", FailoverPart.conditions());
+        found.describe("belay", settings, warmup + " of appends, then " + warmUpHandovers() + " hand-overs");
+        output.write(found.file(system.profile(), 1, false, new ChangeGoals(found.figures()).rows()));
 
-            return ex.exitCode();
-        }
+        return isSound && 0 == errors ? ExitCodes.OK : ExitCodes.NEGATIVE;
     }
 
     private void measureCommands() throws RunException, IOException, InterruptedException
@@ -143,7 +122,7 @@ public final class ChangesCommand implements Callable<Integer>
         {
             if (handovers > 0 || promotions > 0)
             {
-                measure(processes);
+                measureCommands(processes);
                 figures.line(String.format(Locale.ROOT,
                     "%d appends durable, %d of them answered for an earlier attempt, %d ended otherwise %s",
                     durable, repeated, errors, endings.isEmpty() ? "" : endings));
@@ -164,7 +143,7 @@ public final class ChangesCommand implements Callable<Integer>
         }
     }
 
-    private void measure(final RunProcesses processes) throws RunException, IOException, InterruptedException
+    private void measureCommands(final RunProcesses processes) throws RunException, IOException, InterruptedException
     {
         final Path[] files = NodeRing.write(directories, MARKET, system.nodeOptions());
         final String[] names = {NodeFile.OWNER, NodeFile.STANDBY};

@@ -1,11 +1,8 @@
 package io.belay.bench.change;
 
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
-import java.util.TreeMap;
 
 import io.belay.bench.audit.Violations;
 import io.belay.bench.audit.Violations.Kind;
@@ -19,6 +16,7 @@ import io.belay.bench.process.RunException;
 import io.belay.bench.process.RunProcesses;
 import io.belay.bench.result.ChangeGoals;
 import io.belay.bench.run.Duration;
+import io.belay.bench.run.Findings;
 import io.belay.bench.run.SystemOptions;
 import org.HdrHistogram.Histogram;
 import picocli.CommandLine.Option;
@@ -52,12 +50,13 @@ final class FailoverPart
             "standby waits, and counts failovers that nobody caused. Default: not at all.")
     private Duration pressure;
 
-    private final Map<String, Map<String, String>> settings = new TreeMap<>();
-
-    /** What is wrong with the options, or null. */
-    String refusal()
+    /** Refuses options that make no sense. */
+    void check()
     {
-        return count < 0 ? "--failovers: there cannot be " + count + " of them" : null;
+        if (count < 0)
+        {
+            throw new LoadException("--failovers: there cannot be " + count + " of them");
+        }
     }
 
     /** How Belay is run for it. */
@@ -66,39 +65,17 @@ final class FailoverPart
         return RATE + " appends a second, belay.market.failover.after=" + FailoverRun.LIMIT_MS + "ms";
     }
 
-    /** How the peers were run, by name. */
-    Map<String, Map<String, String>> settings()
-    {
-        return settings;
-    }
-
-    /**
-     * @param out     directory of the whole run.
-     * @param system  under test.
-     * @param warmup  before the first kill.
-     * @param isKept  whether the journals stay.
-     * @param figures that it adds to.
-     * @return whether both journals held all that was acknowledged, and nothing else.
-     */
-    boolean measure(
-        final Path out, final SystemOptions system, final Duration warmup, final boolean isKept, final ChangeFigures figures)
+    /** Answers whether both journals held all that was acknowledged, and nothing else. */
+    boolean measureBelay(final Findings found, final SystemOptions system, final Duration warmup, final boolean isKept)
         throws RunException, IOException, InterruptedException
     {
-        final boolean isSound =
-            (0 == count && 0 == restarts && null == pressure) || measureBelay(out, system, warmup, isKept, figures);
-        if (count > 0)
+        if (0 == count && 0 == restarts && null == pressure)
         {
-            measureCluster(out, figures);
+            return true;
         }
 
-        return isSound;
-    }
-
-    private boolean measureBelay(
-        final Path out, final SystemOptions system, final Duration warmup, final boolean isKept, final ChangeFigures figures)
-        throws RunException, IOException, InterruptedException
-    {
-        final RunDirectories directories = RunDirectories.create(out.resolve("failovers"));
+        final ChangeFigures figures = new ChangeFigures(found);
+        final RunDirectories directories = RunDirectories.create(found.directory().resolve("failovers"));
         boolean isEvidence = true;
         try (RunProcesses processes = new RunProcesses(JavaCommand.ofThisProcess(), directories);
             FailoverRun run = new FailoverRun(processes, directories, appendsMax()))
@@ -201,16 +178,23 @@ final class FailoverPart
             found.pauses(), found.longestNs() / NS_PER_MS, found.tooLong(), found.caused()));
     }
 
-    private void measureCluster(final Path out, final ChangeFigures figures) throws IOException, InterruptedException
+    void measureCluster(final Findings found) throws IOException, InterruptedException
     {
+        if (0 == count)
+        {
+            return;
+        }
+
+        final ChangeFigures figures = new ChangeFigures(found);
         try
         {
-            final ChildResult result = ClusterFailovers.run(PeerCommand.jar(), out.resolve("aeron-cluster"), count, RATE);
+            final ChildResult result =
+                ClusterFailovers.run(PeerCommand.jar(), found.directory().resolve("aeron-cluster"), count, RATE);
             final Histogram gaps = ChangeFigures.newTimes();
             result.figures().forEach((each) -> gaps.recordValue((long)(each.value() * NS_PER_MS)));
             figures.times(ChangeGoals.CLUSTER,
                 "Aeron Cluster: from the old leader's last answer to the first of the new one", gaps);
-            settings.put(ChangeGoals.CLUSTER, result.settings());
+            found.describe(ChangeGoals.CLUSTER, result.settings());
             if (result.figures().size() < count)
             {
                 figures.line("  it broke then: " + result.settings().get(ClusterFailovers.ENDED_EARLY));

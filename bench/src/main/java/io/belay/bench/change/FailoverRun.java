@@ -14,6 +14,7 @@ import io.belay.bench.audit.JournalAudit;
 import io.belay.bench.audit.JournalFrames;
 import io.belay.bench.audit.Violations;
 import io.belay.bench.flow.OrderEvent;
+import io.belay.bench.load.LoadException;
 import io.belay.bench.process.ChildProcess;
 import io.belay.bench.process.NodeFile;
 import io.belay.bench.process.RunDirectories;
@@ -196,6 +197,10 @@ final class FailoverRun implements AutoCloseable
                 tooLong += isTooLong ? 1 : 0;
                 longestNs = Math.max(longestNs, pauseNs);
             }
+        }
+        catch (final LoadException ex)
+        {
+            throw new RunException(ExitCodes.INTERNAL, "the owner cannot be held up: " + ex.getMessage(), ex);
         }
 
         return new Endurance(pauses, longestNs, tooLong, caused, failovers);

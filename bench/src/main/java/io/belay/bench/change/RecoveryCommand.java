@@ -1,37 +1,29 @@
 package io.belay.bench.change;
 
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
 
 import io.belay.bench.floor.JournalReplay;
-import io.belay.bench.load.LoadPlan;
 import io.belay.bench.process.JavaCommand;
 import io.belay.bench.process.NodeFile;
 import io.belay.bench.process.QuietDisk;
 import io.belay.bench.process.RunDirectories;
 import io.belay.bench.process.RunException;
 import io.belay.bench.process.RunProcesses;
-import io.belay.bench.result.BenchFile;
 import io.belay.bench.result.BenchFile.Figure;
 import io.belay.bench.result.Load;
 import io.belay.bench.result.Measurement;
 import io.belay.bench.result.RecoveryGoals;
 import io.belay.bench.run.BenchOutput;
-import io.belay.bench.run.BenchScreen;
-import io.belay.bench.run.Environments;
+import io.belay.bench.run.Findings;
 import io.belay.bench.run.SystemOptions;
 import io.belay.node.cli.ExitCodes;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /**
  * Measures how a node comes back: a standby that was away for many frames, and an owner whose journal is long.
@@ -81,49 +73,35 @@ public final class RecoveryCommand implements Callable<Integer>
     @Mixin
     private BenchOutput output;
 
-    @Spec
-    private CommandSpec spec;
-
-    private final List<Measurement> measurements = new ArrayList<>();
-    private final List<Figure> figures = new ArrayList<>();
-    private BenchScreen screen;
+    private Findings found;
 
     @Override
     public Integer call() throws IOException, InterruptedException
     {
-        screen = new BenchScreen(output.words(spec.commandLine()), false);
+        return output.run(false, this::measure);
+    }
+
+    private int measure(final Findings findings) throws RunException, IOException, InterruptedException
+    {
+        found = findings;
         frames = isQuick ? Math.min(frames, QUICK_FRAMES) : frames;
-        final String startedAt = Instant.now().toString();
-        try
+        final RunDirectories directories = RunDirectories.create(found.directory());
+        new QuietDisk().await(directories.out());
+        try (RunProcesses processes = new RunProcesses(JavaCommand.ofThisProcess(), directories))
         {
-            final RunDirectories directories = RunDirectories.create(output.directory(spec.name()));
-            final Path out = directories.out();
-            new QuietDisk().await(out);
-            try (RunProcesses processes = new RunProcesses(JavaCommand.ofThisProcess(), directories))
-            {
-                measure(new RecoveryRun(processes, directories, bytes));
-            }
-            finally
-            {
-                clean(directories);
-            }
-
-            final Map<String, String> settings = system.settings(PacedTrader.IDLE, 1).describe();
-            settings.put("frames missed", Long.toString(frames));
-            settings.put(LoadPlan.WARM_UP, RecoveryRun.WARM_UP_MS / 1000 + "s of each load that counts");
-            output.write(new BenchFile(
-                BenchFile.SCHEMA, spec.name(), startedAt, system.profile(), 1, isQuick,
-                Environments.here(out, system.profile()), Map.of("belay", settings), measurements, figures,
-                new RecoveryGoals(measurements, figures).rows()));
-
-            return ExitCodes.OK;
+            recover(new RecoveryRun(processes, directories, bytes));
         }
-        catch (final RunException ex)
+        finally
         {
-            spec.commandLine().getErr().println("belay bench " + spec.name() + ": " + ex.getMessage());
-
-            return ex.exitCode();
+            clean(directories);
         }
+
+        final Map<String, String> settings = system.settings(PacedTrader.IDLE, 1).describe();
+        settings.put("frames missed", Long.toString(frames));
+        found.describe("belay", settings, RecoveryRun.WARM_UP_MS / 1000 + "s of each load that counts");
+        output.write(found.file(system.profile(), 1, isQuick, new RecoveryGoals(found.measurements(), found.figures()).rows()));
+
+        return ExitCodes.OK;
     }
 
     private void clean(final RunDirectories directories)
@@ -136,7 +114,7 @@ public final class RecoveryCommand implements Callable<Integer>
         }
     }
 
-    private void measure(final RecoveryRun run) throws RunException, IOException, InterruptedException
+    private void recover(final RecoveryRun run) throws RunException, IOException, InterruptedException
     {
         run.start(system.profile(), system.nodeOptions());
         run.loseStandby();
@@ -171,10 +149,7 @@ public final class RecoveryCommand implements Callable<Integer>
     {
         final Load load = new Load("open", 0, rate, 1, bytes, 1,
             String.format(Locale.ROOT, "open loop, %,d/s, %s", rate, beside));
-        final Measurement measurement =
-            Measurement.of(system, load, 1, Instant.now().toString(), traffic.windowNs(), traffic.times());
-        measurements.add(measurement);
-        screen.measurement(measurement);
+        found.add(Measurement.of(system, load, 1, Instant.now().toString(), traffic.windowNs(), traffic.times()));
         figure(system + ".pause", traffic.longestNs() / 1e6, "ms", "longest time without an acknowledgement, " + beside);
     }
 
@@ -185,7 +160,7 @@ public final class RecoveryCommand implements Callable<Integer>
 
     private void figure(final String name, final int round, final double value, final String unit, final String label)
     {
-        figures.add(new Figure(name, round, value, unit, label));
-        screen.line(String.format(Locale.ROOT, "%-70s %,14.2f %s", label, value, unit));
+        found.add(new Figure(name, round, value, unit, label));
+        found.screen().line(String.format(Locale.ROOT, "%-70s %,14.2f %s", label, value, unit));
     }
 }

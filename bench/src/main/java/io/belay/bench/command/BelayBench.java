@@ -1,25 +1,23 @@
 package io.belay.bench.command;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.util.List;
 import java.util.concurrent.Callable;
 
-import io.belay.bench.load.LoadException;
 import io.belay.bench.load.LoadPlan;
+import io.belay.bench.process.QuietDisk;
 import io.belay.bench.process.RunException;
-import io.belay.bench.result.BenchFile;
 import io.belay.bench.result.Measurement;
 import io.belay.bench.run.BenchOutput;
-import io.belay.bench.run.BenchScreen;
+import io.belay.bench.run.Findings;
+import io.belay.bench.system.BelayRun;
 import io.belay.node.cli.ExitCodes;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /**
- * A benchmark of Belay alone.
+ * A benchmark of Belay alone, round by round, each with new processes and empty journals.
  */
 @Command(footer = {
     "",
@@ -31,14 +29,13 @@ import picocli.CommandLine.Spec;
 })
 abstract class BelayBench implements Callable<Integer>
 {
+    private static final String SYSTEM = "belay";
+
     @Mixin
     BenchOptions options;
 
     @Mixin
-    BenchOutput output;
-
-    @Spec
-    CommandSpec spec;
+    private BenchOutput output;
 
     /** What is run in each round, the warm-up first. */
     abstract List<LoadPlan> plans();
@@ -46,25 +43,24 @@ abstract class BelayBench implements Callable<Integer>
     @Override
     public Integer call() throws IOException, InterruptedException
     {
-        try
-        {
-            final BenchScreen screen = new BenchScreen(output.words(spec.commandLine()), true);
-            final List<LoadPlan> plans = plans();
-            final BenchFile found = new BelayRounds(spec.name(), options, output.directory(spec.name()), screen).run(plans);
-            output.write(found);
+        return output.run(true, this::measure);
+    }
 
-            return found.measurements().stream().allMatch(Measurement::valid) ? ExitCodes.OK : ExitCodes.NEGATIVE;
-        }
-        catch (final LoadException ex)
+    private int measure(final Findings found) throws RunException, IOException, InterruptedException
+    {
+        final List<LoadPlan> plans = plans();
+        found.describe(SYSTEM, options.settings().describe(), LoadPlan.warmUp(plans));
+        for (int i = 1; i <= options.rounds; i++)
         {
-            throw new ParameterException(spec.commandLine(), ex.getMessage(), ex);
+            final int round = i;
+            new QuietDisk().await(Files.createDirectories(found.directory()));
+            found.add(BelayRun.in(found.directory().resolve("round-" + round), options.settings(), options.keep,
+                (system) -> system.load(SYSTEM, round, plans)));
         }
-        catch (final RunException ex)
-        {
-            spec.commandLine().getErr().println("belay bench " + spec.name() + ": " + ex.getMessage());
 
-            return ex.exitCode();
-        }
+        output.write(found.file(options.system.profile(), options.rounds, false, List.of()));
+
+        return found.measurements().stream().allMatch(Measurement::valid) ? ExitCodes.OK : ExitCodes.NEGATIVE;
     }
 
     LoadPlan warmup()

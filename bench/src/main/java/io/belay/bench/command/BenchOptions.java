@@ -44,11 +44,6 @@ final class BenchOptions
 
     BelaySettings settings()
     {
-        return settings(markets);
-    }
-
-    BelaySettings settings(final int count)
-    {
-        return system.settings(clientIdle, count);
+        return system.settings(clientIdle, markets);
     }
 }

@@ -8,10 +8,10 @@ import java.util.List;
 
 import io.belay.bench.flow.LobsterFormatException;
 import io.belay.bench.flow.OrderTimes;
+import io.belay.bench.load.LoadException;
 import io.belay.bench.load.LoadPlan;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 
 /**
  * Latency at a rate.
@@ -81,7 +81,7 @@ final class LatencyCommand extends BelayBench
         }
         catch (final UncheckedIOException ex)
         {
-            throw new ParameterException(spec.commandLine(), "--orders: " + why(ex.getCause()), ex);
+            throw new LoadException("--orders: " + why(ex.getCause()), ex);
         }
     }
 

@@ -1,23 +1,20 @@
 package io.belay.bench.compare;
 
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 
 import io.belay.bench.load.LoadException;
+import io.belay.bench.result.Goal;
 import io.belay.bench.result.Goals;
 import io.belay.bench.run.BenchOutput;
-import io.belay.bench.run.BenchScreen;
+import io.belay.bench.run.Findings;
 import io.belay.bench.run.SystemOptions;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /**
  * Belay, the floor and the peers in one run.
@@ -76,36 +73,24 @@ public final class CompareCommand implements Callable<Integer>
     @Mixin
     private BenchOutput output;
 
-    @Spec
-    private CommandSpec spec;
-
     @Override
     public Integer call() throws IOException, InterruptedException
     {
-        try
-        {
-            return compare();
-        }
-        catch (final LoadException ex)
-        {
-            throw new ParameterException(spec.commandLine(), ex.getMessage(), ex);
-        }
+        return output.run(false, this::measure);
     }
 
-    private int compare() throws IOException, InterruptedException
+    private int measure(final Findings found) throws IOException, InterruptedException
     {
         final int count = 0 != rounds ? rounds : isQuick ? QUICK_ROUNDS : 5;
         final long chosenSeed = null == seed ? System.nanoTime() & 0xFFFF_FFFFL : seed;
-        final Path directory = output.directory("compare");
-        final BenchScreen screen = new BenchScreen(output.words(spec.commandLine()), false);
         final List<Contender> contenders = contenders();
-        screen.line(String.format(Locale.ROOT, "%d systems, %d rounds, seed %d, in %s",
-            contenders.size(), count, chosenSeed, directory));
-        final Comparison comparison = new Comparison(contenders, directory, screen, chosenSeed);
+        found.screen().line(String.format(Locale.ROOT, "%d systems, %d rounds, seed %d, in %s",
+            contenders.size(), count, chosenSeed, found.directory()));
+        final Comparison comparison = new Comparison(contenders, found, chosenSeed);
         comparison.run(count);
+        final List<Goal> goals = new Goals(found.measurements(), found.figures()).rows();
 
-        return comparison.end(comparison.found("compare", system.profile(), isQuick,
-            new Goals(comparison.measurements(), comparison.figures()).rows()), output);
+        return comparison.end(found.file(system.profile(), count, isQuick, goals), output);
     }
 
     private List<Contender> contenders()
@@ -119,7 +104,7 @@ public final class CompareCommand implements Callable<Integer>
         {
             if (all.stream().noneMatch((each) -> each.name().equals(name)))
             {
-                throw new ParameterException(spec.commandLine(), "--only: there is no '" + name + "'; there are " +
+                throw new LoadException("--only: there is no '" + name + "'; there are " +
                     String.join(", ", all.stream().map(Contender::name).toList()));
             }
         }

@@ -1,26 +1,24 @@
 package io.belay.bench.compare;
 
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 
 import io.belay.bench.floor.FloorMain;
+import io.belay.bench.load.LoadException;
 import io.belay.bench.load.LoadPlan;
 import io.belay.bench.process.RunDirectories;
 import io.belay.bench.process.RunException;
 import io.belay.bench.result.FanoutGoals;
+import io.belay.bench.result.Goal;
 import io.belay.bench.run.BenchOutput;
-import io.belay.bench.run.BenchScreen;
 import io.belay.bench.run.Duration;
+import io.belay.bench.run.Findings;
 import io.belay.bench.run.SystemOptions;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /**
  * Measures readers: what they cost, and how fast they are.
@@ -56,45 +54,29 @@ public final class FanoutCommand implements Callable<Integer>
     @Mixin
     private BenchOutput output;
 
-    @Spec
-    private CommandSpec spec;
-
     @Override
     public Integer call() throws IOException, InterruptedException
     {
-        if (rounds < 1 || 0 == warmup.ns() || 0 == duration.ns())
-        {
-            throw new ParameterException(
-                spec.commandLine(), "--rounds, --warmup and --duration must be above 0: without one there is no figure");
-        }
-
-        final Path directory = output.directory(spec.name());
-        try
-        {
-            RunDirectories.requireEmpty(directory);
-        }
-        catch (final RunException ex)
-        {
-            spec.commandLine().getErr().println("belay bench " + spec.name() + ": " + ex.getMessage());
-
-            return ex.exitCode();
-        }
-
-        return measure(directory);
+        return output.run(false, this::measure);
     }
 
-    private int measure(final Path directory) throws IOException, InterruptedException
+    private int measure(final Findings found) throws RunException, IOException, InterruptedException
     {
-        final BenchScreen screen = new BenchScreen(output.words(spec.commandLine()), false);
+        if (rounds < 1 || 0 == warmup.ns() || 0 == duration.ns())
+        {
+            throw new LoadException("--rounds, --warmup and --duration must be above 0: without one there is no figure");
+        }
+
+        RunDirectories.requireEmpty(found.directory());
         final FanoutContender belay =
-            new FanoutContender(system.settings("wait", 1), warmup.ns(), duration.ns(), screen::line);
+            new FanoutContender(system.settings("wait", 1), warmup.ns(), duration.ns(), found.screen()::line);
         final Contender archive = Contenders.floor(
             FanoutGoals.ARCHIVE, FloorMain.AERON_ARCHIVE, true, waiting(), belay.single());
-        final Comparison comparison = new Comparison(List.of(echo(), belay, archive), directory, screen, 0);
+        final Comparison comparison = new Comparison(List.of(echo(), belay, archive), found, 0);
         comparison.run(rounds);
+        final List<Goal> goals = new FanoutGoals(found.measurements(), found.figures()).rows();
 
-        return comparison.end(comparison.found(spec.name(), system.profile(), false,
-            new FanoutGoals(comparison.measurements(), comparison.figures()).rows()), output);
+        return comparison.end(found.file(system.profile(), rounds, false, goals), output);
     }
 
     /** One message is on its way at a time, so that both sides always wait as a reader does; half of a round trip is one way. */

@@ -1,23 +1,17 @@
 package io.belay.bench.compare;
 
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
 
-import io.belay.bench.load.LoadException;
-import io.belay.bench.result.BenchFile;
 import io.belay.bench.run.BenchOutput;
-import io.belay.bench.run.BenchScreen;
+import io.belay.bench.run.Findings;
 import io.belay.bench.run.ProfileOption;
 import io.belay.bench.system.BelaySettings;
 import io.belay.node.cli.ExitCodes;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /**
  * What the machine itself takes for what an append needs.
@@ -49,33 +43,20 @@ public final class FloorCommand implements Callable<Integer>
     @Mixin
     private BenchOutput output;
 
-    @Spec
-    private CommandSpec spec;
-
     @Override
     public Integer call() throws IOException, InterruptedException
     {
-        final Path directory = output.directory("floor");
-        final BenchScreen screen = new BenchScreen(output.words(spec.commandLine()), false);
-        final Comparison comparison;
-        try
-        {
-            comparison = new Comparison(
-                new Contenders(
-                    new BelaySettings(profile, "yield", 1, List.of()), List.of(bytes), List.of(1), WINDOW_NS).floors(),
-                directory,
-                screen,
-                0);
-            comparison.run(rounds);
-        }
-        catch (final LoadException ex)
-        {
-            throw new ParameterException(spec.commandLine(), ex.getMessage(), ex);
-        }
+        return output.run(false, this::measure);
+    }
 
-        final BenchFile found = comparison.found("floor", profile, false, List.of());
-        found.measurements().stream().filter((each) -> FloorSum.NAME.equals(each.system())).forEach(screen::measurement);
-        output.write(found);
+    private int measure(final Findings found) throws IOException, InterruptedException
+    {
+        final BelaySettings settings = new BelaySettings(profile, "yield", 1, List.of());
+        final Comparison comparison =
+            new Comparison(new Contenders(settings, List.of(bytes), List.of(1), WINDOW_NS).floors(), found, 0);
+        comparison.run(rounds);
+        found.measurements().stream().filter((each) -> FloorSum.NAME.equals(each.system())).forEach(found.screen()::measurement);
+        output.write(found.file(profile, rounds, false, List.of()));
 
         return comparison.failures().isEmpty() ? ExitCodes.OK : ExitCodes.NEGATIVE;
     }

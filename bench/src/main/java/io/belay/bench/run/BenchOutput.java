@@ -1,7 +1,6 @@
 package io.belay.bench.run;
 
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
@@ -9,13 +8,17 @@ import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Locale;
 
+import io.belay.bench.load.LoadException;
+import io.belay.bench.process.RunException;
 import io.belay.bench.process.Words;
 import io.belay.bench.report.HistogramFiles;
 import io.belay.bench.report.Page;
 import io.belay.bench.result.BenchFile;
 import io.belay.bench.result.BenchJson;
-import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
 
 /**
  * Where a benchmark works, and where what it found goes.
@@ -36,33 +39,50 @@ public final class BenchOutput
         description = "Writes .hgrm and .hlog files for plotters of HdrHistogram.")
     private Path hgrm;
 
-    /**
-     * @param command that runs.
-     * @return directory to work in.
-     */
-    public Path directory(final String command)
+    @Spec(Spec.Target.MIXEE)
+    private CommandSpec spec;
+
+    /** What a command does. */
+    @FunctionalInterface
+    public interface Benchmark
     {
-        if (null != directory)
-        {
-            return directory;
-        }
-
-        final String time = LocalDateTime.now(ZoneId.systemDefault())
-            .format(DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss", Locale.ROOT));
-
-        return Path.of("belay-out", "bench-" + command + "-" + time + "-" + ProcessHandle.current().pid());
+        /** Adds to what was found, and answers the exit code. */
+        int measure(Findings found) throws RunException, IOException, InterruptedException;
     }
 
     /**
-     * To be called before anything is measured: what cannot be written is refused then.
+     * Runs the benchmark of the command that has these options. A {@link LoadException} is a wrong command line.
      *
-     * @param commandLine of the command.
-     * @return where its words go: to standard error when a result goes to standard output.
-     * @throws IOException when a result cannot be written where it is wanted.
+     * @param showsStages whether the stages of each measurement are shown.
+     * @param benchmark   to run.
+     * @return the exit code.
+     * @throws IOException when a result cannot be written where it is wanted: that is seen before anything is measured.
      */
-    public PrintWriter words(final CommandLine commandLine) throws IOException
+    public int run(final boolean showsStages, final Benchmark benchmark) throws IOException, InterruptedException
     {
-        return Words.of(commandLine, json, html);
+        final BenchScreen screen = new BenchScreen(Words.of(spec.commandLine(), json, html), showsStages);
+        try
+        {
+            return benchmark.measure(new Findings(spec.name(), null == directory ? newDirectory() : directory, screen));
+        }
+        catch (final LoadException ex)
+        {
+            throw new ParameterException(spec.commandLine(), ex.getMessage(), ex);
+        }
+        catch (final RunException ex)
+        {
+            spec.commandLine().getErr().println("belay bench " + spec.name() + ": " + ex.getMessage());
+
+            return ex.exitCode();
+        }
+    }
+
+    private Path newDirectory()
+    {
+        final String time = LocalDateTime.now(ZoneId.systemDefault())
+            .format(DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss", Locale.ROOT));
+
+        return Path.of("belay-out", "bench-" + spec.name() + "-" + time + "-" + ProcessHandle.current().pid());
     }
 
     /**

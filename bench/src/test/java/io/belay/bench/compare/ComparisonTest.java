@@ -22,6 +22,7 @@ import io.belay.bench.result.HistogramText;
 import io.belay.bench.result.Load;
 import io.belay.bench.result.Measurement;
 import io.belay.bench.run.BenchScreen;
+import io.belay.bench.run.Findings;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.AnnotatedElementContext;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -37,6 +38,7 @@ class ComparisonTest
     private final StringWriter screen = new StringWriter();
     private final List<String> order = new ArrayList<>();
     private String failing = "";
+    private Findings found;
 
     /** A run waits until its disk is quiet, and beside other tests no disk is. */
     static final class Memory implements TempDirFactory
@@ -55,8 +57,9 @@ class ComparisonTest
     {
         final List<Contender> contenders = new ArrayList<>();
         NAMES.forEach((name) -> contenders.add(new Fake(name)));
+        found = new Findings("compare", directory, new BenchScreen(new PrintWriter(screen), false));
 
-        return new Comparison(contenders, directory, new BenchScreen(new PrintWriter(screen), false), seed);
+        return new Comparison(contenders, found, seed);
     }
 
     private final class Fake implements Contender
@@ -107,7 +110,7 @@ class ComparisonTest
         comparison.run(2);
 
         assertEquals(List.of("round 1: c has no room on the disk"), comparison.failures());
-        assertEquals(11, comparison.measurements().size());
+        assertEquals(11, found.measurements().size());
         assertTrue(screen.toString().contains("c has no room on the disk"), screen.toString());
     }
 
@@ -144,7 +147,7 @@ class ComparisonTest
         assertEquals(
             Map.of("colour", "b", "warm-up", "10s of 64 in flight, 256 bytes; 3s of open loop, 50,000/s, 256 bytes; " +
                 "500ms of each load that counts"),
-            comparison.found("compare", "dev", false, List.of()).settings().get("b"));
+            found.file("dev", 1, false, List.of()).settings().get("b"));
     }
 
     @Test

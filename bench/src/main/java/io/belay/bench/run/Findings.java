@@ -1,0 +1,103 @@
+package io.belay.bench.run;
+
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
+
+import io.belay.bench.load.ChildResult;
+import io.belay.bench.load.LoadPlan;
+import io.belay.bench.result.BenchFile;
+import io.belay.bench.result.BenchFile.Figure;
+import io.belay.bench.result.Goal;
+import io.belay.bench.result.Measurement;
+
+/**
+ * What a benchmark has found so far. A measurement is shown as soon as it is added.
+ */
+public final class Findings
+{
+    private final String command;
+    private final Path directory;
+    private final BenchScreen screen;
+    private final String startedAt = Instant.now().toString();
+    private final Map<String, Map<String, String>> settings = new TreeMap<>();
+    private final List<Measurement> measurements = new ArrayList<>();
+    private final List<Figure> figures = new ArrayList<>();
+
+    public Findings(final String command, final Path directory, final BenchScreen screen)
+    {
+        this.command = command;
+        this.directory = directory;
+        this.screen = screen;
+    }
+
+    /** Where the benchmark works, on the disk that is measured; it may not be there yet. */
+    public Path directory()
+    {
+        return directory;
+    }
+
+    public BenchScreen screen()
+    {
+        return screen;
+    }
+
+    /** Notes how a system was run, and what came before its figures counted. */
+    public void describe(final String system, final Map<String, String> how, final String warmUp)
+    {
+        describe(system, new TreeMap<>(how));
+        settings.get(system).put(LoadPlan.WARM_UP, warmUp);
+    }
+
+    /** Notes how a system was run. */
+    public void describe(final String system, final Map<String, String> how)
+    {
+        settings.put(system, how);
+    }
+
+    public void add(final ChildResult result)
+    {
+        result.measurements().forEach(this::add);
+        figures.addAll(result.figures());
+    }
+
+    public void add(final Measurement measurement)
+    {
+        measurements.add(measurement);
+        screen.measurement(measurement);
+    }
+
+    public void add(final Figure figure)
+    {
+        figures.add(figure);
+    }
+
+    /** Replaces all measurements by what can be said of them only at the end. Nothing is shown. */
+    public void revise(final UnaryOperator<List<Measurement>> revision)
+    {
+        final List<Measurement> revised = revision.apply(List.copyOf(measurements));
+        measurements.clear();
+        measurements.addAll(revised);
+    }
+
+    public List<Measurement> measurements()
+    {
+        return measurements;
+    }
+
+    public List<Figure> figures()
+    {
+        return figures;
+    }
+
+    /** All of it, with a look at the machine. */
+    public BenchFile file(final String profile, final int rounds, final boolean isQuick, final List<Goal> goals)
+    {
+        return new BenchFile(BenchFile.SCHEMA, command, startedAt, profile, rounds, isQuick,
+            Environments.here(directory, profile), settings, measurements, figures, goals);
+    }
+}
