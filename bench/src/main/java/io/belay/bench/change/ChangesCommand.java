@@ -1,7 +1,7 @@
 package io.belay.bench.change;
 
 import java.io.IOException;
-import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -9,16 +9,16 @@ import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 
-import io.belay.bench.process.JavaCommand;
 import io.belay.bench.process.NodeFile;
 import io.belay.bench.process.RunDirectories;
 import io.belay.bench.process.RunException;
-import io.belay.bench.process.RunProcesses;
+import io.belay.bench.process.UdpPorts;
 import io.belay.bench.result.ChangeGoals;
 import io.belay.bench.run.BenchOutput;
 import io.belay.bench.run.Duration;
 import io.belay.bench.run.Findings;
 import io.belay.bench.run.SystemOptions;
+import io.belay.bench.system.Site;
 import io.belay.client.BelayClient;
 import io.belay.client.Change;
 import io.belay.node.cli.ExitCodes;
@@ -49,6 +49,8 @@ import picocli.CommandLine.Option;
 public final class ChangesCommand implements Callable<Integer>
 {
     private static final String MARKET = "BTC-USD";
+    /** A node that is configured everywhere, and started when a third one is wanted. */
+    private static final String THIRD = "gamma";
     private static final int WARM_UP_HANDOVERS = 100;
     private static final long TIMEOUT_NS = 30_000_000_000L;
     private static final long SETTLE_MS = 50;
@@ -102,8 +104,15 @@ public final class ChangesCommand implements Callable<Integer>
     {
         failovers.check();
         figures = new ChangeFigures(found);
-        directories = RunDirectories.create(found.directory());
-        measureCommands();
+        try (Site site = new Site(found.directory(), keep))
+        {
+            directories = site.directories();
+            if (handovers > 0 || promotions > 0)
+            {
+                measureCommands(site);
+            }
+        }
+
         final boolean isSound = failovers.measureBelay(found, system, warmup, keep);
         failovers.measureCluster(found);
 
@@ -116,66 +125,44 @@ public final class ChangesCommand implements Callable<Integer>
         return isSound && 0 == errors ? ExitCodes.OK : ExitCodes.NEGATIVE;
     }
 
-    private void measureCommands() throws RunException, IOException, InterruptedException
+    private void measureCommands(final Site site) throws RunException, IOException, InterruptedException
     {
-        try (RunProcesses processes = new RunProcesses(JavaCommand.ofThisProcess(), directories))
-        {
-            if (handovers > 0 || promotions > 0)
-            {
-                measureCommands(processes);
-                figures.line(String.format(Locale.ROOT,
-                    "%d appends durable, %d of them answered for an earlier attempt, %d ended otherwise %s",
-                    durable, repeated, errors, endings.isEmpty() ? "" : endings));
-            }
-        }
-        finally
-        {
-            clean();
-        }
-    }
-
-    private void clean()
-    {
-        directories.deleteShared();
-        if (!keep)
-        {
-            List.of(NodeFile.OWNER, NodeFile.STANDBY, NodeRing.THIRD).forEach(directories::deleteNode);
-        }
-    }
-
-    private void measureCommands(final RunProcesses processes) throws RunException, IOException, InterruptedException
-    {
-        final Path[] files = NodeRing.write(directories, MARKET, system.nodeOptions());
-        final String[] names = {NodeFile.OWNER, NodeFile.STANDBY};
-        processes.awaitReady(processes.startDriver(system.profile()));
-        final NodeRing ring = new NodeRing(processes, directories);
-        ring.add(names[0], files[0]);
-        ring.add(names[1], files[1]);
+        final List<String> lines = new ArrayList<>(system.nodeOptions());
+        lines.add("belay.node." + THIRD + ".id=3");
+        lines.add("belay.node." + THIRD + ".endpoint=127.0.0.1:" + UdpPorts.free());
+        site.prepare(system.profile(), List.of(MARKET), lines, NodeFile.OWNER, NodeFile.STANDBY, THIRD);
+        final NodeRing ring = new NodeRing(site);
+        ring.add(NodeFile.OWNER);
+        ring.add(NodeFile.STANDBY);
         ring.awaitPair();
         if (handovers > 0)
         {
-            handOver(names);
+            handOver(ring.owner(), ring.standby());
         }
 
         promote(ring, 1);
         if (promotions > 0)
         {
-            ring.add(NodeRing.THIRD, files[2]);
+            ring.add(THIRD);
             promote(ring, 2);
         }
+
+        figures.line(String.format(Locale.ROOT,
+            "%d appends durable, %d of them answered for an earlier attempt, %d ended otherwise %s",
+            durable, repeated, errors, endings.isEmpty() ? "" : endings));
     }
 
-    private void handOver(final String[] names) throws RunException, InterruptedException
+    private void handOver(final String owner, final String standby) throws RunException, InterruptedException
     {
-        final PacedTrader trader = new PacedTrader(context(names[0]), rate, bytes);
+        final PacedTrader trader = new PacedTrader(context(owner), rate, bytes);
         trader.begin(MARKET);
         final Thread thread = new Thread(trader, "trader");
         thread.start();
         final Histogram pauses = ChangeFigures.newTimes();
         final Histogram calm = ChangeFigures.newTimes();
         final Histogram commands = ChangeFigures.newTimes();
-        try (BelayClient first = BelayClient.connect(context(names[0]));
-            BelayClient second = BelayClient.connect(context(names[1])))
+        try (BelayClient first = BelayClient.connect(context(owner));
+            BelayClient second = BelayClient.connect(context(standby)))
         {
             Thread.sleep(TimeUnit.NANOSECONDS.toMillis(warmup.ns())); // The JVMs compile: they take a third of a core until then.
             System.gc(); // The trading process is here, and its pauses are not the nodes'.
@@ -187,7 +174,7 @@ public final class ChangesCommand implements Callable<Integer>
                 Thread.sleep(SETTLE_MS);
                 final long calmNs = trader.takeLongestNs();
                 final Change change = (isForth ? first : second).operator()
-                    .handOver(MARKET, names[isForth ? 1 : 0], TIMEOUT_NS);
+                    .handOver(MARKET, isForth ? standby : owner, TIMEOUT_NS);
                 require(change, trader);
                 awaitAck(trader, change.epoch());
                 if (i >= warmUp)
@@ -200,7 +187,7 @@ public final class ChangesCommand implements Callable<Integer>
 
             if (1 == (warmUp + handovers) % 2)
             {
-                require(second.operator().handOver(MARKET, names[0], TIMEOUT_NS), trader);
+                require(second.operator().handOver(MARKET, owner, TIMEOUT_NS), trader);
             }
         }
         finally
@@ -230,7 +217,7 @@ public final class ChangesCommand implements Callable<Integer>
     }
 
     /** With two nodes the promoted one is alone, with a third one it soon has two disks again. */
-    private void promote(final NodeRing ring, final int w) throws RunException, IOException, InterruptedException
+    private void promote(final NodeRing ring, final int w) throws RunException, InterruptedException
     {
         final Histogram firsts = ChangeFigures.newTimes();
         for (int i = 0; i < promotions; i++)

@@ -1,7 +1,6 @@
 package io.belay.bench.change;
 
 import java.io.IOException;
-import java.util.List;
 import java.util.Locale;
 
 import io.belay.bench.audit.Violations;
@@ -9,15 +8,12 @@ import io.belay.bench.audit.Violations.Kind;
 import io.belay.bench.floor.PeerCommand;
 import io.belay.bench.load.ChildResult;
 import io.belay.bench.load.LoadException;
-import io.belay.bench.process.JavaCommand;
-import io.belay.bench.process.NodeFile;
-import io.belay.bench.process.RunDirectories;
 import io.belay.bench.process.RunException;
-import io.belay.bench.process.RunProcesses;
 import io.belay.bench.result.ChangeGoals;
 import io.belay.bench.run.Duration;
 import io.belay.bench.run.Findings;
 import io.belay.bench.run.SystemOptions;
+import io.belay.bench.system.Site;
 import org.HdrHistogram.Histogram;
 import picocli.CommandLine.Option;
 
@@ -75,10 +71,9 @@ final class FailoverPart
         }
 
         final ChangeFigures figures = new ChangeFigures(found);
-        final RunDirectories directories = RunDirectories.create(found.directory().resolve("failovers"));
-        boolean isEvidence = true;
-        try (RunProcesses processes = new RunProcesses(JavaCommand.ofThisProcess(), directories);
-            FailoverRun run = new FailoverRun(processes, directories, appendsMax()))
+        // The journals are evidence until they are found sound.
+        try (Site site = new Site(found.directory().resolve("failovers"), true);
+            FailoverRun run = new FailoverRun(site, appendsMax()))
         {
             run.start(system.profile(), system.nodeOptions(), RATE);
             run.warmUp(warmup.ns());
@@ -90,17 +85,9 @@ final class FailoverPart
             figures.count(ChangeGoals.DOUBLED, "on a disk twice", violations.count(Kind.DOUBLED));
             figures.line(String.format(Locale.ROOT, "%,d appends acknowledged, both journals compared with them: %s",
                 run.durable(), violations.isEmpty() ? "all well" : System.lineSeparator() + violations));
-            isEvidence = !violations.isEmpty();
+            site.keep(isKept || !violations.isEmpty());
 
             return violations.isEmpty();
-        }
-        finally
-        {
-            directories.deleteShared();
-            if (!isKept && !isEvidence)
-            {
-                List.of(NodeFile.OWNER, NodeFile.STANDBY).forEach(directories::deleteNode);
-            }
         }
     }
 
@@ -112,8 +99,7 @@ final class FailoverPart
         return (int)Math.min(APPENDS_MAX, seconds * RATE);
     }
 
-    private void failOver(final FailoverRun run, final ChangeFigures figures)
-        throws RunException, IOException, InterruptedException
+    private void failOver(final FailoverRun run, final ChangeFigures figures) throws RunException, InterruptedException
     {
         final Histogram gaps = ChangeFigures.newTimes();
         try
@@ -138,8 +124,7 @@ final class FailoverPart
         }
     }
 
-    private void restart(final FailoverRun run, final ChangeFigures figures)
-        throws RunException, IOException, InterruptedException
+    private void restart(final FailoverRun run, final ChangeFigures figures) throws RunException, InterruptedException
     {
         final Histogram pauses = ChangeFigures.newTimes();
         final Histogram longest = ChangeFigures.newTimes();

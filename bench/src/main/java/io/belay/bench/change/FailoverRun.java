@@ -20,6 +20,7 @@ import io.belay.bench.process.NodeFile;
 import io.belay.bench.process.RunDirectories;
 import io.belay.bench.process.RunException;
 import io.belay.bench.process.RunProcesses;
+import io.belay.bench.system.Site;
 import io.belay.bench.trade.TraderCommand;
 import io.belay.node.cli.ExitCodes;
 
@@ -43,6 +44,7 @@ final class FailoverRun implements AutoCloseable
     private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(60);
     private static final int WINDOW = 1024;
 
+    private final Site site;
     private final RunProcesses processes;
     private final RunDirectories directories;
     private final NodeRing ring;
@@ -75,15 +77,15 @@ final class FailoverRun implements AutoCloseable
     }
 
     /**
-     * @param processes   that its own are added to.
-     * @param directories of the run.
-     * @param appendsMax  that there is room for in what the trading process writes down.
+     * @param site       that is empty.
+     * @param appendsMax that there is room for in what the trading process writes down.
      */
-    FailoverRun(final RunProcesses processes, final RunDirectories directories, final int appendsMax)
+    FailoverRun(final Site site, final int appendsMax)
     {
-        this.processes = processes;
-        this.directories = directories;
-        ring = new NodeRing(processes, directories);
+        this.site = site;
+        processes = site.processes();
+        directories = site.directories();
+        ring = new NodeRing(site);
         history = History.create(directories.shared().resolve("history"),
             new History.Room(appendsMax, WINDOW, OrderEvent.LENGTH, false), 1 + (new SecureRandom().nextLong() >>> 2),
             List.of(MARKET));
@@ -94,13 +96,9 @@ final class FailoverRun implements AutoCloseable
     {
         final List<String> lines = new ArrayList<>(nodeOptions);
         lines.add("belay.market.failover.after=" + LIMIT_MS + "ms");
-        final NodeFile nodes = NodeFile.onFreePorts();
-        processes.awaitReady(processes.startDriver(profile));
-        for (final String name : List.of(NodeFile.OWNER, NodeFile.STANDBY))
-        {
-            ring.add(name, nodes.write(name, directories, List.of(MARKET), lines));
-        }
-
+        site.prepare(profile, List.of(MARKET), lines, NodeFile.OWNER, NodeFile.STANDBY);
+        ring.add(NodeFile.OWNER);
+        ring.add(NodeFile.STANDBY);
         ring.awaitPair();
         final String driver = "=" + directories.aeron();
         trader = processes.start("trader", List.of("trader", "--resend",
@@ -120,7 +118,7 @@ final class FailoverRun implements AutoCloseable
     }
 
     /** Kills the owner, and answers the time between the acknowledgements of the two. The killed node comes back then. */
-    long failOver() throws RunException, IOException, InterruptedException
+    long failOver() throws RunException, InterruptedException
     {
         ring.awaitPair();
         Thread.sleep(SETTLE_MS);
@@ -142,13 +140,13 @@ final class FailoverRun implements AutoCloseable
     }
 
     /** Stops a node as its supervisor does, and starts it again. */
-    Restart restart(final boolean isOwner) throws RunException, IOException, InterruptedException
+    Restart restart(final boolean isOwner) throws RunException, InterruptedException
     {
         ring.awaitPair();
         Thread.sleep(SETTLE_MS);
         final int from = Math.max(0, history.count() - WINDOW);
         final long stopNs = System.nanoTime();
-        final long endNs = ring.restart(isOwner);
+        final long endNs = ring.restart(isOwner ? ring.owner() : ring.standby());
         ring.awaitPair();
         final long pairNs = System.nanoTime() - stopNs;
         Thread.sleep(SETTLE_MS);
@@ -182,7 +180,7 @@ final class FailoverRun implements AutoCloseable
         {
             while (System.nanoTime() - startNs < ns)
             {
-                final long pauseNs = pressure.pause(ring.ownerPid(), PAUSE_MS);
+                final long pauseNs = pressure.pause(site.node(ring.owner()).pid(), PAUSE_MS);
                 final boolean isTooLong = pauseNs > TimeUnit.MILLISECONDS.toNanos(LIMIT_MS - HEARTBEAT_MS);
                 Thread.sleep(REST_MS);
                 requireTrader();

@@ -7,12 +7,8 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 
 import io.belay.bench.floor.JournalReplay;
-import io.belay.bench.process.JavaCommand;
-import io.belay.bench.process.NodeFile;
 import io.belay.bench.process.QuietDisk;
-import io.belay.bench.process.RunDirectories;
 import io.belay.bench.process.RunException;
-import io.belay.bench.process.RunProcesses;
 import io.belay.bench.result.BenchFile.Figure;
 import io.belay.bench.result.Load;
 import io.belay.bench.result.Measurement;
@@ -20,6 +16,7 @@ import io.belay.bench.result.RecoveryGoals;
 import io.belay.bench.run.BenchOutput;
 import io.belay.bench.run.Findings;
 import io.belay.bench.run.SystemOptions;
+import io.belay.bench.system.Site;
 import io.belay.node.cli.ExitCodes;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -85,15 +82,10 @@ public final class RecoveryCommand implements Callable<Integer>
     {
         found = findings;
         frames = isQuick ? Math.min(frames, QUICK_FRAMES) : frames;
-        final RunDirectories directories = RunDirectories.create(found.directory());
-        new QuietDisk().await(directories.out());
-        try (RunProcesses processes = new RunProcesses(JavaCommand.ofThisProcess(), directories))
+        try (Site site = new Site(found.directory(), keep))
         {
-            recover(new RecoveryRun(processes, directories, bytes));
-        }
-        finally
-        {
-            clean(directories);
+            new QuietDisk().await(found.directory());
+            recover(site);
         }
 
         final Map<String, String> settings = system.settings(PacedTrader.IDLE, 1).describe();
@@ -104,24 +96,15 @@ public final class RecoveryCommand implements Callable<Integer>
         return ExitCodes.OK;
     }
 
-    private void clean(final RunDirectories directories)
+    private void recover(final Site site) throws RunException, IOException, InterruptedException
     {
-        directories.deleteShared();
-        if (!keep)
-        {
-            directories.deleteNode(NodeFile.OWNER);
-            directories.deleteNode(NodeFile.STANDBY);
-        }
-    }
-
-    private void recover(final RecoveryRun run) throws RunException, IOException, InterruptedException
-    {
+        final RecoveryRun run = new RecoveryRun(site, bytes);
         run.start(system.profile(), system.nodeOptions());
         run.loseStandby();
         figure("fill.rate", run.append(frames), "/s", "appended at W=1 while the standby was away");
         run.awaitSealed();
         traffic(RecoveryGoals.CALM, "no standby", run.trade(rate, () -> Thread.sleep(isQuick ? 1_000 : CALM_MS)));
-        run.trade(rate, () -> replay(run.replay()));
+        run.trade(rate, () -> replay(site.replay()));
         final RecoveryRun.Return[] back = new RecoveryRun.Return[1];
         traffic(RecoveryGoals.BUSY, "catch-up", run.trade(rate, () -> back[0] = run.bringBack()));
         figure(RecoveryGoals.CATCH_UP, back[0].entries() * NS_PER_SECOND / back[0].caughtUpNs(), "/s",

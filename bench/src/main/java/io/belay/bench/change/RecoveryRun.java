@@ -1,17 +1,14 @@
 package io.belay.bench.change;
 
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-import io.belay.bench.floor.JournalReplay;
 import io.belay.bench.process.ChildProcess;
 import io.belay.bench.process.NodeFile;
-import io.belay.bench.process.RunDirectories;
 import io.belay.bench.process.RunException;
-import io.belay.bench.process.RunProcesses;
+import io.belay.bench.process.Until;
+import io.belay.bench.system.Site;
 import io.belay.client.BelayClient;
 import io.belay.journal.JournalFiles;
 import io.belay.node.NodeStatus;
@@ -34,13 +31,8 @@ final class RecoveryRun
     /** While a standby is caught up: a look takes a millisecond of a processor that the nodes want. */
     private static final long RARE_LOOK_MS = 100;
 
-    private final RunProcesses processes;
-    private final RunDirectories directories;
+    private final Site site;
     private final int bytes;
-    private Path ownerFile;
-    private Path standbyFile;
-    private ChildProcess owner;
-    private ChildProcess standby;
 
     /** What live appends took during a time, and how long that was. */
     record Traffic(Histogram times, long longestNs, long windowNs)
@@ -53,10 +45,9 @@ final class RecoveryRun
         void run() throws RunException, IOException, InterruptedException;
     }
 
-    RecoveryRun(final RunProcesses processes, final RunDirectories directories, final int bytes)
+    RecoveryRun(final Site site, final int bytes)
     {
-        this.processes = processes;
-        this.directories = directories;
+        this.site = site;
         this.bytes = bytes;
     }
 
@@ -66,31 +57,16 @@ final class RecoveryRun
         final List<String> lines = Stream.concat(
             Stream.of("belay.market.standby.lost=DEGRADE", "belay.market.degrade.after=100ms"),
             nodeOptions.stream()).toList();
-        final NodeFile nodes = NodeFile.onFreePorts();
-        ownerFile = nodes.write(NodeFile.OWNER, directories, List.of(MARKET), lines);
-        standbyFile = nodes.write(NodeFile.STANDBY, directories, List.of(MARKET), lines);
-        processes.awaitReady(processes.startDriver(profile));
-        startOwner();
-        startStandby();
+        site.prepare(profile, List.of(MARKET), lines, NodeFile.OWNER, NodeFile.STANDBY);
+        site.start(NodeFile.OWNER);
+        site.start(NodeFile.STANDBY);
         awaitLive(2);
-    }
-
-    private void startOwner() throws RunException, InterruptedException
-    {
-        owner = processes.startNode(NodeFile.OWNER, ownerFile);
-        processes.awaitReady(owner);
-    }
-
-    private void startStandby() throws RunException, InterruptedException
-    {
-        standby = processes.startNode(NodeFile.STANDBY, standbyFile);
-        processes.awaitReady(standby);
     }
 
     /** The standby dies, and the market goes on with the owner's disk alone. */
     void loseStandby() throws RunException, InterruptedException
     {
-        standby.kill();
+        site.node(NodeFile.STANDBY).kill();
         awaitLive(1);
     }
 
@@ -140,14 +116,9 @@ final class RecoveryRun
     Return bringBack() throws RunException, InterruptedException
     {
         final long missed = position(NodeFile.OWNER);
-        startStandby();
+        site.start(NodeFile.STANDBY);
         final long startNs = System.nanoTime();
-        while (position(NodeFile.STANDBY) < missed)
-        {
-            requireTime(startNs + TIMEOUT_NS, "the standby is not caught up");
-            Thread.sleep(RARE_LOOK_MS - LOOK_MS);
-        }
-
+        await(RARE_LOOK_MS, "the standby is not caught up", () -> position(NodeFile.STANDBY) >= missed);
         final long caughtUpNs = System.nanoTime() - startNs;
         awaitLive(2);
 
@@ -156,16 +127,15 @@ final class RecoveryRun
 
     private long position(final String node)
     {
-        return NodeStatus.read(directories.node(node)).markets().stream()
-            .mapToLong(NodeStatus.Market::position).findFirst().orElse(0);
+        return site.markets(node).stream().mapToLong(NodeStatus.Market::position).findFirst().orElse(0);
     }
 
     /** Kills the owner, starts it again, and answers how long it took from its start until the market is live again. */
     long restartOwner() throws RunException, InterruptedException
     {
-        owner.kill();
+        site.node(NodeFile.OWNER).kill();
         final long startNs = System.nanoTime();
-        startOwner();
+        site.start(NodeFile.OWNER);
         awaitLive(2);
 
         return System.nanoTime() - startNs;
@@ -174,28 +144,19 @@ final class RecoveryRun
     /** Every file but the last has its summary: what a node's housekeeping does behind the appends. */
     void awaitSealed() throws RunException, IOException, InterruptedException
     {
-        final long endNs = System.nanoTime() + TIMEOUT_NS;
-        while (unsealed(NodeFile.OWNER) > 1 || unsealed(NodeFile.STANDBY) > 1)
-        {
-            requireTime(endNs, "files are not summed up");
-        }
+        await(LOOK_MS, "files are not summed up", () -> unsealed(NodeFile.OWNER) <= 1 && unsealed(NodeFile.STANDBY) <= 1);
     }
 
     private long unsealed(final String node) throws IOException
     {
-        return JournalFiles.open(directories.journal(node)).cycles().stream()
+        return JournalFiles.open(site.directories().journal(node)).cycles().stream()
             .filter((cycle) -> null == cycle.summary()).count();
-    }
-
-    JournalReplay replay()
-    {
-        return new JournalReplay(processes, directories.journal(NodeFile.OWNER), directories.aeron());
     }
 
     private PacedTrader newTrader(final int rate)
     {
         final BelayClient.Context context = new BelayClient.Context()
-            .aeronDirectoryName(directories.aeron().toString())
+            .aeronDirectoryName(site.directories().aeron().toString())
             .node(NodeFile.OWNER)
             .connectTimeoutNs(CONNECT_TIMEOUT_NS)
             .outcomeTimeoutNs(CONNECT_TIMEOUT_NS);
@@ -218,24 +179,20 @@ final class RecoveryRun
 
     private void awaitLive(final int w) throws RunException, InterruptedException
     {
-        final Predicate<NodeStatus.Market> isLive =
-            (market) -> market.isOwner() && market.isWell() && w == market.w();
-        final long endNs = System.nanoTime() + TIMEOUT_NS;
-        while (NodeStatus.read(directories.node(NodeFile.OWNER)).markets().stream().noneMatch(isLive))
-        {
-            requireTime(endNs, "the market is not live with W=" + w);
-        }
+        await(LOOK_MS, "the market is not live with W=" + w, () -> site.isLive(NodeFile.OWNER, w));
     }
 
-    private void requireTime(final long endNs, final String trouble) throws RunException, InterruptedException
+    /** Gives up when the owner has ended. */
+    private <X extends Exception> void await(final long lookMs, final String trouble, final Until.Condition<X> condition)
+        throws X, RunException, InterruptedException
     {
-        processes.requireAlive(owner);
-        if (System.nanoTime() - endNs > 0)
+        final ChildProcess owner = site.node(NodeFile.OWNER);
+        if (!Until.holds(lookMs, TIMEOUT_NS, () -> condition.holds() || !owner.isAlive()))
         {
-            throw new RunException(ExitCodes.NOT_DURABLE, trouble + " after " + TIMEOUT_NS / 1_000_000_000L + " s: " +
-                NodeStatus.read(directories.node(NodeFile.OWNER)).markets());
+            throw new RunException(
+                ExitCodes.NOT_DURABLE, trouble + " after " + TIMEOUT_NS / 1_000_000_000L + " s: " + site.markets(NodeFile.OWNER));
         }
 
-        Thread.sleep(LOOK_MS);
+        site.processes().requireAlive(owner);
     }
 }

@@ -11,7 +11,8 @@ import io.belay.bench.process.RunException;
 import io.belay.bench.result.Measurement;
 import io.belay.bench.run.BenchOutput;
 import io.belay.bench.run.Findings;
-import io.belay.bench.system.BelayRun;
+import io.belay.bench.system.BelaySystem;
+import io.belay.bench.system.Site;
 import io.belay.node.cli.ExitCodes;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -50,12 +51,13 @@ abstract class BelayBench implements Callable<Integer>
     {
         final List<LoadPlan> plans = plans();
         found.describe(SYSTEM, options.settings().describe(), LoadPlan.warmUp(plans));
-        for (int i = 1; i <= options.rounds; i++)
+        for (int round = 1; round <= options.rounds; round++)
         {
-            final int round = i;
             new QuietDisk().await(Files.createDirectories(found.directory()));
-            found.add(BelayRun.in(found.directory().resolve("round-" + round), options.settings(), options.keep,
-                (system) -> system.load(SYSTEM, round, plans)));
+            try (Site site = new Site(found.directory().resolve("round-" + round), options.keep))
+            {
+                found.add(new BelaySystem(site, options.settings()).load(SYSTEM, round, plans));
+            }
         }
 
         output.write(found.file(options.system.profile(), options.rounds, false, List.of()));

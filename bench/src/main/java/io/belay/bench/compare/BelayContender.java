@@ -10,9 +10,10 @@ import io.belay.bench.load.LoadPlan;
 import io.belay.bench.process.RunException;
 import io.belay.bench.result.BenchFile;
 import io.belay.bench.result.Goals;
-import io.belay.bench.system.BelayRun;
 import io.belay.bench.system.BelaySettings;
+import io.belay.bench.system.BelaySystem;
 import io.belay.bench.system.IdleNodes;
+import io.belay.bench.system.Site;
 
 /**
  * Belay: a media driver, two nodes and a client, each a process.
@@ -28,8 +29,9 @@ record BelayContender(String name, BelaySettings settings, List<LoadPlan> plans,
     public ChildResult run(final int round, final Path directory)
         throws RunException, IOException, InterruptedException
     {
-        return BelayRun.in(directory, settings, false, (system) ->
+        try (Site site = new Site(directory, false))
         {
+            final BelaySystem system = new BelaySystem(site, settings);
             final ChildResult result = system.load(name, round, plans);
             if (!isIdle)
             {
@@ -42,6 +44,6 @@ record BelayContender(String name, BelaySettings settings, List<LoadPlan> plans,
             figures.add(new BenchFile.Figure(Goals.IDLE_MEMORY, round, idle.bytes(), "B", "an idle node, resident"));
 
             return new ChildResult(result.settings(), result.measurements(), figures);
-        });
+        }
     }
 }

@@ -10,15 +10,16 @@ import java.util.function.Consumer;
 
 import io.belay.bench.fanout.ReadResult;
 import io.belay.bench.fanout.Readers;
+import io.belay.bench.floor.JournalReplay;
 import io.belay.bench.load.ChildResult;
 import io.belay.bench.load.LoadPlan;
 import io.belay.bench.process.RunException;
 import io.belay.bench.result.BenchFile.Figure;
 import io.belay.bench.result.FanoutGoals;
 import io.belay.bench.result.Measurement;
-import io.belay.bench.system.BelayRun;
 import io.belay.bench.system.BelaySettings;
 import io.belay.bench.system.BelaySystem;
+import io.belay.bench.system.Site;
 
 /**
  * Belay under the same loads with and without readers. They come and go while its nodes run on: so what differs between two
@@ -108,8 +109,9 @@ record FanoutContender(BelaySettings settings, long warmupNs, long windowNs, Con
     @Override
     public ChildResult run(final int round, final Path directory) throws RunException, IOException, InterruptedException
     {
-        return BelayRun.in(directory, settings, false, (system) ->
+        try (Site site = new Site(directory, false))
         {
+            final BelaySystem system = new BelaySystem(site, settings);
             final ChildResult found = new ChildResult(settings.describe(), new ArrayList<>(), new ArrayList<>());
             for (final Phase phase : phases(round))
             {
@@ -125,7 +127,7 @@ record FanoutContender(BelaySettings settings, long warmupNs, long windowNs, Con
 
             try
             {
-                readFiles(system, round, found.figures());
+                readFiles(system, site.replay(), round, found.figures());
             }
             catch (final RunException ex)
             {
@@ -133,7 +135,7 @@ record FanoutContender(BelaySettings settings, long warmupNs, long windowNs, Con
             }
 
             return found;
-        });
+        }
     }
 
     private static void loadBesideReaders(
@@ -163,14 +165,15 @@ record FanoutContender(BelaySettings settings, long warmupNs, long windowNs, Con
     }
 
     /** The files are in memory for both. Who comes first changes with the round. */
-    private static void readFiles(final BelaySystem system, final int round, final List<Figure> figures)
+    private static void readFiles(
+        final BelaySystem system, final JournalReplay replay, final int round, final List<Figure> figures)
         throws RunException, IOException, InterruptedException
     {
         final boolean isReplayFirst = 0 == round % 2;
-        final double before = isReplayFirst ? system.replay().toNowhere() : 0;
+        final double before = isReplayFirst ? replay.toNowhere() : 0;
         figures.add(new Figure(FanoutGoals.CATCH_UP, round, system.catchUp(Long.MAX_VALUE), "/s",
             "read from files by a reader that begins at the first frame"));
-        figures.add(new Figure(FanoutGoals.REPLAY, round, isReplayFirst ? before : system.replay().toNowhere(), "/s",
+        figures.add(new Figure(FanoutGoals.REPLAY, round, isReplayFirst ? before : replay.toNowhere(), "/s",
             "replayed from the same files, read and checked only"));
         figures.add(new Figure(FanoutGoals.LATE, round, system.catchUp(FanoutGoals.LATE_FRAMES), "/s",
             String.format(Locale.ROOT, "the first frames, %,d at most, read by a new reader", FanoutGoals.LATE_FRAMES)));

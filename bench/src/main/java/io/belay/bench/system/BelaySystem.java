@@ -8,9 +8,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 
 import io.belay.bench.fanout.Readers;
-import io.belay.bench.floor.JournalReplay;
 import io.belay.bench.load.ChildResult;
 import io.belay.bench.load.ChildSpec;
 import io.belay.bench.load.LoadPlan;
@@ -29,11 +29,12 @@ import io.belay.node.NodeStatus;
  */
 public final class BelaySystem
 {
-    /** A look takes milliseconds of the processors that are measured. */
     /** Many, for each of 16 readers costs the owner a connection when it first wakes it, at any time. */
     private static final int LOOKS_A_WINDOW = 20;
+    /** A look takes milliseconds of the processors that are measured. */
     private static final long LOOK_INTERVAL_MS_MIN = 100;
 
+    private final Site site;
     private final RunProcesses processes;
     private final RunDirectories directories;
     private final BelaySettings settings;
@@ -41,67 +42,22 @@ public final class BelaySystem
     private final ChildProcess owner;
     private final ChildProcess standby;
 
-    private BelaySystem(
-        final RunProcesses processes,
-        final RunDirectories directories,
-        final BelaySettings settings,
-        final ChildProcess driver,
-        final ChildProcess owner,
-        final ChildProcess standby)
+    /** Starts it on an empty site, with which it ends. Its markets are live a moment later. */
+    public BelaySystem(final Site site, final BelaySettings settings) throws RunException, IOException, InterruptedException
     {
-        this.processes = processes;
-        this.directories = directories;
+        this.site = site;
         this.settings = settings;
-        this.driver = driver;
-        this.owner = owner;
-        this.standby = standby;
+        processes = site.processes();
+        directories = site.directories();
+        final List<String> markets = IntStream.range(0, settings.markets()).mapToObj(BelaySystem::marketName).toList();
+        site.prepare(settings.profile(), markets, settings.nodeLines(), NodeFile.STANDBY, NodeFile.OWNER);
+        site.start(NodeFile.STANDBY, NodeFile.OWNER);
+        driver = site.driver();
+        owner = site.node(NodeFile.OWNER);
+        standby = site.node(NodeFile.STANDBY);
     }
 
-    /**
-     * Starts it.
-     *
-     * @param processes   that it is added to, and ends with.
-     * @param directories of the run.
-     * @param settings    of the nodes and the driver.
-     * @return the system; its markets are live a moment later.
-     * @throws RunException         when something does not come up, with words.
-     * @throws IOException          when a file or port refuses.
-     * @throws InterruptedException when this thread is told to stop.
-     */
-    public static BelaySystem start(
-        final RunProcesses processes, final RunDirectories directories, final BelaySettings settings)
-        throws RunException, IOException, InterruptedException
-    {
-        final List<String> markets = new ArrayList<>();
-        for (int i = 0; i < settings.markets(); i++)
-        {
-            markets.add(marketName(i));
-        }
-
-        final NodeFile nodes = NodeFile.onFreePorts();
-        final ChildProcess driver = processes.startDriver(settings.profile());
-        processes.awaitReady(driver);
-        final ChildProcess standby = processes.startNode(
-            NodeFile.STANDBY, nodes.write(NodeFile.STANDBY, directories, markets, settings.nodeLines()));
-        final ChildProcess owner = processes.startNode(
-            NodeFile.OWNER, nodes.write(NodeFile.OWNER, directories, markets, settings.nodeLines()));
-        processes.awaitReady(standby);
-        processes.awaitReady(owner);
-
-        return new BelaySystem(processes, directories, settings, driver, owner, standby);
-    }
-
-    /**
-     * Loads it from a process of its own, to the end.
-     *
-     * @param name  of the system in the results.
-     * @param round of the run, from 1.
-     * @param plans of the load.
-     * @return what was found.
-     * @throws RunException         when a process ends that must not.
-     * @throws IOException          when a file cannot be written or read.
-     * @throws InterruptedException when this thread is told to stop.
-     */
+    /** Loads it from a process of its own, to the end; the results have the name and the round. */
     public ChildResult load(final String name, final int round, final List<LoadPlan> plans)
         throws RunException, IOException, InterruptedException
     {
@@ -130,7 +86,7 @@ public final class BelaySystem
         options.put(BelayTarget.OPTION_AERON_DIRECTORY, directories.aeron().toString());
         options.put(BelayTarget.OPTION_NODE, NodeFile.OWNER);
         options.put(BelayTarget.OPTION_MARKETS, Integer.toString(settings.markets()));
-        final List<Long> pids = new ArrayList<>(pids());
+        final List<Long> pids = new ArrayList<>(List.of(driver.pid(), owner.pid(), standby.pid()));
         if (null != readers)
         {
             options.put(BelayTarget.OPTION_COMMITTED, readers.committedFile().toString());
@@ -201,19 +157,11 @@ public final class BelaySystem
      */
     public double catchUp(final long most) throws RunException, IOException, InterruptedException
     {
-        final long lastTxid = NodeStatus.read(directories.node(NodeFile.OWNER)).markets().stream()
+        final long lastTxid = site.markets(NodeFile.OWNER).stream()
             .filter((market) -> marketName(0).equals(market.name()))
             .mapToLong(NodeStatus.Market::committedTxid).findFirst().orElse(0);
 
         return Readers.catchUp(processes, directories, marketName(0), Math.min(most, lastTxid));
-    }
-
-    /**
-     * @return a replay of what its owner's journal holds.
-     */
-    public JournalReplay replay()
-    {
-        return new JournalReplay(processes, directories.journal(NodeFile.OWNER), directories.aeron());
     }
 
     /**
@@ -223,14 +171,6 @@ public final class BelaySystem
     public IdleNodes idle() throws InterruptedException
     {
         return IdleNodes.measure(List.of(owner.pid(), standby.pid()));
-    }
-
-    /**
-     * @return ids of the driver's, the owner's and the standby's process.
-     */
-    public List<Long> pids()
-    {
-        return List.of(driver.pid(), owner.pid(), standby.pid());
     }
 
     static String marketName(final int index)

@@ -1,0 +1,149 @@
+package io.belay.bench.system;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+import io.belay.bench.floor.JournalReplay;
+import io.belay.bench.process.ChildProcess;
+import io.belay.bench.process.JavaCommand;
+import io.belay.bench.process.NodeFile;
+import io.belay.bench.process.RunDirectories;
+import io.belay.bench.process.RunException;
+import io.belay.bench.process.RunProcesses;
+import io.belay.node.NodeStatus;
+
+/**
+ * The media driver and the nodes of one measurement, each a process. All is ended and deleted when this is closed, and also
+ * when this process is told to end.
+ */
+public final class Site implements AutoCloseable
+{
+    private final RunDirectories directories;
+    private final RunProcesses processes;
+    private final Thread cleaner = new Thread(this::clean, "bench-cleanup");
+    private final Map<String, Path> files = new ConcurrentHashMap<>();
+    private final Map<String, ChildProcess> nodes = new HashMap<>();
+    private ChildProcess driver;
+    private volatile boolean isKept;
+
+    /**
+     * @param directory on the disk to measure; empty or not there yet.
+     * @param isKept    whether the journals stay.
+     */
+    public Site(final Path directory, final boolean isKept) throws RunException
+    {
+        this.isKept = isKept;
+        directories = RunDirectories.create(directory);
+        processes = new RunProcesses(JavaCommand.ofThisProcess(), directories);
+        Runtime.getRuntime().addShutdownHook(cleaner);
+    }
+
+    /**
+     * Writes the files of nodes, and starts the driver.
+     *
+     * @param profile of the driver.
+     * @param markets that the nodes have.
+     * @param lines   of their files, beyond what every run needs.
+     * @param names   of the nodes.
+     */
+    public void prepare(final String profile, final List<String> markets, final List<String> lines, final String... names)
+        throws RunException, IOException, InterruptedException
+    {
+        final NodeFile file = NodeFile.onFreePorts();
+        for (final String name : names)
+        {
+            files.put(name, file.write(name, directories, markets, lines));
+        }
+
+        driver = processes.startDriver(profile);
+        processes.awaitReady(driver);
+    }
+
+    /** Starts nodes at the same time, for the first time or again, and waits until all are ready. */
+    public void start(final String... names) throws RunException, InterruptedException
+    {
+        for (final String name : names)
+        {
+            nodes.put(name, processes.startNode(name, files.get(name)));
+        }
+
+        for (final String name : names)
+        {
+            processes.awaitReady(node(name));
+        }
+    }
+
+    public RunDirectories directories()
+    {
+        return directories;
+    }
+
+    /** Whatever is started by these ends with the site. */
+    public RunProcesses processes()
+    {
+        return processes;
+    }
+
+    ChildProcess driver()
+    {
+        return driver;
+    }
+
+    /** The process that was last started under a name. */
+    public ChildProcess node(final String name)
+    {
+        return nodes.get(name);
+    }
+
+    /** What a node says of its markets now. */
+    public List<NodeStatus.Market> markets(final String node)
+    {
+        return NodeStatus.read(directories.node(node)).markets();
+    }
+
+    /** Whether a node owns a market that is live on so many disks. */
+    public boolean isLive(final String node, final int w)
+    {
+        return markets(node).stream().anyMatch((market) -> market.isOwner() && market.isWell() && w == market.w());
+    }
+
+    /** A replay of what the journal of the first owner holds. */
+    public JournalReplay replay()
+    {
+        return new JournalReplay(processes, directories.journal(NodeFile.OWNER), directories.aeron());
+    }
+
+    /** Decides anew whether the journals stay. */
+    public void keep(final boolean isWanted)
+    {
+        isKept = isWanted;
+    }
+
+    private void clean()
+    {
+        processes.close();
+        directories.deleteShared();
+        if (!isKept)
+        {
+            files.keySet().forEach(directories::deleteNode);
+        }
+    }
+
+    @Override
+    public void close()
+    {
+        clean();
+        try
+        {
+            Runtime.getRuntime().removeShutdownHook(cleaner);
+        }
+        catch (final IllegalStateException ignore)
+        {
+            // It runs already.
+        }
+    }
+}
