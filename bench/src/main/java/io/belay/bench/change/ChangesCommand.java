@@ -10,9 +10,9 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 
 import io.belay.bench.process.NodeFile;
-import io.belay.bench.process.RunDirectories;
 import io.belay.bench.process.RunException;
 import io.belay.bench.process.UdpPorts;
+import io.belay.bench.process.Until;
 import io.belay.bench.result.ChangeGoals;
 import io.belay.bench.run.BenchOutput;
 import io.belay.bench.run.Duration;
@@ -48,7 +48,6 @@ import picocli.CommandLine.Option;
     })
 public final class ChangesCommand implements Callable<Integer>
 {
-    private static final String MARKET = "BTC-USD";
     /** A node that is configured everywhere, and started when a third one is wanted. */
     private static final String THIRD = "gamma";
     private static final int WARM_UP_HANDOVERS = 100;
@@ -87,7 +86,6 @@ public final class ChangesCommand implements Callable<Integer>
     @Mixin
     private BenchOutput output;
 
-    private RunDirectories directories;
     private long errors;
     private long durable;
     private long repeated;
@@ -106,7 +104,6 @@ public final class ChangesCommand implements Callable<Integer>
         figures = new ChangeFigures(found);
         try (Site site = new Site(found.directory(), keep))
         {
-            directories = site.directories();
             if (handovers > 0 || promotions > 0)
             {
                 measureCommands(site);
@@ -130,21 +127,21 @@ public final class ChangesCommand implements Callable<Integer>
         final List<String> lines = new ArrayList<>(system.nodeOptions());
         lines.add("belay.node." + THIRD + ".id=3");
         lines.add("belay.node." + THIRD + ".endpoint=127.0.0.1:" + UdpPorts.free());
-        site.prepare(system.profile(), List.of(MARKET), lines, NodeFile.OWNER, NodeFile.STANDBY, THIRD);
+        site.prepare(system.profile(), List.of(PacedTrader.MARKET), lines, NodeFile.OWNER, NodeFile.STANDBY, THIRD);
         final NodeRing ring = new NodeRing(site);
         ring.add(NodeFile.OWNER);
         ring.add(NodeFile.STANDBY);
         ring.awaitPair();
         if (handovers > 0)
         {
-            handOver(ring.owner(), ring.standby());
+            handOver(site, ring.owner(), ring.standby());
         }
 
-        promote(ring, 1);
+        promote(site, ring, 1);
         if (promotions > 0)
         {
             ring.add(THIRD);
-            promote(ring, 2);
+            promote(site, ring, 2);
         }
 
         figures.line(String.format(Locale.ROOT,
@@ -152,17 +149,15 @@ public final class ChangesCommand implements Callable<Integer>
             durable, repeated, errors, endings.isEmpty() ? "" : endings));
     }
 
-    private void handOver(final String owner, final String standby) throws RunException, InterruptedException
+    private void handOver(final Site site, final String owner, final String standby) throws RunException, InterruptedException
     {
-        final PacedTrader trader = new PacedTrader(context(owner), rate, bytes);
-        trader.begin(MARKET);
-        final Thread thread = new Thread(trader, "trader");
-        thread.start();
+        final PacedTrader trader = new PacedTrader(PacedTrader.context(site, owner), rate, bytes);
+        trader.start();
         final Histogram pauses = ChangeFigures.newTimes();
         final Histogram calm = ChangeFigures.newTimes();
         final Histogram commands = ChangeFigures.newTimes();
-        try (BelayClient first = BelayClient.connect(context(owner));
-            BelayClient second = BelayClient.connect(context(standby)))
+        try (BelayClient first = BelayClient.connect(PacedTrader.context(site, owner));
+            BelayClient second = BelayClient.connect(PacedTrader.context(site, standby)))
         {
             Thread.sleep(TimeUnit.NANOSECONDS.toMillis(warmup.ns())); // The JVMs compile: they take a third of a core until then.
             System.gc(); // The trading process is here, and its pauses are not the nodes'.
@@ -174,9 +169,9 @@ public final class ChangesCommand implements Callable<Integer>
                 Thread.sleep(SETTLE_MS);
                 final long calmNs = trader.takeLongestNs();
                 final Change change = (isForth ? first : second).operator()
-                    .handOver(MARKET, isForth ? standby : owner, TIMEOUT_NS);
+                    .handOver(PacedTrader.MARKET, isForth ? standby : owner, TIMEOUT_NS);
                 require(change, trader);
-                awaitAck(trader, change.epoch());
+                Until.holds(1, TIMEOUT_NS, () -> trader.epoch() >= change.epoch() || null != trader.failure());
                 if (i >= warmUp)
                 {
                     calm.recordValue(calmNs);
@@ -187,12 +182,12 @@ public final class ChangesCommand implements Callable<Integer>
 
             if (1 == (warmUp + handovers) % 2)
             {
-                require(second.operator().handOver(MARKET, owner, TIMEOUT_NS), trader);
+                require(second.operator().handOver(PacedTrader.MARKET, owner, TIMEOUT_NS), trader);
             }
         }
         finally
         {
-            end(trader, thread);
+            end(trader);
         }
 
         figures.times(ChangeGoals.HAND_OVER,
@@ -206,18 +201,8 @@ public final class ChangesCommand implements Callable<Integer>
         return Math.min(handovers, WARM_UP_HANDOVERS);
     }
 
-    /** The new owner is at work. */
-    private static void awaitAck(final PacedTrader trader, final long epoch) throws InterruptedException
-    {
-        final long endNs = System.nanoTime() + TIMEOUT_NS;
-        while (trader.epoch() < epoch && null == trader.failure() && System.nanoTime() - endNs < 0)
-        {
-            Thread.sleep(1);
-        }
-    }
-
     /** With two nodes the promoted one is alone, with a third one it soon has two disks again. */
-    private void promote(final NodeRing ring, final int w) throws RunException, InterruptedException
+    private void promote(final Site site, final NodeRing ring, final int w) throws RunException, InterruptedException
     {
         final Histogram firsts = ChangeFigures.newTimes();
         for (int i = 0; i < promotions; i++)
@@ -225,7 +210,7 @@ public final class ChangesCommand implements Callable<Integer>
             ring.awaitPair();
             Thread.sleep(SETTLE_MS * 4); // All nodes have heard each other.
             ring.killOwner();
-            firsts.recordValue(promote(ring.standby(), w));
+            firsts.recordValue(promote(site, ring.standby(), w));
             ring.restartKilled();
         }
 
@@ -236,16 +221,14 @@ public final class ChangesCommand implements Callable<Integer>
         }
     }
 
-    private long promote(final String node, final int w) throws RunException, InterruptedException
+    private long promote(final Site site, final String node, final int w) throws RunException, InterruptedException
     {
-        final PacedTrader trader = new PacedTrader(context(node), rate, bytes);
-        try (BelayClient client = BelayClient.connect(context(node)))
+        final PacedTrader trader = new PacedTrader(PacedTrader.context(site, node), rate, bytes);
+        try (BelayClient client = BelayClient.connect(PacedTrader.context(site, node)))
         {
             final long commandNs = System.nanoTime();
-            final Change change = client.operator().promote(MARKET, false, TIMEOUT_NS);
-            trader.begin(MARKET);
-            final Thread thread = new Thread(trader, "trader");
-            thread.start();
+            final Change change = client.operator().promote(PacedTrader.MARKET, false, TIMEOUT_NS);
+            trader.start();
             require(change, trader);
             while (0 == trader.firstAckNs(w) && null == trader.failure() && System.nanoTime() - commandNs < TIMEOUT_NS)
             {
@@ -253,7 +236,7 @@ public final class ChangesCommand implements Callable<Integer>
             }
 
             final long firstNs = trader.firstAckNs(w);
-            end(trader, thread);
+            end(trader);
             if (0 == firstNs)
             {
                 throw new RunException(ExitCodes.NOT_DURABLE, "no acknowledgement with W=" + w + " after " + change);
@@ -272,22 +255,12 @@ public final class ChangesCommand implements Callable<Integer>
         }
     }
 
-    private void end(final PacedTrader trader, final Thread thread) throws InterruptedException
+    private void end(final PacedTrader trader) throws InterruptedException
     {
         trader.stop();
-        thread.join();
         durable += trader.durable();
         errors += trader.errors();
         repeated += trader.repeated();
         trader.endings().forEach((ending, count) -> endings.merge(ending, count, Long::sum));
-    }
-
-    private BelayClient.Context context(final String node)
-    {
-        return new BelayClient.Context()
-            .aeronDirectoryName(directories.aeron().toString())
-            .node(node)
-            .connectTimeoutNs(TIMEOUT_NS)
-            .outcomeTimeoutNs(TIMEOUT_NS);
     }
 }

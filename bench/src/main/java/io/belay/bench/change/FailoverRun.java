@@ -33,7 +33,6 @@ final class FailoverRun implements AutoCloseable
     /** So long the standby hears nothing of the owner before it goes on in its place. */
     static final long LIMIT_MS = 500;
 
-    private static final String MARKET = "BTC-USD";
     /** Between two heartbeats a pause may begin right before the next one: less than this is no silence of the whole limit. */
     private static final long HEARTBEAT_MS = 100;
     /** A busy machine adds some tens of milliseconds by itself. */
@@ -88,7 +87,7 @@ final class FailoverRun implements AutoCloseable
         ring = new NodeRing(site);
         history = History.create(directories.shared().resolve("history"),
             new History.Room(appendsMax, WINDOW, OrderEvent.LENGTH, false), 1 + (new SecureRandom().nextLong() >>> 2),
-            List.of(MARKET));
+            List.of(PacedTrader.MARKET));
     }
 
     void start(final String profile, final List<String> nodeOptions, final int rate)
@@ -96,14 +95,14 @@ final class FailoverRun implements AutoCloseable
     {
         final List<String> lines = new ArrayList<>(nodeOptions);
         lines.add("belay.market.failover.after=" + LIMIT_MS + "ms");
-        site.prepare(profile, List.of(MARKET), lines, NodeFile.OWNER, NodeFile.STANDBY);
+        site.prepare(profile, List.of(PacedTrader.MARKET), lines, NodeFile.OWNER, NodeFile.STANDBY);
         ring.add(NodeFile.OWNER);
         ring.add(NodeFile.STANDBY);
         ring.awaitPair();
         final String driver = "=" + directories.aeron();
         trader = processes.start("trader", List.of("trader", "--resend",
             "--place", NodeFile.OWNER + driver + "," + NodeFile.STANDBY + driver,
-            "--market", MARKET,
+            "--market", PacedTrader.MARKET,
             "--history", directories.shared().resolve("history").toString(),
             "--seed", "1",
             "--rate", Integer.toString(rate)), TraderCommand.READY, RunProcesses.IGNORE);

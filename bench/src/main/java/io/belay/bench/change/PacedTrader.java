@@ -4,6 +4,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
 
+import io.belay.bench.result.HistogramText;
+import io.belay.bench.system.Site;
 import io.belay.client.BelayClient;
 import io.belay.client.Market;
 import io.belay.client.Outcome;
@@ -15,11 +17,14 @@ import org.agrona.concurrent.UnsafeBuffer;
  * the longest time without an acknowledgement, and how long each took from when it was due. Anything that is not DURABLE
  * counts as an error.
  */
-final class PacedTrader implements Runnable
+final class PacedTrader
 {
+    /** The one market of all runs with changes. */
+    static final String MARKET = "BTC-USD";
+
+    private static final long CLIENT_TIMEOUT_NS = 30_000_000_000L;
     private static final int IN_FLIGHT_MAX = 1024;
     private static final int SLOT_MASK = IN_FLIGHT_MAX - 1;
-    private static final long TIME_NS_MAX = 60_000_000_000L;
     private static final int RESEND_BUFFER_LENGTH = 4 << 20;
     /** Half of the time between two appends: with shorter ones this thread took more of the two cores than any other. */
     private static final long IDLE_NS = 100_000;
@@ -34,12 +39,13 @@ final class PacedTrader implements Runnable
     private final long[] dueNs = new long[IN_FLIGHT_MAX];
     private final long[] firstAckNs = new long[3];
     private final BelayClient client;
+    private final Thread thread = new Thread(this::run, "trader");
     private Market market;
     private long lastAckNs;
     private long longestNs;
     private long epoch;
     private long betweenOwnersNs;
-    private Histogram times = newTimes();
+    private Histogram times = HistogramText.empty();
     private volatile boolean isRunning = true;
     private volatile Throwable failure;
     private volatile long durable;
@@ -54,11 +60,22 @@ final class PacedTrader implements Runnable
             context.resendBufferLength(RESEND_BUFFER_LENGTH).outcomeHandler(this::onOutcome));
     }
 
-    /** Before it runs. */
-    void begin(final String marketName)
+    /** For a client of one node, which waits as long as a change may take. */
+    static BelayClient.Context context(final Site site, final String node)
     {
-        market = client.market(marketName);
+        return new BelayClient.Context()
+            .aeronDirectoryName(site.directories().aeron().toString())
+            .node(node)
+            .connectTimeoutNs(CLIENT_TIMEOUT_NS)
+            .outcomeTimeoutNs(CLIENT_TIMEOUT_NS);
+    }
+
+    /** Trades from now on, on a thread of its own. */
+    void start()
+    {
+        market = client.market(MARKET);
         lastAckNs = System.nanoTime();
+        thread.start();
     }
 
     private synchronized void onOutcome(final Outcome outcome)
@@ -66,7 +83,7 @@ final class PacedTrader implements Runnable
         if (outcome.isDurable())
         {
             final long nowNs = System.nanoTime();
-            times.recordValue(Math.min(nowNs - dueNs[(int)outcome.clientSequence() & SLOT_MASK], TIME_NS_MAX));
+            times.recordValue(Math.min(nowNs - dueNs[(int)outcome.clientSequence() & SLOT_MASK], HistogramText.VALUE_NS_MAX));
             longestNs = Math.max(longestNs, nowNs - lastAckNs);
             betweenOwnersNs = epoch == outcome.epoch() ? betweenOwnersNs : nowNs - lastAckNs;
             epoch = outcome.epoch();
@@ -109,14 +126,9 @@ final class PacedTrader implements Runnable
     synchronized Histogram takeTimes()
     {
         final Histogram taken = times;
-        times = newTimes();
+        times = HistogramText.empty();
 
         return taken;
-    }
-
-    private static Histogram newTimes()
-    {
-        return new Histogram(TIME_NS_MAX, 3);
     }
 
     /** When the first acknowledgement came that told of so many disks, 0 when none did. */
@@ -152,13 +164,14 @@ final class PacedTrader implements Runnable
         return failure;
     }
 
-    void stop()
+    /** Returns when what was in flight is answered, and the client is closed. */
+    void stop() throws InterruptedException
     {
         isRunning = false;
+        thread.join();
     }
 
-    @Override
-    public void run()
+    private void run()
     {
         try (client)
         {

@@ -9,7 +9,6 @@ import io.belay.bench.process.NodeFile;
 import io.belay.bench.process.RunException;
 import io.belay.bench.process.Until;
 import io.belay.bench.system.Site;
-import io.belay.client.BelayClient;
 import io.belay.journal.JournalFiles;
 import io.belay.node.NodeStatus;
 import io.belay.node.cli.ExitCodes;
@@ -23,10 +22,8 @@ final class RecoveryRun
     /** Before each load that counts: its own code is compiled, and the clock's ceiling is raised. */
     static final long WARM_UP_MS = 2_000;
 
-    private static final String MARKET = "BTC-USD";
     private static final int UNLIMITED = 1_000_000_000;
     private static final long TIMEOUT_NS = 600_000_000_000L;
-    private static final long CONNECT_TIMEOUT_NS = 30_000_000_000L;
     private static final long LOOK_MS = 5;
     /** While a standby is caught up: a look takes a millisecond of a processor that the nodes want. */
     private static final long RARE_LOOK_MS = 100;
@@ -57,7 +54,7 @@ final class RecoveryRun
         final List<String> lines = Stream.concat(
             Stream.of("belay.market.standby.lost=DEGRADE", "belay.market.degrade.after=100ms"),
             nodeOptions.stream()).toList();
-        site.prepare(profile, List.of(MARKET), lines, NodeFile.OWNER, NodeFile.STANDBY);
+        site.prepare(profile, List.of(PacedTrader.MARKET), lines, NodeFile.OWNER, NodeFile.STANDBY);
         site.start(NodeFile.OWNER);
         site.start(NodeFile.STANDBY);
         awaitLive(2);
@@ -74,17 +71,11 @@ final class RecoveryRun
     double append(final long frames) throws RunException, InterruptedException
     {
         final long startNs = System.nanoTime();
-        final PacedTrader trader = newTrader(UNLIMITED);
-        final Thread thread = new Thread(trader, "filler");
-        thread.start();
-        while (trader.durable() < frames && null == trader.failure() && 0 == trader.errors())
-        {
-            Thread.sleep(LOOK_MS);
-        }
-
+        final PacedTrader trader = startTrader(UNLIMITED);
+        Until.holds(LOOK_MS, () -> trader.durable() >= frames || null != trader.failure() || trader.errors() > 0);
         final long durable = trader.durable();
         final long endNs = System.nanoTime();
-        end(trader, thread);
+        end(trader);
 
         return durable * 1e9 / (endNs - startNs);
     }
@@ -92,9 +83,7 @@ final class RecoveryRun
     /** Appends at a rate while something is done. */
     Traffic trade(final int rate, final Work work) throws RunException, IOException, InterruptedException
     {
-        final PacedTrader trader = newTrader(rate);
-        final Thread thread = new Thread(trader, "trader");
-        thread.start();
+        final PacedTrader trader = startTrader(rate);
         Thread.sleep(WARM_UP_MS);
         trader.takeLongestNs();
         trader.takeTimes();
@@ -102,7 +91,7 @@ final class RecoveryRun
         work.run();
         final Traffic traffic =
             new Traffic(trader.takeTimes(), trader.takeLongestNs(), System.nanoTime() - startNs);
-        end(trader, thread);
+        end(trader);
 
         return traffic;
     }
@@ -153,23 +142,17 @@ final class RecoveryRun
             .filter((cycle) -> null == cycle.summary()).count();
     }
 
-    private PacedTrader newTrader(final int rate)
+    private PacedTrader startTrader(final int rate)
     {
-        final BelayClient.Context context = new BelayClient.Context()
-            .aeronDirectoryName(site.directories().aeron().toString())
-            .node(NodeFile.OWNER)
-            .connectTimeoutNs(CONNECT_TIMEOUT_NS)
-            .outcomeTimeoutNs(CONNECT_TIMEOUT_NS);
-        final PacedTrader trader = new PacedTrader(context, rate, bytes);
-        trader.begin(MARKET);
+        final PacedTrader trader = new PacedTrader(PacedTrader.context(site, NodeFile.OWNER), rate, bytes);
+        trader.start();
 
         return trader;
     }
 
-    private void end(final PacedTrader trader, final Thread thread) throws RunException, InterruptedException
+    private void end(final PacedTrader trader) throws RunException, InterruptedException
     {
         trader.stop();
-        thread.join();
         if (null != trader.failure() || trader.errors() > 0)
         {
             throw new RunException(ExitCodes.NOT_DURABLE, "appends ended otherwise than DURABLE: " +
