@@ -7,6 +7,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 import io.belay.bench.audit.Append;
 import io.belay.bench.audit.History;
@@ -20,6 +21,7 @@ import io.belay.bench.process.NodeFile;
 import io.belay.bench.process.RunDirectories;
 import io.belay.bench.process.RunException;
 import io.belay.bench.process.RunProcesses;
+import io.belay.bench.process.Until;
 import io.belay.bench.system.Site;
 import io.belay.bench.trade.TraderCommand;
 import io.belay.node.cli.ExitCodes;
@@ -124,18 +126,12 @@ final class FailoverRun implements AutoCloseable
         final int from = Math.max(0, history.count() - WINDOW);
         final long killNs = System.nanoTime();
         ring.killOwner();
-        OwnerGap gap = OwnerGap.of(history.appends(from), killNs);
-        while (null == gap)
-        {
-            requireTrader();
-            requireTime(killNs, "node " + ring.standby() + " has acknowledged nothing since its owner was killed");
-            Thread.sleep(LOOK_MS);
-            gap = OwnerGap.of(history.appends(from), killNs);
-        }
-
+        await("node " + ring.standby() + " has acknowledged nothing since its owner was killed",
+            () -> null != OwnerGap.of(history.appends(from), killNs));
+        final long gapNs = OwnerGap.of(history.appends(from), killNs).ns();
         ring.restartKilled();
 
-        return gap.ns();
+        return gapNs;
     }
 
     /** Stops a node as its supervisor does, and starts it again. */
@@ -208,25 +204,9 @@ final class FailoverRun implements AutoCloseable
     {
         ring.awaitPair();
         history.wish(History.Wish.REST);
-        final long startNs = System.nanoTime();
-        while (!history.isAtRest())
-        {
-            requireTrader();
-            requireTime(startNs, "appends are not answered");
-            Thread.sleep(LOOK_MS);
-        }
-
+        await("appends are not answered", history::isAtRest);
         history.wish(History.Wish.END);
-        if (!trader.awaitEnd(TimeUnit.NANOSECONDS.toMillis(TIMEOUT_NS)))
-        {
-            throw new RunException(ExitCodes.INTERNAL, "the trading process does not end");
-        }
-
-        if (ExitCodes.OK != trader.exitCode())
-        {
-            throw processes.ended(trader);
-        }
-
+        processes.awaitDone(trader, TimeUnit.NANOSECONDS.toMillis(TIMEOUT_NS));
         ring.stop();
         final Violations violations = audit(ring.owner());
         violations.addAll(audit(ring.standby()));
@@ -262,9 +242,16 @@ final class FailoverRun implements AutoCloseable
         }
     }
 
-    private static void requireTime(final long startNs, final String trouble) throws RunException
+    /** Gives up when the trading process has ended, or can append no more. */
+    private void await(final String trouble, final BooleanSupplier condition) throws RunException, InterruptedException
     {
-        if (System.nanoTime() - startNs > TIMEOUT_NS)
+        final boolean isInTime = Until.holds(LOOK_MS, TIMEOUT_NS, () ->
+        {
+            requireTrader();
+
+            return condition.getAsBoolean();
+        });
+        if (!isInTime)
         {
             throw new RunException(
                 ExitCodes.NOT_DURABLE, trouble + ", for " + TimeUnit.NANOSECONDS.toSeconds(TIMEOUT_NS) + " s");

@@ -153,11 +153,7 @@ public final class Readers implements AutoCloseable
 
     private ReadResult result() throws RunException, IOException, InterruptedException
     {
-        if (!child.awaitEnd(END_MS_MAX) || 0 != child.exitCode())
-        {
-            throw child.isAlive() ? new RunException(ExitCodes.CORRUPTION, "the readers do not end") : processes.ended(child);
-        }
-
+        processes.awaitDone(child, END_MS_MAX);
         final ReadResult result = BenchJson.read(out, ReadResult.class);
         if (0 == result.frames())
         {

@@ -96,7 +96,8 @@ public final class JournalReplay
                 result.set(line);
             }
         });
-        if (!child.awaitEnd(TIMEOUT_MS) || 0 != child.exitCode() || null == result.get())
+        processes.awaitDone(child, TIMEOUT_MS);
+        if (null == result.get())
         {
             throw processes.ended(child);
         }

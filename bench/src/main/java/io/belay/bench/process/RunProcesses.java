@@ -105,7 +105,6 @@ public final class RunProcesses implements AutoCloseable
         final String readyPrefix,
         final Consumer<String> listener) throws RunException
     {
-
         final List<String> arguments = new ArrayList<>(List.of("child"));
         arguments.addAll(guardOptions);
         arguments.add("--");
@@ -165,6 +164,26 @@ public final class RunProcesses implements AutoCloseable
 
             throw new RunException(ExitCodes.NOT_DURABLE, child.name() + " is not ready after " +
                 READY_TIMEOUT_MS / 1000 + " s; see " + directories.log(child.name()));
+        }
+    }
+
+    /**
+     * Waits until a process has done its work.
+     *
+     * @param child     to wait for.
+     * @param timeoutMs from now on.
+     * @throws RunException when it does not end in time, or has failed.
+     */
+    public void awaitDone(final ChildProcess child, final long timeoutMs) throws RunException, InterruptedException
+    {
+        if (!child.awaitEnd(timeoutMs))
+        {
+            throw new RunException(ExitCodes.INTERNAL, child.name() + " does not end; see " + directories.log(child.name()));
+        }
+
+        if (ExitCodes.OK != child.exitCode())
+        {
+            throw ended(child);
         }
     }
 
