@@ -8,6 +8,7 @@ import java.util.concurrent.Callable;
 
 import io.belay.bench.load.LoadException;
 import io.belay.bench.load.LoadProcess;
+import io.belay.bench.process.Until;
 import io.belay.bench.result.BenchJson;
 import io.belay.driver.TimerSlack;
 import io.belay.node.cli.ExitCodes;
@@ -27,6 +28,8 @@ import picocli.CommandLine.Spec;
     description = "Follows a market of a run of belay bench, which writes its configuration.")
 public final class ReadCommand implements SubCommand, Callable<Integer>
 {
+    private static final long LOOK_MS = 2;
+
     @Parameters(paramLabel = "FILE", description = "What to read, as JSON.")
     private Path file;
 
@@ -60,9 +63,10 @@ public final class ReadCommand implements SubCommand, Callable<Integer>
             readers.add(new TimedReader(told, times, 0 == i && 0 == told.lastTxid(), i >= told.live()));
         }
 
-        readers.forEach(TimedReader::start);
         spec.commandLine().getOut().println(LoadProcess.READY + " readers pid=" + ProcessHandle.current().pid());
         spec.commandLine().getOut().flush();
+        Until.holds(LOOK_MS, () -> times.hasBegun() || times.hasEnded());
+        readers.forEach(TimedReader::start);
         for (final TimedReader each : readers)
         {
             each.join();

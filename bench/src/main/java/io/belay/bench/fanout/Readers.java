@@ -36,13 +36,23 @@ public final class Readers implements AutoCloseable
     {
     }
 
-    private Readers(
+    /**
+     * Starts a process with readers, and waits until it is there. They connect once they are told to {@link #begin}.
+     *
+     * @param processes   that theirs is added to.
+     * @param directories of the run.
+     * @param market      that they read.
+     * @param live        how many take each frame at once.
+     * @param stopped     how many more take some frames, and then poll no more.
+     * @param lastTxid    up to which they read, from the first frame on; 0 to follow what is committed.
+     */
+    public Readers(
         final RunProcesses processes,
         final RunDirectories directories,
         final String market,
         final int live,
         final int stopped,
-        final long lastTxid) throws RunException, IOException
+        final long lastTxid) throws RunException, IOException, InterruptedException
     {
         this.processes = processes;
         committedFile = directories.shared().resolve("committed-times");
@@ -55,63 +65,7 @@ public final class Readers implements AutoCloseable
             readFile.toString(), out.toString()), file);
         child = processes.start(
             "readers", List.of("bench-read", file.toString()), LoadProcess.READY, RunProcesses.IGNORE);
-    }
-
-    /**
-     * Starts a process with readers, and waits until it is there. They follow what is committed once they are told to
-     * {@link #begin}.
-     *
-     * @param processes   that theirs is added to.
-     * @param directories of the run.
-     * @param market      that they follow.
-     * @param live        how many take each frame at once.
-     * @param stopped     how many more take some frames, and then poll no more.
-     * @return the readers; closed by the caller.
-     * @throws RunException         when they do not come up.
-     * @throws IOException          when a file cannot be written.
-     * @throws InterruptedException when this thread is told to stop.
-     */
-    public static Readers follow(
-        final RunProcesses processes,
-        final RunDirectories directories,
-        final String market,
-        final int live,
-        final int stopped) throws RunException, IOException, InterruptedException
-    {
-        final Readers readers = new Readers(processes, directories, market, live, stopped, 0);
-        processes.awaitReady(readers.child);
-
-        return readers;
-    }
-
-    /**
-     * Lets one reader read all that there is.
-     *
-     * @param processes   that its own is added to.
-     * @param directories of the run.
-     * @param market      that it reads.
-     * @param lastTxid    of the last frame there.
-     * @return frames a second.
-     * @throws RunException         when it fails.
-     * @throws IOException          when a file cannot be written or read.
-     * @throws InterruptedException when this thread is told to stop.
-     */
-    public static double catchUp(
-        final RunProcesses processes, final RunDirectories directories, final String market, final long lastTxid)
-        throws RunException, IOException, InterruptedException
-    {
-        if (0 == lastTxid)
-        {
-            throw new RunException(ExitCodes.CORRUPTION, "there is nothing to catch up with: " + market + " has no frame");
-        }
-
-        try (Readers readers = new Readers(processes, directories, market, 1, 0, lastTxid))
-        {
-            readers.begin();
-            final ReadResult result = readers.result();
-
-            return result.frames() * 1e9 / result.timeNs();
-        }
+        processes.awaitReady(child);
     }
 
     /**
@@ -151,7 +105,8 @@ public final class Readers implements AutoCloseable
         return new Found(result(), committed.until(read));
     }
 
-    private ReadResult result() throws RunException, IOException, InterruptedException
+    /** Waits until they have ended by themselves. */
+    public ReadResult result() throws RunException, IOException, InterruptedException
     {
         processes.awaitDone(child, END_MS_MAX);
         final ReadResult result = BenchJson.read(out, ReadResult.class);

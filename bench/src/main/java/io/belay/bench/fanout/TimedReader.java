@@ -15,7 +15,6 @@ final class TimedReader implements Runnable
 {
     private static final int BATCH = 256;
     private static final long WAIT_NS = 50_000_000;
-    private static final long LOOK_NS = 2_000_000;
 
     private final Thread thread = new Thread(this, "reader");
     private final FrameHandler handler = this::onFrame;
@@ -33,7 +32,7 @@ final class TimedReader implements Runnable
 
     /**
      * @param spec       of all readers.
-     * @param times      that say when to begin, and when to end.
+     * @param times      that say when to end.
      * @param isNoting   whether this one notes them.
      * @param isStopping whether it polls no more once it has got a frame.
      */
@@ -64,11 +63,6 @@ final class TimedReader implements Runnable
     @Override
     public void run()
     {
-        while (!times.hasBegun() && !times.hasEnded())
-        {
-            LockSupport.parkNanos(LOOK_NS);
-        }
-
         final BelayReader.Context context = new BelayReader.Context()
             .aeronDirectoryName(spec.aeronDirectory())
             .node(spec.node())

@@ -10,6 +10,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
+import io.belay.bench.fanout.ReadResult;
 import io.belay.bench.fanout.Readers;
 import io.belay.bench.load.ChildResult;
 import io.belay.bench.load.ChildSpec;
@@ -23,6 +24,7 @@ import io.belay.bench.process.RunProcesses;
 import io.belay.bench.result.BenchFile;
 import io.belay.bench.result.BenchJson;
 import io.belay.node.NodeStatus;
+import io.belay.node.cli.ExitCodes;
 
 /**
  * A media driver, an owner and a standby on this machine, as separate processes with an empty journal each.
@@ -143,7 +145,7 @@ public final class BelaySystem
      */
     public Readers follow(final int live, final int stopped) throws RunException, IOException, InterruptedException
     {
-        return Readers.follow(processes, directories, marketName(0), live, stopped);
+        return new Readers(processes, directories, marketName(0), live, stopped, 0);
     }
 
     /**
@@ -160,8 +162,18 @@ public final class BelaySystem
         final long lastTxid = site.markets(NodeFile.OWNER).stream()
             .filter((market) -> marketName(0).equals(market.name()))
             .mapToLong(NodeStatus.Market::committedTxid).findFirst().orElse(0);
+        if (0 == lastTxid)
+        {
+            throw new RunException(ExitCodes.CORRUPTION, "there is nothing to catch up with: " + marketName(0) + " has no frame");
+        }
 
-        return Readers.catchUp(processes, directories, marketName(0), Math.min(most, lastTxid));
+        try (Readers readers = new Readers(processes, directories, marketName(0), 1, 0, Math.min(most, lastTxid)))
+        {
+            readers.begin();
+            final ReadResult result = readers.result();
+
+            return result.frames() * 1e9 / result.timeNs();
+        }
     }
 
     /**
