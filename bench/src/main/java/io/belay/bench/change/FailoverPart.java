@@ -1,13 +1,17 @@
 package io.belay.bench.change;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 
 import io.belay.bench.audit.Violations;
 import io.belay.bench.audit.Violations.Kind;
+import io.belay.bench.compare.ProcessContender;
 import io.belay.bench.floor.PeerCommand;
 import io.belay.bench.load.ChildResult;
 import io.belay.bench.load.LoadException;
+import io.belay.bench.process.JavaCommand;
 import io.belay.bench.process.RunException;
 import io.belay.bench.result.ChangeGoals;
 import io.belay.bench.run.Duration;
@@ -29,6 +33,9 @@ final class FailoverPart
     private static final int SECONDS_EACH = 60;
     /** A failover takes some seconds, with the return of the node. */
     private static final int SHOWN_EVERY = 10;
+    private static final long CLUSTER_FAILOVER_MS_MAX = 90_000;
+    /** The setting in which Aeron Cluster says why it has fewer failovers than were asked for. */
+    private static final String ENDED_EARLY = "ended early";
     private static final double NS_PER_MS = 1e6;
 
     @Option(names = "--failovers", paramLabel = "N", defaultValue = "20",
@@ -173,8 +180,7 @@ final class FailoverPart
         final ChangeFigures figures = new ChangeFigures(found);
         try
         {
-            final ChildResult result =
-                ClusterFailovers.run(PeerCommand.jar(), found.directory().resolve("aeron-cluster"), count, RATE);
+            final ChildResult result = cluster().run(1, found.directory().resolve("aeron-cluster"));
             final Histogram gaps = ChangeFigures.newTimes();
             result.figures().forEach((each) -> gaps.recordValue((long)(each.value() * NS_PER_MS)));
             figures.times(ChangeGoals.CLUSTER,
@@ -182,12 +188,22 @@ final class FailoverPart
             found.describe(ChangeGoals.CLUSTER, result.settings());
             if (result.figures().size() < count)
             {
-                figures.line("  it broke then: " + result.settings().get(ClusterFailovers.ENDED_EARLY));
+                figures.line("  it broke then: " + result.settings().get(ENDED_EARLY));
             }
         }
         catch (final LoadException | RunException ex)
         {
             figures.line("Aeron Cluster is left out: " + ex.getMessage());
         }
+    }
+
+    /** It loses its leader as a market loses its owner, with the flags of Belay's own processes: a figure for each failover. */
+    private ProcessContender cluster()
+    {
+        final JavaCommand java = JavaCommand.ofThisProcess().with(List.of(), PeerCommand.jar().toString());
+
+        return new ProcessContender(ChangeGoals.CLUSTER, ChangeGoals.CLUSTER, true,
+            Map.of("failovers", Integer.toString(count), "rate", Integer.toString(RATE)), List.of(),
+            count * CLUSTER_FAILOVER_MS_MAX, (file) -> java.with(List.of(file.toString())));
     }
 }

@@ -140,7 +140,7 @@ record Contenders(BelaySettings settings, List<Integer> sizes, List<Integer> inF
     {
         final JavaCommand java = JavaCommand.ofThisProcess();
 
-        return new ProcessContender(name, system, isOnDisk, options, plans,
+        return new ProcessContender(name, system, isOnDisk, options, plans, 0,
             (file) -> java.running(FloorMain.class, List.of(file.toString())));
     }
 
@@ -149,6 +149,6 @@ record Contenders(BelaySettings settings, List<Integer> sizes, List<Integer> inF
         final Path jar = PeerCommand.jar();
 
         return new ProcessContender(
-            name, name, true, Map.of(), loops(sizes.get(0), WARMUP_NS), (file) -> PeerCommand.of(jar, name, file));
+            name, name, true, Map.of(), loops(sizes.get(0), WARMUP_NS), 0, (file) -> PeerCommand.of(jar, name, file));
     }
 }

@@ -28,14 +28,16 @@ import org.agrona.IoUtil;
  * @param isOnDisk    whether it needs a directory on the disk.
  * @param options     of the system.
  * @param plans       of the load.
+ * @param moreMs      that it may take beyond its start and its plans.
  * @param command     that runs it, given the file with the specification.
  */
-record ProcessContender(
+public record ProcessContender(
     String name,
     String system,
     boolean isOnDisk,
     Map<String, String> options,
     List<LoadPlan> plans,
+    long moreMs,
     Function<Path, List<String>> command) implements Contender
 {
     private static final long START_MS_MAX = 150_000;
@@ -63,10 +65,14 @@ record ProcessContender(
                 processes.startOther(name, command.apply(file), LoadProcess.READY, RunProcesses.IGNORE);
             if (!child.awaitEnd(timeoutMs()) || 0 != child.exitCode())
             {
-                throw failed(child, directories.log(name));
+                throw new RunException(ExitCodes.PRECONDITION, name + " could not be measured: " + child.failure() +
+                    "; all that it said is in " + directories.log(name));
             }
 
-            return renamed(BenchJson.read(out, ChildResult.class));
+            final ChildResult result = BenchJson.read(out, ChildResult.class);
+
+            return new ChildResult(
+                result.settings(), result.measurements().stream().map((each) -> each.as(name, round)).toList(), result.figures());
         }
         finally
         {
@@ -83,20 +89,6 @@ record ProcessContender(
 
     private long timeoutMs()
     {
-        return START_MS_MAX + plans.stream().mapToLong((plan) -> plan.warmupNs() + plan.windowNs()).sum() / 1_000_000;
-    }
-
-    private RunException failed(final ChildProcess child, final Path log)
-    {
-        return new RunException(ExitCodes.PRECONDITION, name + " could not be measured: " + child.failure() +
-            "; all that it said is in " + log);
-    }
-
-    private ChildResult renamed(final ChildResult result)
-    {
-        return new ChildResult(
-            result.settings(),
-            result.measurements().stream().map((each) -> each.as(name, each.round())).toList(),
-            result.figures());
+        return START_MS_MAX + moreMs + plans.stream().mapToLong((plan) -> plan.warmupNs() + plan.windowNs()).sum() / 1_000_000;
     }
 }
