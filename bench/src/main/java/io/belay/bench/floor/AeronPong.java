@@ -10,8 +10,8 @@ import io.aeron.logbuffer.BufferClaim;
 import io.aeron.logbuffer.ControlledFragmentHandler;
 import io.aeron.logbuffer.Header;
 import io.belay.bench.load.Idles;
+import io.belay.bench.load.LoadProcess;
 import io.belay.bench.process.ParentGuard;
-import io.belay.driver.TimerSlack;
 import io.belay.wake.Sleeper;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.IdleStrategy;
@@ -23,8 +23,6 @@ import org.agrona.concurrent.IdleStrategy;
  */
 public final class AeronPong implements ControlledFragmentHandler
 {
-    static final String READY = "READY";
-
     private static final int FRAGMENT_LIMIT = 256;
 
     private final BufferClaim claim = new BufferClaim();
@@ -45,17 +43,15 @@ public final class AeronPong implements ControlledFragmentHandler
      * @param args directory of the driver, {@code udp} or {@code ipc}, MTU and term length in bytes, idle strategy,
      *             endpoint to answer to.
      */
-    public static void main(final String[] args)
+    public static void main(final String[] args) throws InterruptedException
     {
-        ChildMain.orFail(() -> listen(args));
+        ChildMain.run((parent) -> listen(args, parent));
     }
 
-    private static void listen(final String[] args)
+    private static void listen(final String[] args, final ParentGuard parent)
     {
-        TimerSlack.setNs(1);
         final EchoChannels channels =
             new EchoChannels("udp".equals(args[1]), Integer.parseInt(args[2]), Integer.parseInt(args[3]));
-        final ParentGuard parent = new ParentGuard();
         try (EchoWaiting waiting = EchoWaiting.NAME.equals(args[4]) ?
             new EchoWaiting(Sleeper.ofAgent(Path.of(args[0]))) : null;
             Aeron aeron = Aeron.connect(new Aeron.Context().aeronDirectoryName(args[0]));
@@ -64,8 +60,7 @@ public final class AeronPong implements ControlledFragmentHandler
             ExclusivePublication publication =
                 aeron.addExclusivePublication(channels.to(args[5]), EchoChannels.PONG_STREAM_ID))
         {
-            System.out.println(READY + " " + channels.endpoint(subscription));
-            System.out.flush();
+            LoadProcess.say(LoadProcess.READY + " " + channels.endpoint(subscription), System.out);
             parent.watch();
             final AeronPong pong = new AeronPong(publication, waiting);
             final IdleStrategy idle = null == waiting ? Idles.of(args[4]) : waiting.idle();

@@ -22,6 +22,7 @@ import io.belay.bench.fanout.FrameTimes;
 import io.belay.bench.load.AnswerListener;
 import io.belay.bench.load.LoadException;
 import io.belay.bench.load.LoadPlan;
+import io.belay.bench.load.LoadProcess;
 import io.belay.bench.load.Target;
 import io.belay.bench.process.ChildProcess;
 import io.belay.bench.result.BenchFile.Figure;
@@ -168,7 +169,7 @@ public final class AeronRecording implements Target
             Long.toString(RecordingPos.getRecordingId(aeron.countersReader(), counterId)),
             Integer.toString(counterId),
             Long.toString(lastId)));
-        child.await(RecordingReader.READY, TIMEOUT_NS);
+        child.await(LoadProcess.READY, TIMEOUT_NS);
 
         return child;
     }

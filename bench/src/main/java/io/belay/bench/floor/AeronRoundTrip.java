@@ -15,6 +15,7 @@ import io.aeron.logbuffer.FragmentHandler;
 import io.aeron.logbuffer.Header;
 import io.belay.bench.load.AnswerListener;
 import io.belay.bench.load.LoadException;
+import io.belay.bench.load.LoadProcess;
 import io.belay.bench.load.Target;
 import io.belay.bench.process.ChildProcess;
 import io.belay.wake.Sleeper;
@@ -120,7 +121,7 @@ public final class AeronRoundTrip implements Target, FragmentHandler
                 Integer.toString(channels.termBytes()),
                 idle,
                 channels.endpoint(subscription)));
-            final String endpoint = pong.await(AeronPong.READY, CONNECT_TIMEOUT_NS);
+            final String endpoint = pong.await(LoadProcess.READY, CONNECT_TIMEOUT_NS);
             publication = aeron.addExclusivePublication(channels.to(endpoint), EchoChannels.PING_STREAM_ID);
             if (null != waiting)
             {

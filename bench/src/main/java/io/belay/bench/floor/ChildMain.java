@@ -6,8 +6,11 @@ import java.nio.file.Path;
 import io.belay.bench.load.ChildSpec;
 import io.belay.bench.load.LoadException;
 import io.belay.bench.load.LoadPlan;
+import io.belay.bench.load.LoadProcess;
 import io.belay.bench.process.ChildProcess;
 import io.belay.bench.process.ParentGuard;
+import io.belay.bench.result.BenchJson;
+import io.belay.driver.TimerSlack;
 
 /**
  * What the processes that load one system have in common: they end with their parent, and say in one line why they
@@ -18,23 +21,11 @@ public final class ChildMain
     private static final int EXIT_USAGE = 2;
     private static final int EXIT_PRECONDITION = 6;
 
-    /** The work of a process. */
+    /** The work of a process, given a {@code T}. It throws a {@link LoadException} when its system breaks. */
     @FunctionalInterface
-    public interface Work
+    public interface Work<T>
     {
-        /**
-         * @param file with the {@link ChildSpec}.
-         * @throws IOException   when the file cannot be read or the results cannot be written.
-         * @throws LoadException when the system does not come up or breaks.
-         */
-        void run(Path file) throws IOException;
-    }
-
-    /** What a process does. */
-    @FunctionalInterface
-    interface Task
-    {
-        void run() throws IOException;
+        void run(T given) throws IOException, InterruptedException;
     }
 
     private ChildMain()
@@ -47,15 +38,32 @@ public final class ChildMain
      * @param args file with the {@link ChildSpec}.
      * @param work to be done.
      */
-    public static void run(final String[] args, final Work work)
+    public static void run(final String[] args, final Work<ChildSpec> work) throws InterruptedException
     {
         if (1 != args.length)
         {
             fail(EXIT_USAGE, "one argument is needed: the file that says what to load");
         }
 
-        new ParentGuard().watch();
-        orFail(() -> work.run(Path.of(args[0])));
+        run((parent) ->
+        {
+            parent.watch();
+            work.run(BenchJson.read(Path.of(args[0]), ChildSpec.class));
+        });
+    }
+
+    /** Runs work that lets the guard watch when it has heard all it needs. Then this process ends, with a line if that failed. */
+    static void run(final Work<ParentGuard> work) throws InterruptedException
+    {
+        TimerSlack.setNs(1);
+        try
+        {
+            work.run(new ParentGuard());
+        }
+        catch (final IOException | LoadException ex)
+        {
+            fail(EXIT_PRECONDITION, ex.getMessage());
+        }
 
         // Threads of the system's own that are no daemons must not keep the process.
         System.exit(0);
@@ -78,23 +86,9 @@ public final class ChildMain
         return (int)lengths[0];
     }
 
-    /** Runs a task, or ends this process with a line that says why it failed. */
-    static void orFail(final Task task)
-    {
-        try
-        {
-            task.run();
-        }
-        catch (final IOException | LoadException ex)
-        {
-            fail(EXIT_PRECONDITION, ex.getMessage());
-        }
-    }
-
     private static void fail(final int exitCode, final String reason)
     {
-        System.out.println(ChildProcess.FAILED + reason);
-        System.out.flush();
+        LoadProcess.say(ChildProcess.FAILED + reason, System.out);
         System.exit(exitCode);
     }
 }

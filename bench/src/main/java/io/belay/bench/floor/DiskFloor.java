@@ -7,6 +7,7 @@ import java.util.concurrent.TimeUnit;
 
 import io.belay.bench.load.LoadException;
 import io.belay.bench.load.LoadPlan;
+import io.belay.bench.load.LoadProcess;
 import io.belay.bench.process.ChildProcess;
 import io.belay.bench.result.HistogramText;
 import org.HdrHistogram.Histogram;
@@ -54,7 +55,7 @@ public record DiskFloor(List<Histogram> writers, Histogram latencies, long windo
             }
             for (final ChildProcess writer : writers)
             {
-                writer.await(DiskWriter.READY, READY_TIMEOUT_NS);
+                writer.await(LoadProcess.READY, READY_TIMEOUT_NS);
             }
 
             return run(writers, plans);
@@ -84,7 +85,7 @@ public record DiskFloor(List<Histogram> writers, Histogram latencies, long windo
         final List<String[]> answers = new ArrayList<>();
         for (final ChildProcess writer : writers)
         {
-            answers.add(writer.await(DiskWriter.DONE, timeoutNs).strip().split(" ", -1));
+            answers.add(writer.await(LoadProcess.DONE, timeoutNs).strip().split(" ", -1));
         }
 
         final List<DiskFloor> floors = new ArrayList<>();

@@ -5,9 +5,9 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
 import io.belay.bench.load.LoadException;
+import io.belay.bench.load.LoadProcess;
 import io.belay.bench.process.ParentGuard;
 import io.belay.bench.result.HistogramText;
-import io.belay.driver.TimerSlack;
 import org.HdrHistogram.Histogram;
 
 /**
@@ -23,9 +23,7 @@ import org.HdrHistogram.Histogram;
  */
 public final class DiskWriter
 {
-    static final String READY = "READY";
     static final String RUN = "RUN";
-    static final String DONE = "DONE";
     static final int WORDS_PER_LOAD = 3;
 
     private DiskWriter()
@@ -35,18 +33,16 @@ public final class DiskWriter
     /**
      * @param args path of the file, its length and that of a record in bytes.
      */
-    public static void main(final String[] args)
+    public static void main(final String[] args) throws InterruptedException
     {
-        ChildMain.orFail(() -> serve(args));
+        ChildMain.run((parent) -> serve(args, parent));
     }
 
-    private static void serve(final String[] args) throws IOException
+    private static void serve(final String[] args, final ParentGuard parent) throws IOException
     {
-        TimerSlack.setNs(1);
-        final ParentGuard parent = new ParentGuard();
         try (PreparedFile file = PreparedFile.create(Path.of(args[0]), Long.parseLong(args[1])))
         {
-            say(READY);
+            LoadProcess.say(LoadProcess.READY, System.out);
             final String[] run = parent.line().split(" ", -1);
             parent.watch();
             long startNs = Long.parseLong(run[1]);
@@ -56,7 +52,7 @@ public final class DiskWriter
             }
 
             final ByteBuffer record = ByteBuffer.allocateDirect(Integer.parseInt(args[2]));
-            final StringBuilder done = new StringBuilder(DONE);
+            final StringBuilder done = new StringBuilder(LoadProcess.DONE);
             for (int i = 2; i < run.length; i += WORDS_PER_LOAD)
             {
                 final long windowStartNs = startNs + Long.parseLong(run[i]);
@@ -68,7 +64,7 @@ public final class DiskWriter
                 done.append(' ').append(latencies.getTotalCount()).append(' ').append(HistogramText.of(latencies));
                 startNs = windowEndNs;
             }
-            say(done.toString());
+            LoadProcess.say(done.toString(), System.out);
         }
     }
 
@@ -136,11 +132,5 @@ public final class DiskWriter
         }
 
         return latencies;
-    }
-
-    private static void say(final String line)
-    {
-        System.out.println(line);
-        System.out.flush();
     }
 }

@@ -18,7 +18,6 @@ import io.belay.bench.load.Target;
 import io.belay.bench.result.BenchJson;
 import io.belay.bench.result.Load;
 import io.belay.bench.result.Measurement;
-import io.belay.driver.TimerSlack;
 import org.HdrHistogram.Histogram;
 
 /**
@@ -47,22 +46,20 @@ public final class FloorMain
     /**
      * @param args file with a {@link ChildSpec}.
      */
-    public static void main(final String[] args)
+    public static void main(final String[] args) throws InterruptedException
     {
         ChildMain.run(args, FloorMain::run);
     }
 
-    private static void run(final Path file) throws IOException
+    private static void run(final ChildSpec spec) throws IOException, InterruptedException
     {
-        TimerSlack.setNs(1);
-        final ChildSpec spec = BenchJson.read(file, ChildSpec.class);
         if (DISK.equals(spec.system()))
         {
             measureDisk(spec);
         }
         else
         {
-            LoadProcess.run(file, FloorMain::connect, System.out);
+            LoadProcess.run(spec, FloorMain::connect, System.out);
         }
     }
 
@@ -88,8 +85,7 @@ public final class FloorMain
         final long fileBytes = options.number("file.bytes", DISK_FILE_BYTES, 1 << 20, 1L << 40);
         options.requireAllKnown();
         final int bytes = ChildMain.requestBytes(spec);
-        System.out.println(LoadProcess.READY + " " + spec.system() + " pid=" + ProcessHandle.current().pid());
-        System.out.flush();
+        LoadProcess.sayReady(spec.system(), System.out);
         final String startedAt = Instant.now().toString();
         final List<LoadPlan> plans = spec.plans().stream().filter((plan) -> plan.windowNs() > 0).toList();
         final List<DiskFloor> floors = DiskFloor.measure(directory, fileBytes, bytes, plans);
@@ -103,8 +99,7 @@ public final class FloorMain
 
         BenchJson.write(
             new ChildResult(settings(floors.get(0), fileBytes), measurements, List.of()), Path.of(spec.out()));
-        System.out.println(LoadProcess.DONE + " " + spec.system());
-        System.out.flush();
+        LoadProcess.say(LoadProcess.DONE + " " + spec.system(), System.out);
     }
 
     private static Load loadOf(final LoadPlan plan)

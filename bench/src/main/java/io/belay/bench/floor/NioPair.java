@@ -16,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 
 import io.belay.bench.load.AnswerListener;
 import io.belay.bench.load.LoadException;
+import io.belay.bench.load.LoadProcess;
 import io.belay.bench.load.Target;
 import io.belay.bench.process.ChildProcess;
 import org.agrona.CloseHelper;
@@ -92,7 +93,7 @@ public final class NioPair implements Target
                 Long.toString(fileBytes),
                 Integer.toString(recordBytes)));
             file = PreparedFile.create(directory.resolve("pair-owner.dat"), fileBytes);
-            final int port = Integer.parseInt(standby.await(NioStandby.READY, READY_TIMEOUT_NS));
+            final int port = Integer.parseInt(standby.await(LoadProcess.READY, READY_TIMEOUT_NS));
             socket = SocketChannel.open(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
             socket.setOption(StandardSocketOptions.TCP_NODELAY, true);
             socket.configureBlocking(false);

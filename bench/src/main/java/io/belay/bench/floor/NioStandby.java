@@ -10,8 +10,8 @@ import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
 
 import io.belay.bench.load.LoadException;
+import io.belay.bench.load.LoadProcess;
 import io.belay.bench.process.ParentGuard;
-import io.belay.driver.TimerSlack;
 
 /**
  * The far process of the bare pair: writes what has arrived in one go, syncs it, and answers with how many records are
@@ -21,8 +21,6 @@ import io.belay.driver.TimerSlack;
  */
 public final class NioStandby
 {
-    static final String READY = "READY";
-
     private final SocketChannel socket;
     private final PreparedFile file;
     private final int recordBytes;
@@ -40,21 +38,18 @@ public final class NioStandby
     /**
      * @param args path of the file, its length and that of a record in bytes.
      */
-    public static void main(final String[] args)
+    public static void main(final String[] args) throws InterruptedException
     {
-        ChildMain.orFail(() -> listen(args));
+        ChildMain.run((parent) -> listen(args, parent));
     }
 
-    private static void listen(final String[] args) throws IOException
+    private static void listen(final String[] args, final ParentGuard parent) throws IOException
     {
-        TimerSlack.setNs(1);
-        final ParentGuard parent = new ParentGuard();
         try (PreparedFile file = PreparedFile.create(Path.of(args[0]), Long.parseLong(args[1]));
             ServerSocketChannel server = ServerSocketChannel.open())
         {
             server.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-            System.out.println(READY + " " + ((InetSocketAddress)server.getLocalAddress()).getPort());
-            System.out.flush();
+            LoadProcess.say(LoadProcess.READY + " " + ((InetSocketAddress)server.getLocalAddress()).getPort(), System.out);
             parent.watch();
             try (SocketChannel socket = server.accept())
             {

@@ -11,8 +11,8 @@ import io.aeron.logbuffer.ControlledFragmentHandler;
 import io.aeron.logbuffer.Header;
 import io.belay.bench.fanout.FrameTimes;
 import io.belay.bench.load.LoadException;
+import io.belay.bench.load.LoadProcess;
 import io.belay.bench.process.ParentGuard;
-import io.belay.driver.TimerSlack;
 import io.belay.wake.Sleeper;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.status.CountersReader;
@@ -23,7 +23,6 @@ import org.agrona.concurrent.status.CountersReader;
  */
 public final class RecordingReader implements ControlledFragmentHandler
 {
-    static final String READY = "READY";
     /** Begins the line that says in how many nanoseconds it has read all, from the first message on. */
     static final String TOOK = "TOOK";
 
@@ -53,16 +52,14 @@ public final class RecordingReader implements ControlledFragmentHandler
      * @param args directory of the driver, file for the times, id of the recording and of the counter of its position, last
      *             message to read from the first one on; 0 to follow what comes until no more times are wanted.
      */
-    public static void main(final String[] args)
+    public static void main(final String[] args) throws InterruptedException
     {
-        ChildMain.orFail(() -> read(args));
-        System.exit(0);
+        ChildMain.run((parent) -> read(args, parent));
     }
 
-    private static void read(final String[] args)
+    private static void read(final String[] args, final ParentGuard parent)
     {
-        TimerSlack.setNs(1);
-        new ParentGuard().watch();
+        parent.watch();
         final long lastId = Long.parseLong(args[4]);
         try (FrameTimes times = FrameTimes.open(Path.of(args[1]));
             EchoWaiting waiting = new EchoWaiting(Sleeper.ofAgent(Path.of(args[0])));
@@ -71,8 +68,7 @@ public final class RecordingReader implements ControlledFragmentHandler
                 .subscriberErrorHandler(RethrowingErrorHandler.INSTANCE)
                 .availableImageHandler(EchoWaiting.listener(waiting))))
         {
-            System.out.println(READY);
-            System.out.flush();
+            LoadProcess.say(LoadProcess.READY, System.out);
             while (!times.hasBegun())
             {
                 LockSupport.parkNanos(LOOK_NS);
@@ -91,8 +87,7 @@ public final class RecordingReader implements ControlledFragmentHandler
                 final RecordingReader reader =
                     new RecordingReader(times, aeron.countersReader(), Integer.parseInt(args[3]), lastId);
                 reader.follow(messages, waiting);
-                System.out.println(TOOK + " " + (System.nanoTime() - reader.firstNs));
-                System.out.flush();
+                LoadProcess.say(TOOK + " " + (System.nanoTime() - reader.firstNs), System.out);
             }
         }
     }

@@ -34,7 +34,7 @@ public final class LoadProcess
          * @throws IOException   when a file or a port refuses.
          * @throws LoadException when the system does not come up; with words.
          */
-        Target connect(ChildSpec spec, AnswerListener answers) throws IOException;
+        Target connect(ChildSpec spec, AnswerListener answers) throws IOException, InterruptedException;
     }
 
     private LoadProcess()
@@ -42,14 +42,14 @@ public final class LoadProcess
     }
 
     /**
-     * @param file      with the {@link ChildSpec}.
+     * @param spec      of the load.
      * @param connector of the system.
      * @param out       where READY and DONE are printed.
-     * @throws IOException when the file cannot be read or the results cannot be written.
+     * @throws IOException when the results cannot be written.
      */
-    public static void run(final Path file, final Connector connector, final PrintStream out) throws IOException
+    public static void run(final ChildSpec spec, final Connector connector, final PrintStream out)
+        throws IOException, InterruptedException
     {
-        final ChildSpec spec = BenchJson.read(file, ChildSpec.class);
         final LoadRun run = new LoadRun(
             spec.system(),
             spec.round(),
@@ -60,8 +60,7 @@ public final class LoadProcess
         try (Target target = connector.connect(spec, run))
         {
             run.target(target);
-            out.println(READY + " " + spec.system() + " pid=" + ProcessHandle.current().pid());
-            out.flush();
+            sayReady(spec.system(), out);
             final List<Measurement> measurements = new ArrayList<>();
             for (int i = 0; i < spec.plans().size(); i++)
             {
@@ -71,14 +70,25 @@ public final class LoadProcess
                     measurements.add(measurement);
                 }
 
-                out.println(PLAN + i);
-                out.flush();
+                say(PLAN + i, out);
             }
 
             BenchJson.write(new ChildResult(target.settings(), measurements, target.figures()), Path.of(spec.out()));
         }
 
-        out.println(DONE + " " + spec.system());
+        say(DONE + " " + spec.system(), out);
+    }
+
+    /** Says that a system is there. */
+    public static void sayReady(final String system, final PrintStream out)
+    {
+        say(READY + " " + system + " pid=" + ProcessHandle.current().pid(), out);
+    }
+
+    /** Says a line that the parent waits for. */
+    public static void say(final String line, final PrintStream out)
+    {
+        out.println(line);
         out.flush();
     }
 }

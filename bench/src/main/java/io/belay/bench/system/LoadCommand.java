@@ -1,12 +1,13 @@
 package io.belay.bench.system;
 
 import java.io.IOException;
-import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 
+import io.belay.bench.load.ChildSpec;
 import io.belay.bench.load.LoadException;
 import io.belay.bench.load.LoadProcess;
+import io.belay.bench.result.BenchJson;
 import io.belay.client.BelayException;
 import io.belay.driver.TimerSlack;
 import io.belay.node.cli.ExitCodes;
@@ -33,12 +34,12 @@ public final class LoadCommand implements SubCommand, Callable<Integer>
     private CommandSpec spec;
 
     @Override
-    public Integer call() throws IOException
+    public Integer call() throws IOException, InterruptedException
     {
         TimerSlack.setNs(1);
         try
         {
-            LoadProcess.run(file, BelayTarget::new, new PrintStream(System.out, true, java.nio.charset.StandardCharsets.UTF_8));
+            LoadProcess.run(BenchJson.read(file, ChildSpec.class), BelayTarget::new, System.out);
 
             return ExitCodes.OK;
         }

@@ -77,7 +77,7 @@ final class ClusterFailover implements EgressListener, AutoCloseable
      *             {@code memory.dir}, {@code room.bytes} that must be free on the disk.
      * @param out  where READY and DONE are printed.
      */
-    static void run(final ChildSpec spec, final PrintStream out) throws IOException
+    static void run(final ChildSpec spec, final PrintStream out) throws IOException, InterruptedException
     {
         final Options options = new Options(spec.options());
         final Path directory = options.path("dir");
@@ -91,8 +91,7 @@ final class ClusterFailover implements EgressListener, AutoCloseable
         try (ClusterFailover cluster = new ClusterFailover(directory, memoryDirectory, roomBytes, rate))
         {
             cluster.start();
-            out.println(LoadProcess.READY + " " + spec.system() + " pid=" + ProcessHandle.current().pid());
-            out.flush();
+            LoadProcess.sayReady(spec.system(), out);
             for (int i = 1; i <= count; i++)
             {
                 figures.add(new Figure(spec.system(), i, cluster.failOver() / NS_PER_MS, "ms",
@@ -110,8 +109,7 @@ final class ClusterFailover implements EgressListener, AutoCloseable
         }
 
         BenchJson.write(new ChildResult(settings, List.of(), figures), Path.of(spec.out()));
-        out.println(LoadProcess.DONE + " " + spec.system());
-        out.flush();
+        LoadProcess.say(LoadProcess.DONE + " " + spec.system(), out);
     }
 
     private static Map<String, String> settings(final long rate)
@@ -205,32 +203,19 @@ final class ClusterFailover implements EgressListener, AutoCloseable
     }
 
     /** Kills the leader, and answers the time between the answers of the two. The killed member comes back then. */
-    private long failOver()
+    private long failOver() throws InterruptedException
     {
         final long startNs = System.nanoTime();
         tradeUntil(() -> System.nanoTime() - startNs > SETTLE_NS, "");
         final int leader = client.leaderMemberId();
         final long oldTerm = answeredTerm;
-        kill(members[leader]);
+        members[leader].kill();
         tradeUntil(() -> answeredTerm != oldTerm, "nobody has answered since the leader was killed");
         final long gapNs = betweenLeadersNs;
         startMember(leader);
         tradeUntil(this::areAllIn, "member " + leader + " does not come back");
 
         return gapNs;
-    }
-
-    private static void kill(final ChildProcess member)
-    {
-        try
-        {
-            member.kill();
-        }
-        catch (final InterruptedException ex)
-        {
-            Thread.currentThread().interrupt();
-            throw new LoadException("interrupted", ex);
-        }
     }
 
     private void tradeUntil(final BooleanSupplier isDone, final String trouble)

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 
 import io.aeron.exceptions.AeronException;
+import io.belay.bench.load.LoadProcess;
 import io.belay.bench.process.ParentGuard;
 
 /**
@@ -52,8 +53,7 @@ final class ClusterMemberMain
                 Thread.sleep(LOOK_MS);
             }
 
-            System.out.println(READY);
-            System.out.flush();
+            LoadProcess.say(READY, System.out);
             new CountDownLatch(1).await();
         }
     }

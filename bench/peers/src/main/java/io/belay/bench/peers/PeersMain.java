@@ -12,9 +12,7 @@ import io.belay.bench.load.ChildSpec;
 import io.belay.bench.load.LoadException;
 import io.belay.bench.load.LoadProcess;
 import io.belay.bench.load.Target;
-import io.belay.bench.result.BenchJson;
 import io.belay.bench.result.ChangeGoals;
-import io.belay.driver.TimerSlack;
 
 /**
  * The process that runs and loads one peer. Which one, the {@link ChildSpec} says: {@code aeron-cluster-0},
@@ -35,19 +33,17 @@ public final class PeersMain
     /**
      * @param args file with a {@link ChildSpec}.
      */
-    public static void main(final String[] args)
+    public static void main(final String[] args) throws InterruptedException
     {
-        ChildMain.run(args, (file) ->
+        ChildMain.run(args, (spec) ->
         {
-            TimerSlack.setNs(1);
-            final ChildSpec spec = BenchJson.read(file, ChildSpec.class);
             if (ChangeGoals.CLUSTER.equals(spec.system()))
             {
                 ClusterFailover.run(spec, System.out);
             }
             else
             {
-                LoadProcess.run(file, PeersMain::connect, System.out);
+                LoadProcess.run(spec, PeersMain::connect, System.out);
             }
         });
     }

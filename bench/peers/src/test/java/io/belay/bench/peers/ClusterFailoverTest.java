@@ -50,7 +50,7 @@ class ClusterFailoverTest
     }
 
     @Test
-    void shouldMeasureEachLeaderThatIsKilledAndLeaveNothingBehind() throws IOException
+    void shouldMeasureEachLeaderThatIsKilledAndLeaveNothingBehind() throws Exception
     {
         run(2);
 
@@ -63,7 +63,7 @@ class ClusterFailoverTest
         assertEquals(0, count(memory));
     }
 
-    private void run(final int failovers) throws IOException
+    private void run(final int failovers) throws IOException, InterruptedException
     {
         ClusterFailover.run(new ChildSpec(ChangeGoals.CLUSTER, 1, "wait", Map.of(
             "dir", data.toString(), "memory.dir", memory.toString(), "room.bytes", "1",
