@@ -48,7 +48,7 @@ public final class AeronPong implements ControlledFragmentHandler
         ChildMain.run((parent) -> listen(args, parent));
     }
 
-    private static void listen(final String[] args, final ParentGuard parent)
+    private static void listen(final String[] args, final ParentGuard parent) throws InterruptedException
     {
         final EchoChannels channels =
             new EchoChannels("udp".equals(args[1]), Integer.parseInt(args[2]), Integer.parseInt(args[3]));

@@ -18,10 +18,10 @@ import io.belay.bench.load.LoadException;
 import io.belay.bench.load.LoadProcess;
 import io.belay.bench.load.Target;
 import io.belay.bench.process.ChildProcess;
+import io.belay.bench.process.Until;
 import io.belay.wake.Sleeper;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
-import org.agrona.concurrent.YieldingIdleStrategy;
 
 /**
  * What the transport alone gives: each message goes to another process and comes back, with no disk. The media driver
@@ -60,6 +60,7 @@ public final class AeronRoundTrip implements Target, FragmentHandler
 
     private AeronRoundTrip(
         final boolean isUdp, final Options options, final int messageBytes, final AnswerListener listener)
+        throws InterruptedException
     {
         this.messageBytes = messageBytes;
         this.listener = listener;
@@ -100,11 +101,12 @@ public final class AeronRoundTrip implements Target, FragmentHandler
      */
     public static AeronRoundTrip open(
         final boolean isUdp, final Options options, final int messageBytes, final AnswerListener listener)
+        throws InterruptedException
     {
         return new AeronRoundTrip(isUdp, options, messageBytes, listener);
     }
 
-    private void start()
+    private void start() throws InterruptedException
     {
         try
         {
@@ -128,27 +130,16 @@ public final class AeronRoundTrip implements Target, FragmentHandler
                 waiting.writes(publication);
             }
 
-            awaitConnected();
-        }
-        catch (final RuntimeException ex)
-        {
-            close();
-            throw ex;
-        }
-    }
-
-    private void awaitConnected()
-    {
-        final long deadlineNs = System.nanoTime() + CONNECT_TIMEOUT_NS;
-        while (!publication.isConnected() || !subscription.isConnected())
-        {
-            if (System.nanoTime() - deadlineNs > 0)
+            if (!Until.holds(1, CONNECT_TIMEOUT_NS, () -> publication.isConnected() && subscription.isConnected()))
             {
                 throw new LoadException("ping and pong have not met within " +
                     TimeUnit.NANOSECONDS.toSeconds(CONNECT_TIMEOUT_NS) + " s");
             }
-
-            YieldingIdleStrategy.INSTANCE.idle();
+        }
+        catch (final RuntimeException | InterruptedException ex)
+        {
+            close();
+            throw ex;
         }
     }
 

@@ -6,7 +6,7 @@ import io.aeron.ChannelUriStringBuilder;
 import io.aeron.CommonContext;
 import io.aeron.Subscription;
 import io.belay.bench.load.LoadException;
-import org.agrona.concurrent.YieldingIdleStrategy;
+import io.belay.bench.process.Until;
 
 /**
  * The channels of an echo.
@@ -41,27 +41,13 @@ record EchoChannels(boolean isUdp, int mtuBytes, int termBytes)
     }
 
     /** Where a subscription listens whose port the system has chosen; an empty text for shared memory. */
-    String endpoint(final Subscription subscription)
+    String endpoint(final Subscription subscription) throws InterruptedException
     {
-        if (!isUdp)
+        if (isUdp && !Until.holds(1, TIMEOUT_NS, () -> null != subscription.resolvedEndpoint()))
         {
-            return "";
+            throw new LoadException("the media driver bound no port for " + subscription.channel());
         }
 
-        final long deadlineNs = System.nanoTime() + TIMEOUT_NS;
-        while (true)
-        {
-            final String endpoint = subscription.resolvedEndpoint();
-            if (null != endpoint)
-            {
-                return endpoint;
-            }
-            if (System.nanoTime() - deadlineNs > 0)
-            {
-                throw new LoadException("the media driver bound no port for " + subscription.channel());
-            }
-
-            YieldingIdleStrategy.INSTANCE.idle();
-        }
+        return isUdp ? subscription.resolvedEndpoint() : "";
     }
 }

@@ -63,7 +63,7 @@ public final class FloorMain
         }
     }
 
-    static Target connect(final ChildSpec spec, final AnswerListener answers)
+    static Target connect(final ChildSpec spec, final AnswerListener answers) throws InterruptedException
     {
         final Options options = new Options(spec.options());
         final int bytes = ChildMain.requestBytes(spec);

@@ -1,7 +1,6 @@
 package io.belay.bench.floor;
 
 import java.nio.file.Path;
-import java.util.concurrent.locks.LockSupport;
 
 import io.aeron.Aeron;
 import io.aeron.CommonContext;
@@ -13,6 +12,7 @@ import io.belay.bench.fanout.FrameTimes;
 import io.belay.bench.load.LoadException;
 import io.belay.bench.load.LoadProcess;
 import io.belay.bench.process.ParentGuard;
+import io.belay.bench.process.Until;
 import io.belay.wake.Sleeper;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.status.CountersReader;
@@ -29,7 +29,7 @@ public final class RecordingReader implements ControlledFragmentHandler
     private static final int REPLAY_STREAM_ID = 1002;
     private static final int BATCH = 256;
     private static final long WAIT_NS = 50_000_000;
-    private static final long LOOK_NS = 2_000_000;
+    private static final long LOOK_MS = 2;
 
     private final FrameTimes times;
     private final CountersReader counters;
@@ -57,7 +57,7 @@ public final class RecordingReader implements ControlledFragmentHandler
         ChildMain.run((parent) -> read(args, parent));
     }
 
-    private static void read(final String[] args, final ParentGuard parent)
+    private static void read(final String[] args, final ParentGuard parent) throws InterruptedException
     {
         parent.watch();
         final long lastId = Long.parseLong(args[4]);
@@ -69,11 +69,7 @@ public final class RecordingReader implements ControlledFragmentHandler
                 .availableImageHandler(EchoWaiting.listener(waiting))))
         {
             LoadProcess.say(LoadProcess.READY, System.out);
-            while (!times.hasBegun())
-            {
-                LockSupport.parkNanos(LOOK_NS);
-            }
-
+            Until.holds(LOOK_MS, times::hasBegun);
             try (PersistentSubscription messages = PersistentSubscription.create(new PersistentSubscription.Context()
                 .aeron(aeron)
                 .aeronArchiveContext(AeronRecording.client())

@@ -53,7 +53,7 @@ class AeronRoundTripTest
 
     /** As {@code belay bench fanout} runs it: each side sleeps until the other one wakes it. */
     @Test
-    void shouldBringBackEachMessageWhenBothSidesSleep()
+    void shouldBringBackEachMessageWhenBothSidesSleep() throws InterruptedException
     {
         final Options options = new Options(
             Map.of("memory.dir", directory.toString(), "term.bytes", TERM_BYTES, "idle", "wait", "profile", "frugal"));
@@ -66,7 +66,7 @@ class AeronRoundTripTest
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void shouldBringBackEachMessageOnceAndInOrder(final boolean isUdp) throws IOException
+    void shouldBringBackEachMessageOnceAndInOrder(final boolean isUdp) throws IOException, InterruptedException
     {
         try (AeronRoundTrip echo = open(isUdp, 256))
         {
@@ -82,7 +82,7 @@ class AeronRoundTripTest
         }
     }
 
-    private AeronRoundTrip open(final boolean isUdp, final int messageBytes)
+    private AeronRoundTrip open(final boolean isUdp, final int messageBytes) throws InterruptedException
     {
         return AeronRoundTrip.open(
             isUdp,

@@ -8,6 +8,7 @@ import java.util.concurrent.CountDownLatch;
 import io.aeron.exceptions.AeronException;
 import io.belay.bench.load.LoadProcess;
 import io.belay.bench.process.ParentGuard;
+import io.belay.bench.process.Until;
 
 /**
  * One member of a cluster in a process of its own, so that it can be killed.
@@ -48,11 +49,7 @@ final class ClusterMemberMain
         try (ClusterMember member = ClusterMember.launch(
             layout, ClusterManner.FAILOVER, id, "member-" + id + "-" + args[6], ClusterMemberMain::onError))
         {
-            while (!member.isIn())
-            {
-                Thread.sleep(LOOK_MS);
-            }
-
+            Until.holds(LOOK_MS, member::isIn);
             LoadProcess.say(READY, System.out);
             new CountDownLatch(1).await();
         }
