@@ -69,7 +69,17 @@ public final class AeronRecording implements Target
     private long answered;
     private Throwable failure;
 
-    private AeronRecording(
+    /**
+     * Starts the driver, the archive and the process of a reader.
+     *
+     * @param round        of the run, from 1.
+     * @param options      {@code dir} on the disk, {@code room.bytes} that must be free there; {@code profile} of the driver,
+     *                     {@code memory.dir}; {@code idle} is {@code wait}: the reader waits as Belay's do.
+     * @param messageBytes of each message.
+     * @param listener     of the answers.
+     * @throws LoadException if it does not come up, with the reason.
+     */
+    public AeronRecording(
         final int round, final Options options, final int messageBytes, final AnswerListener listener)
     {
         this.round = round;
@@ -96,23 +106,6 @@ public final class AeronRecording implements Target
         settings.put("message", messageBytes + " bytes, claimed and written in place, through shared memory");
         settings.put("reader", "PersistentSubscription in a process of its own; takes a message when that is on disk");
         settings.put("media driver", driver.toString());
-    }
-
-    /**
-     * Starts the driver, the archive and the process of a reader.
-     *
-     * @param round        of the run, from 1.
-     * @param options      {@code dir} on the disk, {@code room.bytes} that must be free there; {@code profile} of the driver,
-     *                     {@code memory.dir}; {@code idle} is {@code wait}: the reader waits as Belay's do.
-     * @param messageBytes of each message.
-     * @param listener     of the answers.
-     * @return the archive, which records.
-     * @throws LoadException if it does not come up, with the reason.
-     */
-    public static AeronRecording open(
-        final int round, final Options options, final int messageBytes, final AnswerListener listener)
-    {
-        return new AeronRecording(round, options, messageBytes, listener);
     }
 
     private void start()

@@ -58,7 +58,18 @@ public final class AeronRoundTrip implements Target, FragmentHandler
         return AeronVersion.VERSION;
     }
 
-    private AeronRoundTrip(
+    /**
+     * Starts the driver and the far process, and connects.
+     *
+     * @param isUdp        over loopback; else through shared memory.
+     * @param options      {@code mtu.bytes}, {@code term.bytes}, {@code idle}
+     *                     of the far process, see {@link io.belay.bench.load.Idles}; with {@code wait}, through shared
+     *                     memory only, both sides wait as Belay does; {@code profile} of the driver, {@code memory.dir}.
+     * @param messageBytes of each message.
+     * @param listener     of the answers.
+     * @throws LoadException if it does not come up, with the reason.
+     */
+    public AeronRoundTrip(
         final boolean isUdp, final Options options, final int messageBytes, final AnswerListener listener)
         throws InterruptedException
     {
@@ -85,25 +96,6 @@ public final class AeronRoundTrip implements Target, FragmentHandler
         settings.put("idle strategy of pong", idle);
         settings.put("media driver", driver.toString());
         start();
-    }
-
-    /**
-     * Starts the driver and the far process, and connects.
-     *
-     * @param isUdp        over loopback; else through shared memory.
-     * @param options      {@code mtu.bytes}, {@code term.bytes}, {@code idle}
-     *                     of the far process, see {@link io.belay.bench.load.Idles}; with {@code wait}, through shared
-     *                     memory only, both sides wait as Belay does; {@code profile} of the driver, {@code memory.dir}.
-     * @param messageBytes of each message.
-     * @param listener     of the answers.
-     * @return the echo, ready.
-     * @throws LoadException if it does not come up, with the reason.
-     */
-    public static AeronRoundTrip open(
-        final boolean isUdp, final Options options, final int messageBytes, final AnswerListener listener)
-        throws InterruptedException
-    {
-        return new AeronRoundTrip(isUdp, options, messageBytes, listener);
     }
 
     private void start() throws InterruptedException

@@ -70,9 +70,9 @@ public final class FloorMain
 
         return switch (spec.system())
         {
-            case AERON_UDP, AERON_IPC -> AeronRoundTrip.open(spec.system().equals(AERON_UDP), options, bytes, answers);
-            case NIO_PAIR -> NioPair.open(options, bytes, answers);
-            case AERON_ARCHIVE -> AeronRecording.open(spec.round(), options, bytes, answers);
+            case AERON_UDP, AERON_IPC -> new AeronRoundTrip(spec.system().equals(AERON_UDP), options, bytes, answers);
+            case NIO_PAIR -> new NioPair(options, bytes, answers);
+            case AERON_ARCHIVE -> new AeronRecording(spec.round(), options, bytes, answers);
             default -> throw new LoadException("there is no floor '" + spec.system() + "': choose " +
                 String.join(", ", DISK, AERON_UDP, AERON_IPC, NIO_PAIR, AERON_ARCHIVE));
         };

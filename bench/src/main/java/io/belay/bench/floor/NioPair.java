@@ -48,7 +48,15 @@ public final class NioPair implements Target
     private long standbyDurable;
     private long answered;
 
-    private NioPair(final Options options, final int recordBytes, final AnswerListener listener)
+    /**
+     * Prepares both files, starts the far process and connects.
+     *
+     * @param options     {@code dir} on the disk, {@code file.bytes} of each file.
+     * @param recordBytes of each record.
+     * @param listener    of the answers.
+     * @throws LoadException if it does not come up, with the reason.
+     */
+    public NioPair(final Options options, final int recordBytes, final AnswerListener listener)
     {
         this.recordBytes = recordBytes;
         this.listener = listener;
@@ -67,20 +75,6 @@ public final class NioPair implements Target
         settings.put("network", "SocketChannel on loopback, TCP_NODELAY, direct buffers");
         settings.put("waiting", "standby blocks in read, owner until it has answered");
         start(directory, fileBytes);
-    }
-
-    /**
-     * Prepares both files, starts the far process and connects.
-     *
-     * @param options     {@code dir} on the disk, {@code file.bytes} of each file.
-     * @param recordBytes of each record.
-     * @param listener    of the answers.
-     * @return the pair, ready.
-     * @throws LoadException if it does not come up, with the reason.
-     */
-    public static NioPair open(final Options options, final int recordBytes, final AnswerListener listener)
-    {
-        return new NioPair(options, recordBytes, listener);
     }
 
     private void start(final Path directory, final long fileBytes)

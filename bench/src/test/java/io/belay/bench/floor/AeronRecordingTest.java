@@ -75,7 +75,7 @@ class AeronRecordingTest
             "dir", directory.toString(), "memory.dir", directory.toString(), "room.bytes", "1", "profile", "frugal"));
         options.putAll(more);
 
-        return AeronRecording.open(1, new Options(options), 256, load);
+        return new AeronRecording(1, new Options(options), 256, load);
     }
 
     private void assertRefuses(final String words, final String key, final String value)

@@ -40,7 +40,7 @@ class AeronRoundTripTest
     {
         final Options options = new Options(Map.of("profile", "fast"));
 
-        assertThrows(LoadException.class, () -> AeronRoundTrip.open(true, options, 256, load).close());
+        assertThrows(LoadException.class, () -> new AeronRoundTrip(true, options, 256, load).close());
     }
 
     @Test
@@ -48,7 +48,7 @@ class AeronRoundTripTest
     {
         final Options options = new Options(Map.of("idle", "wait"));
 
-        assertThrows(LoadException.class, () -> AeronRoundTrip.open(true, options, 256, load).close());
+        assertThrows(LoadException.class, () -> new AeronRoundTrip(true, options, 256, load).close());
     }
 
     /** As {@code belay bench fanout} runs it: each side sleeps until the other one wakes it. */
@@ -57,7 +57,7 @@ class AeronRoundTripTest
     {
         final Options options = new Options(
             Map.of("memory.dir", directory.toString(), "term.bytes", TERM_BYTES, "idle", "wait", "profile", "frugal"));
-        try (AeronRoundTrip echo = AeronRoundTrip.open(false, options, 256, load))
+        try (AeronRoundTrip echo = new AeronRoundTrip(false, options, 256, load))
         {
             assertEquals(List.of(), load.run(echo, 1_000, 1));
             assertEquals(List.of(), load.run(echo, 10_000, 64));
@@ -84,7 +84,7 @@ class AeronRoundTripTest
 
     private AeronRoundTrip open(final boolean isUdp, final int messageBytes) throws InterruptedException
     {
-        return AeronRoundTrip.open(
+        return new AeronRoundTrip(
             isUdp,
             new Options(Map.of("memory.dir", directory.toString(), "term.bytes", TERM_BYTES, "idle", "yield")),
             messageBytes,

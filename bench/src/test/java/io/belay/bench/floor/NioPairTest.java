@@ -49,7 +49,7 @@ class NioPairTest
             new Options(Map.of("dir", directory.toString(), "file.bytes", Long.toString(1L << 40)));
 
         final String message =
-            assertThrows(LoadException.class, () -> NioPair.open(options, 256, load).close()).getMessage();
+            assertThrows(LoadException.class, () -> new NioPair(options, 256, load).close()).getMessage();
 
         assertTrue(message.contains("MiB are needed"), message);
     }
@@ -81,7 +81,7 @@ class NioPairTest
 
     private NioPair open(final int recordBytes)
     {
-        return NioPair.open(
+        return new NioPair(
             new Options(Map.of("dir", directory.toString(), "file.bytes", FILE_BYTES)), recordBytes, load);
     }
 

@@ -54,7 +54,17 @@ public final class AeronClusterPeer implements Target, EgressListener
     private long refusedSinceNs;
     private boolean isRefused;
 
-    private AeronClusterPeer(
+    /**
+     * Starts the members and connects.
+     *
+     * @param syncLevel    of files: 0, 1 or 2.
+     * @param options      {@code dir} on the disk under test, {@code memory.dir}, {@code mtu.bytes},
+     *                     {@code room.bytes} that must be free on the disk.
+     * @param messageBytes of each message.
+     * @param listener     of the answers.
+     * @throws LoadException if it does not come up, with the reason.
+     */
+    public AeronClusterPeer(
         final int syncLevel, final Options options, final int messageBytes, final AnswerListener listener)
     {
         this.messageBytes = messageBytes;
@@ -90,23 +100,6 @@ public final class AeronClusterPeer implements Target, EgressListener
         }
     }
 
-    /**
-     * Starts the members and connects.
-     *
-     * @param syncLevel    of files: 0, 1 or 2.
-     * @param options      {@code dir} on the disk under test, {@code memory.dir}, {@code mtu.bytes},
-     *                     {@code room.bytes} that must be free on the disk.
-     * @param messageBytes of each message.
-     * @param listener     of the answers.
-     * @return the cluster with a client, ready.
-     * @throws LoadException if it does not come up, with the reason.
-     */
-    public static AeronClusterPeer open(
-        final int syncLevel, final Options options, final int messageBytes, final AnswerListener listener)
-    {
-        return new AeronClusterPeer(syncLevel, options, messageBytes, listener);
-    }
-
     private static Map<String, String> settings(final int syncLevel, final int mtuBytes, final int messageBytes)
     {
         final Map<String, String> settings = PeersMain.commonSettings("Aeron Cluster " + AeronVersion.VERSION);
@@ -128,7 +121,7 @@ public final class AeronClusterPeer implements Target, EgressListener
     {
         for (int i = 0; i < ClusterLayout.MEMBERS; i++)
         {
-            members.add(ClusterMember.launch(layout, ClusterManner.RATE, i, "member-" + i, this::onError));
+            members.add(new ClusterMember(layout, ClusterManner.RATE, i, "member-" + i, this::onError));
         }
 
         driver = MediaDriver.launch(ClusterMember.mediaDriver(layout, ClusterManner.RATE, "client", this::onError));

@@ -48,7 +48,15 @@ public final class BookKeeperPeer
     /** Written last, and read first: what is above holds for all that have ended. */
     private volatile long ended;
 
-    private BookKeeperPeer(final Options options, final int entryBytes, final AnswerListener listener)
+    /**
+     * Starts the bookies, connects, and makes the ledger.
+     *
+     * @param options    {@code dir} on the disk under test, {@code room.bytes} that must be free there.
+     * @param entryBytes of each entry.
+     * @param listener   of the answers.
+     * @throws LoadException if it does not come up, with the reason.
+     */
+    public BookKeeperPeer(final Options options, final int entryBytes, final AnswerListener listener)
     {
         this.entryBytes = entryBytes;
         this.listener = listener;
@@ -77,20 +85,6 @@ public final class BookKeeperPeer
             close();
             throw new LoadException("BookKeeper did not come up: " + ex, ex);
         }
-    }
-
-    /**
-     * Starts the bookies, connects, and makes the ledger.
-     *
-     * @param options    {@code dir} on the disk under test, {@code room.bytes} that must be free there.
-     * @param entryBytes of each entry.
-     * @param listener   of the answers.
-     * @return BookKeeper with a client, ready.
-     * @throws LoadException if it does not come up, with the reason.
-     */
-    public static BookKeeperPeer open(final Options options, final int entryBytes, final AnswerListener listener)
-    {
-        return new BookKeeperPeer(options, entryBytes, listener);
     }
 
     private static Map<String, String> settings(final int entryBytes)

@@ -27,7 +27,8 @@ final class ClusterMember implements AutoCloseable
     private final ClusteredMediaDriver driver;
     private final ClusteredServiceContainer container;
 
-    private ClusterMember(
+    /** Starts a member under a name that no other one has, nor the same one at an earlier start. */
+    ClusterMember(
         final ClusterLayout layout, final ClusterManner manner, final int id, final String who, final ErrorHandler errors)
     {
         this.layout = layout;
@@ -37,13 +38,6 @@ final class ClusterMember implements AutoCloseable
         this.errors = errors;
         driver = ClusteredMediaDriver.launch(mediaDriver(layout, manner, who, errors), archive(), consensusModule());
         container = service();
-    }
-
-    /** Starts a member under a name that no other one has, nor the same one at an earlier start. */
-    static ClusterMember launch(
-        final ClusterLayout layout, final ClusterManner manner, final int id, final String who, final ErrorHandler errors)
-    {
-        return new ClusterMember(layout, manner, id, who, errors);
     }
 
     /** A driver as the members' and the client's: one thread. */

@@ -46,7 +46,7 @@ final class ClusterMemberMain
             Arrays.stream(args[2].split(",")).map(Integer::valueOf).toList(),
             Integer.parseInt(args[3]), Integer.parseInt(args[4]));
         final int id = Integer.parseInt(args[5]);
-        try (ClusterMember member = ClusterMember.launch(
+        try (ClusterMember member = new ClusterMember(
             layout, ClusterManner.FAILOVER, id, "member-" + id + "-" + args[6], ClusterMemberMain::onError))
         {
             Until.holds(LOOK_MS, member::isIn);

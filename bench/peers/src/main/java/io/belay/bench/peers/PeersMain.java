@@ -56,10 +56,10 @@ public final class PeersMain
         return switch (spec.system())
         {
             case AERON_CLUSTER + "0", AERON_CLUSTER + "1", AERON_CLUSTER + "2" -> StartLimit.within(
-                "Aeron Cluster", START_TIMEOUT_NS, () -> AeronClusterPeer.open(
+                "Aeron Cluster", START_TIMEOUT_NS, () -> new AeronClusterPeer(
                     Integer.parseInt(spec.system().substring(AERON_CLUSTER.length())), options, bytes, answers));
             case BOOKKEEPER -> StartLimit.within(
-                "BookKeeper", START_TIMEOUT_NS, () -> BookKeeperPeer.open(options, bytes, answers));
+                "BookKeeper", START_TIMEOUT_NS, () -> new BookKeeperPeer(options, bytes, answers));
             default -> throw new LoadException("there is no peer '" + spec.system() + "': choose " +
                 String.join(", ", AERON_CLUSTER + 0, AERON_CLUSTER + 1, AERON_CLUSTER + 2, BOOKKEEPER));
         };

@@ -84,7 +84,7 @@ class AeronClusterPeerTest
 
     private AeronClusterPeer open(final int level)
     {
-        return AeronClusterPeer.open(
+        return new AeronClusterPeer(
             level,
             new Options(Map.of("dir", data.toString(), "memory.dir", memory.toString(), "room.bytes", "1")),
             256,
@@ -95,7 +95,7 @@ class AeronClusterPeerTest
     {
         final String message = assertThrows(
             LoadException.class,
-            () -> AeronClusterPeer.open(1, new Options(options), messageBytes, load).close()).getMessage();
+            () -> new AeronClusterPeer(1, new Options(options), messageBytes, load).close()).getMessage();
 
         assertTrue(message.contains(words), message);
     }

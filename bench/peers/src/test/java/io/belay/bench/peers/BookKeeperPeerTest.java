@@ -53,7 +53,7 @@ class BookKeeperPeerTest
     void shouldAnswerEachEntryOnceAndInOrderAndLeaveNothingBehind() throws IOException
     {
         final Options options = new Options(Map.of("dir", directory.toString(), "room.bytes", "1"));
-        try (BookKeeperPeer peer = BookKeeperPeer.open(options, 256, load))
+        try (BookKeeperPeer peer = new BookKeeperPeer(options, 256, load))
         {
             assertEquals(List.of(), load.run(peer, 20, 1));
             assertEquals(List.of(), load.run(peer, 10_000, 64), "more than the client's default throttle lets through");
@@ -69,7 +69,7 @@ class BookKeeperPeerTest
     {
         final String message = assertThrows(
             LoadException.class,
-            () -> BookKeeperPeer.open(new Options(options), entryBytes, load).close()).getMessage();
+            () -> new BookKeeperPeer(new Options(options), entryBytes, load).close()).getMessage();
 
         assertTrue(message.contains(words), message);
     }
