@@ -40,7 +40,7 @@ public final class AeronPong implements ControlledFragmentHandler
     }
 
     /**
-     * @param args directory of the driver, {@code udp} or {@code ipc}, MTU and term length in bytes, idle strategy,
+     * @param args directory of the driver, {@code udp} or {@code ipc}, term length in bytes, idle strategy,
      *             endpoint to answer to.
      */
     public static void main(final String[] args) throws InterruptedException
@@ -50,20 +50,19 @@ public final class AeronPong implements ControlledFragmentHandler
 
     private static void listen(final String[] args, final ParentGuard parent) throws InterruptedException
     {
-        final EchoChannels channels =
-            new EchoChannels("udp".equals(args[1]), Integer.parseInt(args[2]), Integer.parseInt(args[3]));
-        try (EchoWaiting waiting = EchoWaiting.NAME.equals(args[4]) ?
+        final EchoChannels channels = new EchoChannels("udp".equals(args[1]), Integer.parseInt(args[2]));
+        try (EchoWaiting waiting = EchoWaiting.NAME.equals(args[3]) ?
             new EchoWaiting(Sleeper.ofAgent(Path.of(args[0]))) : null;
             Aeron aeron = Aeron.connect(new Aeron.Context().aeronDirectoryName(args[0]));
             Subscription subscription = aeron.addSubscription(
                 channels.at(EchoChannels.ANY_PORT), EchoChannels.PING_STREAM_ID, EchoWaiting.listener(waiting), null);
             ExclusivePublication publication =
-                aeron.addExclusivePublication(channels.to(args[5]), EchoChannels.PONG_STREAM_ID))
+                aeron.addExclusivePublication(channels.to(args[4]), EchoChannels.PONG_STREAM_ID))
         {
             LoadProcess.say(LoadProcess.READY + " " + channels.endpoint(subscription), System.out);
             parent.watch();
             final AeronPong pong = new AeronPong(publication, waiting);
-            final IdleStrategy idle = null == waiting ? Idles.of(args[4]) : waiting.idle();
+            final IdleStrategy idle = null == waiting ? Idles.of(args[3]) : waiting.idle();
             while (!subscription.isClosed())
             {
                 idle.idle(subscription.controlledPoll(pong, FRAGMENT_LIMIT));

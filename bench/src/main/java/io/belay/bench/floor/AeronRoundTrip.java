@@ -30,8 +30,6 @@ import org.agrona.DirectBuffer;
 public final class AeronRoundTrip implements Target, FragmentHandler
 {
     private static final int TERM_BYTES = 16 << 20;
-    private static final int MTU_BYTES = 8192;
-    private static final int MTU_BYTES_MAX = 65_504;
     private static final int FRAGMENT_LIMIT = 256;
     private static final int HEADER_BYTES = 32;
     private static final long CONNECT_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(30);
@@ -62,9 +60,9 @@ public final class AeronRoundTrip implements Target, FragmentHandler
      * Starts the driver and the far process, and connects.
      *
      * @param isUdp        over loopback; else through shared memory.
-     * @param options      {@code mtu.bytes}, {@code term.bytes}, {@code idle}
-     *                     of the far process, see {@link io.belay.bench.load.Idles}; with {@code wait}, through shared
-     *                     memory only, both sides wait as Belay does; {@code profile} of the driver, {@code memory.dir}.
+     * @param options      {@code term.bytes}; {@code idle} of the far process, see {@link io.belay.bench.load.Idles}: with
+     *                     {@code wait}, through shared memory only, both sides wait as Belay does;
+     *                     {@code profile} of the driver, {@code memory.dir}.
      * @param messageBytes of each message.
      * @param listener     of the answers.
      * @throws LoadException if it does not come up, with the reason.
@@ -75,23 +73,20 @@ public final class AeronRoundTrip implements Target, FragmentHandler
     {
         this.messageBytes = messageBytes;
         this.listener = listener;
-        channels = new EchoChannels(
-            isUdp,
-            (int)options.number("mtu.bytes", MTU_BYTES, 64, MTU_BYTES_MAX),
-            (int)options.number("term.bytes", TERM_BYTES, 1 << 16, 1 << 30));
+        channels = new EchoChannels(isUdp, (int)options.number("term.bytes", TERM_BYTES, 1 << 16, 1 << 30));
         idle = isUdp ? options.choice("idle", "adaptive", "yield", "spin") :
             options.choice("idle", "adaptive", "yield", "spin", EchoWaiting.NAME);
         driver = new FloorDriver(options);
         options.requireAllKnown();
-        if (messageBytes < Long.BYTES || messageBytes > channels.mtuBytes() - HEADER_BYTES)
+        if (messageBytes < Long.BYTES || messageBytes > EchoChannels.MTU_BYTES - HEADER_BYTES)
         {
             throw new LoadException("a message of " + messageBytes + " bytes is not from 8 to " +
-                (channels.mtuBytes() - HEADER_BYTES) + ", which fits into one datagram");
+                (EchoChannels.MTU_BYTES - HEADER_BYTES) + ", which fits into one datagram");
         }
 
         settings.put("medium", channels.isUdp() ? "udp loopback" : "ipc");
         settings.put("message", messageBytes + " bytes, claimed and written in place, both ways");
-        settings.put("mtu", channels.mtuBytes() + " bytes");
+        settings.put("mtu", EchoChannels.MTU_BYTES + " bytes");
         settings.put("term", channels.termBytes() + " bytes");
         settings.put("idle strategy of pong", idle);
         settings.put("media driver", driver.toString());
@@ -111,7 +106,6 @@ public final class AeronRoundTrip implements Target, FragmentHandler
             pong = ChildProcess.talk("pong", AeronPong.class, List.of(
                 directory,
                 channels.isUdp() ? "udp" : "ipc",
-                Integer.toString(channels.mtuBytes()),
                 Integer.toString(channels.termBytes()),
                 idle,
                 channels.endpoint(subscription)));

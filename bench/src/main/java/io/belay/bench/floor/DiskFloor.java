@@ -122,12 +122,4 @@ public record DiskFloor(List<Histogram> writers, Histogram latencies, long windo
 
         return histogram;
     }
-
-    /**
-     * @return records that became durable a second, in both files together.
-     */
-    public double ratePerSecond()
-    {
-        return latencies.getTotalCount() * 1e9 / windowNs;
-    }
 }

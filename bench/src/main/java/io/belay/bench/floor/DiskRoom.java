@@ -1,6 +1,5 @@
 package io.belay.bench.floor;
 
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
@@ -33,24 +32,12 @@ public final class DiskRoom
             throw new LoadException(directory + " cannot be written to");
         }
 
-        final long usable = usable(directory);
+        // In a plain chroot Java cannot tell the file system; the old call asks the kernel.
+        final long usable = directory.toFile().getUsableSpace();
         if (usable < bytes)
         {
             throw new LoadException(directory + " has room for " + (usable >> 20) + " MiB, and " + (bytes >> 20) +
                 " MiB are needed");
-        }
-    }
-
-    private static long usable(final Path directory)
-    {
-        try
-        {
-            return Files.getFileStore(directory).getUsableSpace();
-        }
-        catch (final IOException ex)
-        {
-            // In a plain chroot Java cannot tell the file system; the old call asks the kernel.
-            return directory.toFile().getUsableSpace();
         }
     }
 }

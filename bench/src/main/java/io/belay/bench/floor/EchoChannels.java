@@ -12,11 +12,12 @@ import io.belay.bench.process.Until;
  * The channels of an echo.
  *
  * @param isUdp     loopback, or shared memory.
- * @param mtuBytes  of a datagram or a fragment, a multiple of 32.
  * @param termBytes of a term buffer, a power of two.
  */
-record EchoChannels(boolean isUdp, int mtuBytes, int termBytes)
+record EchoChannels(boolean isUdp, int termBytes)
 {
+    /** Of a datagram or a fragment. */
+    static final int MTU_BYTES = 8192;
     static final int PING_STREAM_ID = 1001;
     static final int PONG_STREAM_ID = 1002;
     /** The system chooses the port, so that two runs never meet. */
@@ -26,7 +27,7 @@ record EchoChannels(boolean isUdp, int mtuBytes, int termBytes)
 
     String to(final String endpoint)
     {
-        final ChannelUriStringBuilder channel = new ChannelUriStringBuilder().mtu(mtuBytes).termLength(termBytes);
+        final ChannelUriStringBuilder channel = new ChannelUriStringBuilder().mtu(MTU_BYTES).termLength(termBytes);
 
         return isUdp ?
             channel.media(CommonContext.UDP_MEDIA).endpoint(endpoint).build() :

@@ -28,7 +28,7 @@ public final class FloorMain
 {
     /** Write and sync, two processes on one disk. Options: {@code dir}, {@code file.bytes}. */
     public static final String DISK = "disk";
-    /** Round trip over UDP. Options: {@code mtu.bytes}, {@code term.bytes}, {@code idle}, {@code profile}. */
+    /** Round trip over UDP. Options: {@code term.bytes}, {@code idle}, {@code profile}. */
     public static final String AERON_UDP = "aeron-udp";
     /** Round trip through shared memory. Options as for UDP. */
     public static final String AERON_IPC = "aeron-ipc";

@@ -23,29 +23,4 @@ public record ChildSpec(
     List<Long> pids,
     String out)
 {
-    /**
-     * @param name of an option.
-     * @return its value.
-     * @throws LoadException when it is missing.
-     */
-    public String option(final String name)
-    {
-        final String value = options.get(name);
-        if (null == value)
-        {
-            throw new LoadException(system + " needs the option " + name);
-        }
-
-        return value;
-    }
-
-    /**
-     * @param name  of an option.
-     * @param value when it is missing.
-     * @return its value.
-     */
-    public String option(final String name, final String value)
-    {
-        return options.getOrDefault(name, value);
-    }
 }

@@ -6,6 +6,7 @@ import java.util.Locale;
 import java.util.Map;
 
 import io.belay.bench.fanout.FrameTimes;
+import io.belay.bench.floor.Options;
 import io.belay.bench.latency.StageTimes;
 import io.belay.bench.load.AllocationMeter;
 import io.belay.bench.load.AnswerListener;
@@ -14,6 +15,7 @@ import io.belay.bench.load.Idles;
 import io.belay.bench.load.LoadException;
 import io.belay.bench.load.LoadPlan;
 import io.belay.bench.load.Target;
+import io.belay.bench.process.NodeFile;
 import io.belay.bench.result.BenchFile;
 import io.belay.bench.result.StageFigures;
 import io.belay.client.BelayClient;
@@ -62,9 +64,10 @@ final class BelayTarget implements Target, OutcomeHandler
         this.round = spec.round();
         payload = new UnsafeBuffer(new byte[spec.plans().stream().mapToInt(LoadPlan::bytes).max().orElse(1)]);
         settings = Map.copyOf(spec.options());
+        final Options options = new Options(settings);
         final BelayClient.Context context = new BelayClient.Context()
-            .aeronDirectoryName(spec.option(OPTION_AERON_DIRECTORY))
-            .node(spec.option(OPTION_NODE))
+            .aeronDirectoryName(options.path(OPTION_AERON_DIRECTORY).toString())
+            .node(options.text(OPTION_NODE, NodeFile.OWNER))
             .clientName("belay-bench")
             .window(window(spec))
             .outcomeTimeoutNs(LIVE_TIMEOUT_NS)
@@ -72,8 +75,8 @@ final class BelayTarget implements Target, OutcomeHandler
             .outcomeHandler(this);
         final IdleStrategy idle = Idles.of(spec.idle());
         client = BelayClient.connect(null == idle ? context : context.idleStrategy(idle));
-        markets = new Market[Integer.parseInt(spec.option(OPTION_MARKETS, "1"))];
-        final String file = spec.option(OPTION_COMMITTED, "");
+        markets = new Market[(int)options.number(OPTION_MARKETS, 1, 1, Integer.MAX_VALUE)];
+        final String file = options.text(OPTION_COMMITTED, "");
         committed = file.isEmpty() ? null : FrameTimes.open(Path.of(file));
         try
         {

@@ -60,7 +60,6 @@ class DiskFloorTest
         // One thread does one at a time: their times cannot be longer than the window.
         floor.writers().forEach((writer) -> assertTrue(writer.getTotalCount() > 0 &&
             writer.getMean() * writer.getTotalCount() <= WINDOW_NS * 1.01, writer.getTotalCount() + " records"));
-        assertEquals(floor.latencies().getTotalCount() * 2.0, floor.ratePerSecond(), 1e-6);
         try (Stream<Path> files = Files.list(directory))
         {
             assertEquals(0, files.count(), "both files are gone");
