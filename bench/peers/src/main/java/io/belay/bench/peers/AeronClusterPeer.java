@@ -1,6 +1,5 @@
 package io.belay.bench.peers;
 
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -12,13 +11,9 @@ import io.aeron.Publication;
 import io.aeron.cluster.client.AeronCluster;
 import io.aeron.cluster.client.EgressListener;
 import io.aeron.cluster.codecs.EventCode;
-import io.aeron.driver.MediaDriver;
-import io.aeron.exceptions.AeronException;
-import io.aeron.exceptions.TimeoutException;
 import io.aeron.logbuffer.BufferClaim;
 import io.aeron.logbuffer.Header;
 import io.belay.bench.floor.Options;
-import io.belay.bench.floor.ScratchDirectory;
 import io.belay.bench.load.AnswerListener;
 import io.belay.bench.load.LoadException;
 import io.belay.bench.load.Target;
@@ -32,9 +27,7 @@ import org.agrona.concurrent.YieldingIdleStrategy;
  */
 public final class AeronClusterPeer implements Target, EgressListener
 {
-    private static final int MTU_BYTES = 8192;
     private static final long ROOM_BYTES = 6L << 30;
-    private static final long CONNECT_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(60);
     private static final long ATTEMPT_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(10);
     private static final long KEEP_ALIVE_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final long NO_LEADER_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(15);
@@ -45,9 +38,7 @@ public final class AeronClusterPeer implements Target, EgressListener
     private final BufferClaim claim = new BufferClaim();
     private final int messageBytes;
     private final AnswerListener listener;
-    private final ScratchDirectory data;
-    private final ScratchDirectory memory;
-    private MediaDriver driver;
+    private final ClusterSite site;
     private AeronCluster client;
     private String lost;
     private long keepAliveNs;
@@ -58,8 +49,7 @@ public final class AeronClusterPeer implements Target, EgressListener
      * Starts the members and connects.
      *
      * @param syncLevel    of files: 0, 1 or 2.
-     * @param options      {@code dir} on the disk under test, {@code memory.dir}, {@code mtu.bytes},
-     *                     {@code room.bytes} that must be free on the disk.
+     * @param options      of its {@link ClusterSite}.
      * @param messageBytes of each message.
      * @param listener     of the answers.
      * @throws LoadException if it does not come up, with the reason.
@@ -69,27 +59,16 @@ public final class AeronClusterPeer implements Target, EgressListener
     {
         this.messageBytes = messageBytes;
         this.listener = listener;
-        final Path directory = options.path("dir");
-        final Path memoryDirectory = Path.of(options.text("memory.dir", "/dev/shm"));
-        final int mtuBytes = (int)options.number("mtu.bytes", MTU_BYTES, 1408, MTU_BYTES);
-        final long roomBytes = options.number("room.bytes", ROOM_BYTES, 0, Long.MAX_VALUE);
-        options.requireAllKnown();
-        if (messageBytes < Long.BYTES || messageBytes > mtuBytes / 2)
+        if (messageBytes < Long.BYTES || messageBytes > ClusterLayout.MTU_BYTES / 2)
         {
-            throw new LoadException("a message of " + messageBytes + " bytes is not from 8 to " + mtuBytes / 2);
+            throw new LoadException("a message of " + messageBytes + " bytes is not from 8 to " + ClusterLayout.MTU_BYTES / 2);
         }
 
-        settings = settings(syncLevel, mtuBytes, messageBytes);
-        data = ScratchDirectory.create(directory, "aeron-cluster-", roomBytes);
-        memory = ScratchDirectory.create(memoryDirectory, "belay-peer-", 0);
+        settings = settings(syncLevel, messageBytes);
+        site = new ClusterSite(options, ROOM_BYTES, syncLevel);
         try
         {
-            start(new ClusterLayout(
-                data.path(),
-                memory.path(),
-                ClusterLayout.freePorts(),
-                syncLevel,
-                mtuBytes));
+            start();
         }
         catch (final RuntimeException ex)
         {
@@ -100,7 +79,7 @@ public final class AeronClusterPeer implements Target, EgressListener
         }
     }
 
-    private static Map<String, String> settings(final int syncLevel, final int mtuBytes, final int messageBytes)
+    private static Map<String, String> settings(final int syncLevel, final int messageBytes)
     {
         final Map<String, String> settings = PeersMain.commonSettings("Aeron Cluster " + AeronVersion.VERSION);
         settings.put("members", ClusterLayout.MEMBERS + ", in one JVM with the client, appointed leader 0");
@@ -110,59 +89,32 @@ public final class AeronClusterPeer implements Target, EgressListener
         settings.put("media driver", "SHARED, one a member and one for the client; sparse terms of " +
             (ClusterLayout.LOG_TERM_BYTES >> 20) + " MiB");
         settings.put("archive", "SHARED, segments of " + (ClusterLayout.SEGMENT_BYTES >> 20) + " MiB");
-        settings.put("network", "UDP on loopback, MTU " + mtuBytes + ", window and socket buffers " +
+        settings.put("network", "UDP on loopback, MTU " + ClusterLayout.MTU_BYTES + ", window and socket buffers " +
             (ClusterLayout.WINDOW_BYTES >> 20) + " MiB");
         settings.put("service", "answers with 8 bytes to " + messageBytes + " bytes, claimed and written in place");
 
         return settings;
     }
 
-    private void start(final ClusterLayout layout)
+    private void start()
     {
         for (int i = 0; i < ClusterLayout.MEMBERS; i++)
         {
-            members.add(new ClusterMember(layout, ClusterManner.RATE, i, "member-" + i, this::onError));
+            members.add(new ClusterMember(site.layout(), ClusterManner.RATE, i, "member-" + i, this::onError));
         }
 
-        driver = MediaDriver.launch(ClusterMember.mediaDriver(layout, ClusterManner.RATE, "client", this::onError));
-        client = connect(layout);
+        site.startDriver(ClusterManner.RATE, this::onError);
+        client = site.connect(() -> new AeronCluster.Context()
+            .messageTimeoutNs(ATTEMPT_TIMEOUT_NS)
+            .idleStrategy(YieldingIdleStrategy.INSTANCE)
+            .errorHandler(this::onError)
+            .egressListener(this));
         keepAliveNs = System.nanoTime();
-    }
-
-    private AeronCluster connect(final ClusterLayout layout)
-    {
-        final long deadlineNs = System.nanoTime() + CONNECT_TIMEOUT_NS;
-        while (true)
-        {
-            try
-            {
-                return AeronCluster.connect(new AeronCluster.Context()
-                    .aeronDirectoryName(driver.aeronDirectoryName())
-                    .ingressChannel("aeron:udp")
-                    .ingressEndpoints(layout.ingressEndpoints())
-                    .egressChannel(ClusterLayout.ANY_PORT_CHANNEL)
-                    .messageTimeoutNs(ATTEMPT_TIMEOUT_NS)
-                    .idleStrategy(YieldingIdleStrategy.INSTANCE)
-                    .errorHandler(this::onError)
-                    .egressListener(this));
-            }
-            catch (final TimeoutException ex)
-            {
-                // No leader yet.
-                if (System.nanoTime() - deadlineNs > 0)
-                {
-                    throw ex;
-                }
-            }
-        }
     }
 
     private void onError(final Throwable problem)
     {
-        // Aeron gives notice of what it can live with as an exception too.
-        final boolean isWarning =
-            problem instanceof AeronException aeron && AeronException.Category.WARN == aeron.category();
-        if (!isWarning)
+        if (!ClusterMember.isWarning(problem))
         {
             error.compareAndSet(null, problem);
         }
@@ -269,12 +221,7 @@ public final class AeronClusterPeer implements Target, EgressListener
     @Override
     public void close()
     {
-        final List<AutoCloseable> closeables = new ArrayList<>();
-        closeables.add(client);
-        closeables.add(driver);
-        closeables.addAll(members);
-        closeables.add(memory);
-        closeables.add(data);
-        CloseHelper.quietCloseAll(closeables);
+        CloseHelper.quietClose(client);
+        site.close(members);
     }
 }

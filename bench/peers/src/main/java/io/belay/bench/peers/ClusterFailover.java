@@ -13,12 +13,9 @@ import java.util.function.BooleanSupplier;
 import io.aeron.AeronVersion;
 import io.aeron.cluster.client.AeronCluster;
 import io.aeron.cluster.client.EgressListener;
-import io.aeron.driver.MediaDriver;
-import io.aeron.exceptions.TimeoutException;
 import io.aeron.logbuffer.BufferClaim;
 import io.aeron.logbuffer.Header;
 import io.belay.bench.floor.Options;
-import io.belay.bench.floor.ScratchDirectory;
 import io.belay.bench.load.ChildResult;
 import io.belay.bench.load.ChildSpec;
 import io.belay.bench.load.Idles;
@@ -39,7 +36,6 @@ import org.agrona.concurrent.IdleStrategy;
 final class ClusterFailover implements EgressListener, AutoCloseable
 {
     private static final int SYNC_LEVEL = 1;
-    private static final int MTU_BYTES = 8192;
     private static final int MESSAGE_BYTES = 256;
     private static final long ROOM_BYTES = 4L << 30;
     private static final long SETTLE_NS = TimeUnit.SECONDS.toNanos(1);
@@ -50,11 +46,8 @@ final class ClusterFailover implements EgressListener, AutoCloseable
     private final BufferClaim claim = new BufferClaim();
     private final IdleStrategy idle = Idles.of("adaptive");
     private final ChildProcess[] members = new ChildProcess[ClusterLayout.MEMBERS];
-    private final ScratchDirectory data;
-    private final ScratchDirectory memory;
-    private final ClusterLayout layout;
+    private final ClusterSite site;
     private final long intervalNs;
-    private MediaDriver driver;
     private AeronCluster client;
     private int starts;
     private long dueNs;
@@ -64,31 +57,24 @@ final class ClusterFailover implements EgressListener, AutoCloseable
     private long answeredNs;
     private long betweenLeadersNs;
 
-    private ClusterFailover(final Path directory, final Path memoryDirectory, final long roomBytes, final long rate)
+    private ClusterFailover(final Options options, final long rate)
     {
         intervalNs = TimeUnit.SECONDS.toNanos(1) / rate;
-        data = ScratchDirectory.create(directory, "aeron-cluster-", roomBytes);
-        memory = ScratchDirectory.create(memoryDirectory, "belay-peer-", 0);
-        layout = new ClusterLayout(data.path(), memory.path(), ClusterLayout.freePorts(), SYNC_LEVEL, MTU_BYTES);
+        site = new ClusterSite(options, ROOM_BYTES, SYNC_LEVEL);
     }
 
     /**
-     * @param spec with the options {@code dir} on the disk under test, {@code failovers}, {@code rate} of requests a second,
-     *             {@code memory.dir}, {@code room.bytes} that must be free on the disk.
+     * @param spec with the options {@code failovers}, {@code rate} of requests a second, and those of a {@link ClusterSite}.
      * @param out  where READY and DONE are printed.
      */
     static void run(final ChildSpec spec, final PrintStream out) throws IOException, InterruptedException
     {
         final Options options = new Options(spec.options());
-        final Path directory = options.path("dir");
-        final Path memoryDirectory = Path.of(options.text("memory.dir", "/dev/shm"));
-        final long roomBytes = options.number("room.bytes", ROOM_BYTES, 0, Long.MAX_VALUE);
         final int count = (int)options.number("failovers", 1, 1, 10_000);
         final long rate = options.number("rate", 1_000, 1, 100_000);
-        options.requireAllKnown();
         final Map<String, String> settings = settings(rate);
         final List<Figure> figures = new ArrayList<>();
-        try (ClusterFailover cluster = new ClusterFailover(directory, memoryDirectory, roomBytes, rate))
+        try (ClusterFailover cluster = new ClusterFailover(options, rate))
         {
             cluster.start();
             LoadProcess.sayReady(spec.system(), out);
@@ -134,7 +120,7 @@ final class ClusterFailover implements EgressListener, AutoCloseable
             startMember(i);
         }
 
-        driver = MediaDriver.launch(ClusterMember.mediaDriver(layout, ClusterManner.FAILOVER, "client", (problem) -> {}));
+        site.startDriver(ClusterManner.FAILOVER, (problem) -> {});
         connect();
         dueNs = System.nanoTime();
         tradeUntil(this::areAllIn, "not all members are in");
@@ -146,7 +132,7 @@ final class ClusterFailover implements EgressListener, AutoCloseable
         try
         {
             members[id] = ChildProcess.start(name, JavaCommand.ofThisProcess().running(
-                ClusterMemberMain.class, ClusterMemberMain.arguments(layout, id, ++starts)), ClusterMemberMain.READY, null,
+                ClusterMemberMain.class, ClusterMemberMain.arguments(site.layout(), id, ++starts)), ClusterMemberMain.READY, null,
                 (line) -> {});
         }
         catch (final IOException ex)
@@ -173,33 +159,12 @@ final class ClusterFailover implements EgressListener, AutoCloseable
 
     private void connect()
     {
-        final long startNs = System.nanoTime();
-        while (true)
-        {
-            try
-            {
-                client = AeronCluster.connect(new AeronCluster.Context()
-                    .aeronDirectoryName(driver.aeronDirectoryName())
-                    .ingressChannel("aeron:udp")
-                    .ingressEndpoints(layout.ingressEndpoints())
-                    .egressChannel(ClusterLayout.ANY_PORT_CHANNEL)
-                    .messageTimeoutNs(CLIENT_TIMEOUT_NS)
-                    .newLeaderTimeoutNs(CLIENT_TIMEOUT_NS)
-                    .errorHandler((problem) -> {})
-                    .egressListener(this));
-                term = client.leadershipTermId();
-
-                return;
-            }
-            catch (final TimeoutException ex)
-            {
-                // No leader yet.
-                if (System.nanoTime() - startNs > TIMEOUT_NS)
-                {
-                    throw new LoadException("Aeron Cluster has no leader: " + ex.getMessage(), ex);
-                }
-            }
-        }
+        client = site.connect(() -> new AeronCluster.Context()
+            .messageTimeoutNs(CLIENT_TIMEOUT_NS)
+            .newLeaderTimeoutNs(CLIENT_TIMEOUT_NS)
+            .errorHandler((problem) -> {})
+            .egressListener(this));
+        term = client.leadershipTermId();
     }
 
     /** Kills the leader, and answers the time between the answers of the two. The killed member comes back then. */
@@ -286,12 +251,7 @@ final class ClusterFailover implements EgressListener, AutoCloseable
     @Override
     public void close()
     {
-        final List<AutoCloseable> closeables = new ArrayList<>();
-        closeables.add(client);
-        closeables.add(driver);
-        closeables.addAll(Arrays.asList(members)); // Those that were not started are null.
-        closeables.add(memory);
-        closeables.add(data);
-        CloseHelper.quietCloseAll(closeables);
+        CloseHelper.quietClose(client);
+        site.close(Arrays.asList(members)); // Those that were not started are null.
     }
 }

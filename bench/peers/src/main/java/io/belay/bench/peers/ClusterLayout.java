@@ -1,26 +1,20 @@
 package io.belay.bench.peers;
 
-import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
-
-import io.belay.bench.load.LoadException;
-import io.belay.bench.process.UdpPorts;
 
 /**
  * Where the members of a cluster are, and what they are told alike.
  *
  * @param data      directory on the disk under test.
  * @param memory    directory for what is shared in memory.
- * @param ports     of all members, {@link #PORTS_PER_MEMBER} each.
+ * @param firstPort of those of all members, {@link #PORTS_PER_MEMBER} each, in a row.
  * @param syncLevel of files: 0 none, 1 data, 2 data and metadata.
- * @param mtuBytes  of a datagram.
  */
-record ClusterLayout(Path data, Path memory, List<Integer> ports, int syncLevel, int mtuBytes)
+record ClusterLayout(Path data, Path memory, int firstPort, int syncLevel)
 {
     static final int MEMBERS = 3;
     static final int PORTS_PER_MEMBER = 5;
+    static final int MTU_BYTES = 8192;
     static final int LOG_TERM_BYTES = 16 << 20;
     static final int SEGMENT_BYTES = 64 << 20;
     static final int WINDOW_BYTES = 2 << 20;
@@ -29,25 +23,6 @@ record ClusterLayout(Path data, Path memory, List<Integer> ports, int syncLevel,
 
     private static final int INGRESS = 0;
     private static final int ARCHIVE = 4;
-
-    /** Ports for all members, free now. */
-    static List<Integer> freePorts()
-    {
-        final List<Integer> ports = new ArrayList<>();
-        try
-        {
-            while (ports.size() < MEMBERS * PORTS_PER_MEMBER)
-            {
-                ports.add(UdpPorts.free());
-            }
-
-            return ports;
-        }
-        catch (final IOException ex)
-        {
-            throw new LoadException(ex.getMessage(), ex);
-        }
-    }
 
     /** The form is {@code id,ingress,consensus,log,catch-up,archive|}, once a member. */
     String members()
@@ -96,6 +71,6 @@ record ClusterLayout(Path data, Path memory, List<Integer> ports, int syncLevel,
 
     private String endpoint(final int member, final int which)
     {
-        return "127.0.0.1:" + ports.get(member * PORTS_PER_MEMBER + which);
+        return "127.0.0.1:" + (firstPort + member * PORTS_PER_MEMBER + which);
     }
 }

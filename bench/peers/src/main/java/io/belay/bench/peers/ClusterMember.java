@@ -11,6 +11,7 @@ import io.aeron.cluster.service.ClusteredServiceContainer;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.MinMulticastFlowControlSupplier;
 import io.aeron.driver.ThreadingMode;
+import io.aeron.exceptions.AeronException;
 import org.agrona.CloseHelper;
 import org.agrona.ErrorHandler;
 
@@ -53,8 +54,8 @@ final class ClusterMember implements AutoCloseable
             .termBufferSparseFile(true)
             .publicationTermBufferLength(ClusterLayout.LOG_TERM_BYTES)
             .ipcTermBufferLength(ClusterLayout.LOG_TERM_BYTES)
-            .mtuLength(layout.mtuBytes())
-            .ipcMtuLength(layout.mtuBytes())
+            .mtuLength(ClusterLayout.MTU_BYTES)
+            .ipcMtuLength(ClusterLayout.MTU_BYTES)
             .socketSndbufLength(ClusterLayout.WINDOW_BYTES)
             .socketRcvbufLength(ClusterLayout.WINDOW_BYTES)
             .initialWindowLength(ClusterLayout.WINDOW_BYTES)
@@ -62,6 +63,12 @@ final class ClusterMember implements AutoCloseable
             .multicastFlowControlSupplier(new MinMulticastFlowControlSupplier())
             .performStorageChecks(false)
             .errorHandler(errors);
+    }
+
+    /** Aeron gives notice of what it can live with as an exception too. */
+    static boolean isWarning(final Throwable problem)
+    {
+        return problem instanceof AeronException aeron && AeronException.Category.WARN == aeron.category();
     }
 
     private Archive.Context archive()

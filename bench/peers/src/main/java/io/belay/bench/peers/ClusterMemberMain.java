@@ -1,11 +1,9 @@
 package io.belay.bench.peers;
 
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 
-import io.aeron.exceptions.AeronException;
 import io.belay.bench.load.LoadProcess;
 import io.belay.bench.process.ParentGuard;
 import io.belay.bench.process.Until;
@@ -27,10 +25,8 @@ final class ClusterMemberMain
     /** What {@link #main} understands. */
     static List<String> arguments(final ClusterLayout layout, final int id, final int start)
     {
-        return List.of(layout.data().toString(), layout.memory().toString(),
-            String.join(",", layout.ports().stream().map(String::valueOf).toList()),
-            Integer.toString(layout.syncLevel()), Integer.toString(layout.mtuBytes()), Integer.toString(id),
-            Integer.toString(start));
+        return List.of(layout.data().toString(), layout.memory().toString(), Integer.toString(layout.firstPort()),
+            Integer.toString(layout.syncLevel()), Integer.toString(id), Integer.toString(start));
     }
 
     /**
@@ -42,12 +38,11 @@ final class ClusterMemberMain
     public static void main(final String[] args) throws InterruptedException
     {
         new ParentGuard().watch();
-        final ClusterLayout layout = new ClusterLayout(Path.of(args[0]), Path.of(args[1]),
-            Arrays.stream(args[2].split(",")).map(Integer::valueOf).toList(),
-            Integer.parseInt(args[3]), Integer.parseInt(args[4]));
-        final int id = Integer.parseInt(args[5]);
+        final ClusterLayout layout =
+            new ClusterLayout(Path.of(args[0]), Path.of(args[1]), Integer.parseInt(args[2]), Integer.parseInt(args[3]));
+        final int id = Integer.parseInt(args[4]);
         try (ClusterMember member = new ClusterMember(
-            layout, ClusterManner.FAILOVER, id, "member-" + id + "-" + args[6], ClusterMemberMain::onError))
+            layout, ClusterManner.FAILOVER, id, "member-" + id + "-" + args[5], ClusterMemberMain::onError))
         {
             Until.holds(LOOK_MS, member::isIn);
             LoadProcess.say(READY, System.out);
@@ -57,8 +52,7 @@ final class ClusterMemberMain
 
     private static void onError(final Throwable problem)
     {
-        // Aeron gives notice of what it can live with as an exception too.
-        if (!(problem instanceof AeronException aeron) || AeronException.Category.WARN != aeron.category())
+        if (!ClusterMember.isWarning(problem))
         {
             System.out.println(problem);
         }
