@@ -9,110 +9,19 @@ import io.belay.client.Outcome;
 public enum Stage
 {
     /** From when the order was due to when the client had the outcome: what a trader feels. */
-    TOTAL("total", "due to acknowledged")
-    {
-        @Override
-        long fromNs(final Outcome outcome, final long dueNs)
-        {
-            return dueNs;
-        }
-
-        @Override
-        long toNs(final Outcome outcome)
-        {
-            return outcome.receiveTimeNs();
-        }
-    },
+    TOTAL("total", "due to acknowledged"),
     /** From when the order was due to when the client appended it: a late client, or a full window. */
-    SEND_DELAY("sendDelay", "due to client")
-    {
-        @Override
-        long fromNs(final Outcome outcome, final long dueNs)
-        {
-            return dueNs;
-        }
-
-        @Override
-        long toNs(final Outcome outcome)
-        {
-            return outcome.appendTimeNs();
-        }
-    },
+    SEND_DELAY("sendDelay", "due to client"),
     /** From the client's append to when the owner took it. */
-    CLIENT_TO_OWNER("clientToOwner", "client to owner")
-    {
-        @Override
-        long fromNs(final Outcome outcome, final long dueNs)
-        {
-            return outcome.appendTimeNs();
-        }
-
-        @Override
-        long toNs(final Outcome outcome)
-        {
-            return outcome.ownerTimeNs();
-        }
-    },
+    CLIENT_TO_OWNER("clientToOwner", "client to owner"),
     /** From when the owner took it to when it had written it to the WAL stream. */
-    OWNER("owner", "owner")
-    {
-        @Override
-        long fromNs(final Outcome outcome, final long dueNs)
-        {
-            return outcome.ownerTimeNs();
-        }
-
-        @Override
-        long toNs(final Outcome outcome)
-        {
-            return outcome.walTimeNs();
-        }
-    },
+    OWNER("owner", "owner"),
     /** From the WAL stream to when the owner heard that its own journal has it on disk. */
-    OWN_JOURNAL("ownJournal", "own journal")
-    {
-        @Override
-        long fromNs(final Outcome outcome, final long dueNs)
-        {
-            return outcome.walTimeNs();
-        }
-
-        @Override
-        long toNs(final Outcome outcome)
-        {
-            return outcome.journalTimeNs();
-        }
-    },
+    OWN_JOURNAL("ownJournal", "own journal"),
     /** From the WAL stream to when the owner heard that the standby has it on disk. */
-    STANDBY("standby", "standby")
-    {
-        @Override
-        long fromNs(final Outcome outcome, final long dueNs)
-        {
-            return outcome.walTimeNs();
-        }
-
-        @Override
-        long toNs(final Outcome outcome)
-        {
-            return outcome.standbyTimeNs();
-        }
-    },
+    STANDBY("standby", "standby"),
     /** From when the owner answered to when the client had the answer. */
-    OUTCOME_TO_CLIENT("outcomeToClient", "outcome to client")
-    {
-        @Override
-        long fromNs(final Outcome outcome, final long dueNs)
-        {
-            return outcome.outcomeTimeNs();
-        }
-
-        @Override
-        long toNs(final Outcome outcome)
-        {
-            return outcome.receiveTimeNs();
-        }
-    };
+    OUTCOME_TO_CLIENT("outcomeToClient", "outcome to client");
 
     /** A time that is not known. */
     static final long UNKNOWN_NS = -1;
@@ -126,20 +35,25 @@ public enum Stage
         this.label = label;
     }
 
-    /** When the stage began; 0 when the outcome does not know. */
-    abstract long fromNs(Outcome outcome, long dueNs);
-
-    /** When the stage ended; 0 when the outcome does not know. */
-    abstract long toNs(Outcome outcome);
-
     /** How long it took, within what histograms hold; {@link #UNKNOWN_NS} when the outcome does not know. */
     long timeNs(final Outcome outcome, final long dueNs)
     {
-        final long toNs = toNs(outcome);
-        final long fromNs = fromNs(outcome, dueNs);
+        return switch (this)
+        {
+            case TOTAL -> between(dueNs, outcome.receiveTimeNs());
+            case SEND_DELAY -> between(dueNs, outcome.appendTimeNs());
+            case CLIENT_TO_OWNER -> between(outcome.appendTimeNs(), outcome.ownerTimeNs());
+            case OWNER -> between(outcome.ownerTimeNs(), outcome.walTimeNs());
+            case OWN_JOURNAL -> between(outcome.walTimeNs(), outcome.journalTimeNs());
+            case STANDBY -> between(outcome.walTimeNs(), outcome.standbyTimeNs());
+            case OUTCOME_TO_CLIENT -> between(outcome.outcomeTimeNs(), outcome.receiveTimeNs());
+        };
+    }
 
-        return 0 == toNs || 0 == fromNs ? UNKNOWN_NS :
-            Math.min(Math.max(toNs - fromNs, 0), HistogramText.VALUE_NS_MAX);
+    /** An outcome has 0 for a time that it does not know. */
+    private static long between(final long fromNs, final long toNs)
+    {
+        return 0 == toNs || 0 == fromNs ? UNKNOWN_NS : Math.min(Math.max(toNs - fromNs, 0), HistogramText.VALUE_NS_MAX);
     }
 
     /**
