@@ -7,8 +7,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
-import java.util.StringTokenizer;
 import java.util.TreeSet;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /**
  * How much of the machine others took between two moments: other processes than the named ones, this one with all that
@@ -17,6 +18,10 @@ import java.util.TreeSet;
 final class CpuUse
 {
     private static final int KERNEL_THREADS = 2;
+    /** Places in the line of a process, from its state on. */
+    private static final int PARENT = 1;
+    private static final int USER_TICKS = 11;
+    private static final int SYSTEM_TICKS = 12;
 
     /**
      * What was used, on the average.
@@ -29,12 +34,14 @@ final class CpuUse
     {
     }
 
+    /** What was counted since the machine's start; all 0 when it is not known. */
+    private record Ticks(long total, long busy, long own, long load)
+    {
+    }
+
     private final Set<Long> own = new TreeSet<>();
     private final Path proc;
-    private long busyTicks;
-    private long totalTicks;
-    private long ownTicks;
-    private long loadTicks;
+    private Ticks before;
 
     CpuUse(final List<Long> pids)
     {
@@ -51,76 +58,47 @@ final class CpuUse
     void begin()
     {
         ProcessHandle.current().descendants().forEach((process) -> own.add(process.pid()));
-        readTotals();
-        ownTicks = readOwn();
+        before = read();
     }
 
     /** Since {@link #begin()}. */
     Shares end()
     {
-        final long busyBefore = busyTicks;
-        final long totalBefore = totalTicks;
-        final long ownBefore = ownTicks;
-        final long loadBefore = loadTicks;
-        readTotals();
-        ownTicks = readOwn();
-        if (totalTicks <= totalBefore)
+        final Ticks now = read();
+        if (now.total <= before.total)
         {
             return new Shares(-1, 0, 0);
         }
 
-        final double ticks = totalTicks - totalBefore;
+        final double ticks = now.total - before.total;
         final int cores = Runtime.getRuntime().availableProcessors();
 
         return new Shares(
-            Math.max(0, (busyTicks - busyBefore) - (ownTicks - ownBefore)) / ticks,
-            cores * (ownTicks - ownBefore) / ticks,
-            cores * (loadTicks - loadBefore) / ticks);
+            Math.max(0, (now.busy - before.busy) - (now.own - before.own)) / ticks,
+            cores * (now.own - before.own) / ticks,
+            cores * (now.load - before.load) / ticks);
     }
 
-    private void readTotals()
+    private Ticks read()
     {
-        try
+        try (DirectoryStream<Path> processes = Files.newDirectoryStream(proc, "[0-9]*"))
         {
-            final StringTokenizer words = new StringTokenizer(Files.readString(proc.resolve("stat"))
-                .lines().findFirst().orElse(""));
-            words.nextToken();
-            final long[] ticks = new long[8];
-            for (int i = 0; i < ticks.length && words.hasMoreTokens(); i++)
+            final long[] all = Stream.of(Files.readAllLines(proc.resolve("stat")).get(0).split(" +", -1))
+                .skip(1).limit(8).mapToLong(Long::parseLong).toArray();
+            long ownTicks = 0;
+            for (final Path process : processes)
             {
-                ticks[i] = Long.parseLong(words.nextToken());
-            }
-            totalTicks = 0;
-            for (final long each : ticks)
-            {
-                totalTicks += each;
+                ownTicks += ticksIfOwn(process);
             }
 
             // Interrupts are counted to whoever they interrupt; what is idle or waits for a disk is not busy.
-            busyTicks = ticks[0] + ticks[1] + ticks[2] + ticks[7];
+            return new Ticks(LongStream.of(all).sum(), all[0] + all[1] + all[2] + all[7], ownTicks,
+                ticksIfOwn(proc.resolve(Long.toString(ProcessHandle.current().pid()))));
         }
         catch (final IOException | RuntimeException ex)
         {
-            totalTicks = 0;
+            return new Ticks(0, 0, 0, 0);
         }
-    }
-
-    private long readOwn()
-    {
-        long sum = 0;
-        try (DirectoryStream<Path> processes = Files.newDirectoryStream(proc, "[0-9]*"))
-        {
-            for (final Path process : processes)
-            {
-                sum += ticksIfOwn(process);
-            }
-        }
-        catch (final IOException ex)
-        {
-            return 0;
-        }
-
-        return sum;
     }
 
     private long ticksIfOwn(final Path process)
@@ -128,25 +106,11 @@ final class CpuUse
         try
         {
             final String line = Files.readString(process.resolve("stat"), StandardCharsets.ISO_8859_1);
-            final StringTokenizer words = new StringTokenizer(line.substring(line.lastIndexOf(')') + 1));
-            words.nextToken();
-            final long parent = Long.parseLong(words.nextToken());
-            if (KERNEL_THREADS != parent && !own.contains(Long.parseLong(process.getFileName().toString())))
-            {
-                return 0;
-            }
-            for (int i = 5; i < 14; i++)
-            {
-                words.nextToken();
-            }
+            final String[] words = line.substring(line.lastIndexOf(')') + 2).split(" ", -1);
+            final boolean isOwn = KERNEL_THREADS == Long.parseLong(words[PARENT]) ||
+                own.contains(Long.parseLong(process.getFileName().toString()));
 
-            final long ticks = Long.parseLong(words.nextToken()) + Long.parseLong(words.nextToken());
-            if (ProcessHandle.current().pid() == Long.parseLong(process.getFileName().toString()))
-            {
-                loadTicks = ticks;
-            }
-
-            return ticks;
+            return isOwn ? Long.parseLong(words[USER_TICKS]) + Long.parseLong(words[SYSTEM_TICKS]) : 0;
         }
         catch (final IOException | RuntimeException ex)
         {
