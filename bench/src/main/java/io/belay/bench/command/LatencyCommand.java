@@ -55,7 +55,7 @@ final class LatencyCommand extends BelayBench
         }
 
         final LoadPlan plan = inFlight > 0 ?
-            LoadPlan.closed(inFlight, options.bytes, SETTLE_NS, options.duration.ns()) :
+            LoadPlan.closed(inFlight, bytes, SETTLE_NS, duration.ns()) :
             new LoadPlan(
                 LoadPlan.Kind.OPEN,
                 LoadPlan.IN_FLIGHT_MAX,
@@ -63,13 +63,13 @@ final class LatencyCommand extends BelayBench
                 burst,
                 null == orders ? null : orders.toAbsolutePath().toString(),
                 speed,
-                options.bytes,
+                bytes,
                 1,
                 SETTLE_NS,
-                options.duration.ns());
+                duration.ns());
 
-        return inFlight > 0 ? List.of(warmup(), plan.over(options.markets)) :
-            List.of(warmup(), openWarmup(), plan.over(options.markets));
+        return inFlight > 0 ? List.of(warmup(), plan.over(markets)) :
+            List.of(warmup(), openWarmup(), plan.over(markets));
     }
 
     /** Before anything is started. */

@@ -30,7 +30,7 @@ final class SweepCommand extends BelayBench
         final List<LoadPlan> plans = new ArrayList<>(List.of(warmup(), openWarmup()));
         for (final double each : rates)
         {
-            plans.add(LoadPlan.open(each, options.bytes, SETTLE_NS, options.duration.ns()).over(options.markets));
+            plans.add(LoadPlan.open(each, bytes, SETTLE_NS, duration.ns()).over(markets));
         }
 
         return plans;

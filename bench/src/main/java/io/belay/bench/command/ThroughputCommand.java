@@ -29,7 +29,7 @@ final class ThroughputCommand extends BelayBench
         final List<LoadPlan> plans = new ArrayList<>(List.of(warmup()));
         for (final int each : inFlight)
         {
-            plans.add(LoadPlan.closed(each, options.bytes, SETTLE_NS, options.duration.ns()).over(options.markets));
+            plans.add(LoadPlan.closed(each, bytes, SETTLE_NS, duration.ns()).over(markets));
         }
 
         return plans;
