@@ -1,13 +1,13 @@
 package io.belay.bench.command;
 
 import java.io.IOException;
-import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 
+import io.belay.bench.process.JavaCommand;
 import io.belay.node.cli.ExitCodes;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -82,7 +82,7 @@ final class PartsCommand implements Callable<Integer>
     List<String> command(final Path jar)
     {
         final List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.add(JavaCommand.JAVA);
         if (null != directory)
         {
             command.add("-Dbelay.bench.dir=" + directory.toAbsolutePath());
@@ -112,19 +112,12 @@ final class PartsCommand implements Callable<Integer>
     /** Beside what this class was loaded from: the product in bench/target/belay, or its classes in bench/target. */
     private static Path jar()
     {
-        try
+        Path folder = JavaCommand.product();
+        while (null != folder && !folder.endsWith("target"))
         {
-            Path folder = Path.of(PartsCommand.class.getProtectionDomain().getCodeSource().getLocation().toURI());
-            while (null != folder && !folder.endsWith("target"))
-            {
-                folder = folder.getParent();
-            }
+            folder = folder.getParent();
+        }
 
-            return (null == folder ? Path.of("") : folder.resolveSibling("")).resolve(JAR);
-        }
-        catch (final URISyntaxException ex)
-        {
-            throw new IllegalStateException(ex);
-        }
+        return (null == folder ? Path.of("") : folder.resolveSibling("")).resolve(JAR);
     }
 }

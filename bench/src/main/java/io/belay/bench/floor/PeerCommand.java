@@ -1,12 +1,12 @@
 package io.belay.bench.floor;
 
-import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
 import io.belay.bench.load.LoadException;
+import io.belay.bench.process.JavaCommand;
 
 /**
  * How to start one of the systems that Belay is compared with. They are assembled apart from the product, and nothing
@@ -52,7 +52,7 @@ public final class PeerCommand
     public static Path jar()
     {
         final String named = System.getProperty(JAR_PROPERTY);
-        final Path jar = null == named ? product().resolveSibling(JAR_FROM_PRODUCT).normalize() : Path.of(named);
+        final Path jar = null == named ? JavaCommand.product().resolveSibling(JAR_FROM_PRODUCT).normalize() : Path.of(named);
         if (!Files.exists(jar))
         {
             throw new LoadException("the systems to compare with are not built: " + jar +
@@ -60,18 +60,6 @@ public final class PeerCommand
         }
 
         return jar;
-    }
-
-    private static Path product()
-    {
-        try
-        {
-            return Path.of(PeerCommand.class.getProtectionDomain().getCodeSource().getLocation().toURI());
-        }
-        catch (final URISyntaxException ex)
-        {
-            throw new LoadException("cannot tell where this program is", ex);
-        }
     }
 
     /**
@@ -83,7 +71,7 @@ public final class PeerCommand
     public static List<String> of(final Path jar, final String system, final Path spec)
     {
         final List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.add(JavaCommand.JAVA);
         command.addAll(system.startsWith("aeron-cluster") ? CLUSTER_FLAGS : BOOKKEEPER_FLAGS);
         command.add("-jar");
         command.add(jar.toString());

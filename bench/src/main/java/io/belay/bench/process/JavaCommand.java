@@ -3,6 +3,7 @@ package io.belay.bench.process;
 import java.io.File;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -18,6 +19,9 @@ import io.belay.node.cli.Belay;
  */
 public final class JavaCommand
 {
+    /** The program that runs this process. */
+    public static final String JAVA = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+
     /** Flags that bind a port or a file, and so cannot be shared; and one that only benchmarks know, which a node refuses. */
     private static final List<String> PRIVATE_FLAGS = List.of(
         "-agentlib:", "-agentpath:", "-javaagent:", "-Xlog:", "-Xloggc:", "-Xrunjdwp", "-XX:StartFlightRecording",
@@ -49,12 +53,25 @@ public final class JavaCommand
     public static JavaCommand ofThisProcess()
     {
         final JavaCommand java = new JavaCommand(
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+            JAVA,
             ManagementFactory.getRuntimeMXBean().getInputArguments(),
             System.getProperty("java.class.path"));
         final String archive = System.getProperty("test.class.archive");
 
         return null == archive ? java : java.from(Path.of(archive));
+    }
+
+    /** The jar or the folder that the benchmarks were loaded from. */
+    public static Path product()
+    {
+        try
+        {
+            return Path.of(JavaCommand.class.getProtectionDomain().getCodeSource().getLocation().toURI());
+        }
+        catch (final URISyntaxException ex)
+        {
+            throw new IllegalStateException("cannot tell where this program is", ex);
+        }
     }
 
     /**
