@@ -27,59 +27,31 @@ enum Act
     DEATH_OF_ALL(8, false, SimActs::killAll),
     PAUSE(8, false, SimActs::pause),
     SLOW_SYNC(10, false, SimActs::slowSync),
-    HOLD(50, false, SimActs::hold),
-    LOSE_MESSAGES(40, false, SimActs::loseMessages),
-    RESET_CONNECTION(15, false, SimActs::resetConnection),
-    DAMAGE_MESSAGE(30, false, SimActs::damageMessage),
-    REPEAT_MESSAGE(30, false, SimActs::repeatMessage),
-    PARTITION(8, false, SimActs::partition),
-    BACK_PRESSURE(25, false, SimActs::block),
+    HOLD(50, false, (acts) -> acts.network().hold()),
+    LOSE_MESSAGES(40, false, (acts) -> acts.network().loseTail()),
+    RESET_CONNECTION(15, false, (acts) -> acts.network().endLane()),
+    DAMAGE_MESSAGE(30, false, (acts) -> acts.network().damage()),
+    REPEAT_MESSAGE(30, false, (acts) -> acts.network().repeat()),
+    PARTITION(8, false, (acts) -> acts.network().partition()),
+    BACK_PRESSURE(25, false, (acts) -> acts.network().block()),
     FULL_DISK(12, false, SimActs::fill),
     FAILED_SYNC(2, false, SimActs::failSync),
     CLOCK_JUMP(25, false, SimActs::jumpClock),
     STOPPED_CLOCK(6, false, SimActs::stopClock),
     CLIENT_ENDS(10, false, SimActs::disturbClient),
-    REPLACED_STANDBY_DISK(8, false, SimActs::replaceStandbyDisk)
-    {
-        @Override
-        boolean isIn(final Mix mix)
-        {
-            return Mix.ONE_WAY == mix;
-        }
-    },
-    DAMAGED_DISK(6, true, SimActs::damageDisk)
-    {
-        @Override
-        boolean isIn(final Mix mix)
-        {
-            return Mix.DAMAGED_DISKS == mix || mix.storesSnapshots();
-        }
-    },
-    LOST_DISK(6, true, SimActs::loseDisk)
-    {
-        @Override
-        boolean isIn(final Mix mix)
-        {
-            return Mix.LOST_DISKS == mix;
-        }
-    },
-    OPERATOR(14, true, SimActs::command)
-    {
-        @Override
-        boolean isIn(final Mix mix)
-        {
-            return mix.isOperated();
-        }
-    },
+    REPLACED_STANDBY_DISK(8, false, SimActs::replaceStandbyDisk),
+    DAMAGED_DISK(6, true, (acts) -> acts.disks().damage()),
+    LOST_DISK(6, true, SimActs::loseDisk),
+    OPERATOR(14, true, SimActs::command),
     PLANNED_STOP(16, true, SimActs::leave, Mix.RESTARTS::equals),
     GROUP_ELECTION(20, false, (acts) -> acts.group().elect(), Mix::isArbitrated),
     GROUP_PAUSE(40, false, (acts) -> acts.group().pause(), Mix::isArbitrated),
     GROUP_CUT_OFF(6, false, SimActs::cutOffFromGroup, Mix::isArbitrated),
     /** Else the nodes of a market seldom both want to go on. */
-    MORE_PARTITIONS(40, false, SimActs::partition, Mix::isArbitrated),
+    MORE_PARTITIONS(40, false, (acts) -> acts.network().partition(), Mix::isArbitrated),
     SNAPSHOT(60, true, SimActs::storeSnapshots, Mix.SNAPSHOTS::equals),
     RETENTION(60, true, SimActs::retire, Mix.SNAPSHOTS::equals),
-    DISTURBED_SNAPSHOT(60, false, SimActs::disturbSnapshots, Mix.SNAPSHOTS::equals),
+    DISTURBED_SNAPSHOT(60, false, (acts) -> acts.network().disturbSnapshots(), Mix.SNAPSHOTS::equals),
     TRADE(90, true, SimActs::trade, Mix.TRADERS::equals),
     DISTURBED_TRADER(10, false, SimActs::disturbTrader, Mix.TRADERS::equals),
     ENTRIES(60, true, (acts) -> acts.files().append(), Mix.FILES::equals),
@@ -104,13 +76,13 @@ enum Act
     final Consumer<SimActs> run;
     private final int weightMax;
     private final boolean isAlways;
-    /** The mixes that know it, null when all clusters do. */
+    /** The mixes that know it. */
     @SuppressWarnings("ImmutableEnumChecker") // A method of Mix.
     private final Predicate<Mix> onlyMixes;
 
     Act(final int weightMax, final boolean isAlways, final Consumer<SimActs> run)
     {
-        this(weightMax, isAlways, run, null);
+        this(weightMax, isAlways, run, Mix::hasNodes);
     }
 
     Act(final int weightMax, final boolean isAlways, final Consumer<SimActs> run, final Predicate<Mix> onlyMixes)
@@ -124,12 +96,19 @@ enum Act
     /** Acts that a mix does not know take no part in what its seeds throw: so these stay the same when acts are added. */
     boolean isKnownIn(final Mix mix)
     {
-        return null == onlyMixes ? mix.hasNodes() : onlyMixes.test(mix);
+        return onlyMixes.test(mix);
     }
 
-    boolean isIn(final Mix mix)
+    private boolean isIn(final Mix mix)
     {
-        return true;
+        return switch (this)
+        {
+            case REPLACED_STANDBY_DISK -> Mix.ONE_WAY == mix;
+            case DAMAGED_DISK -> Mix.DAMAGED_DISKS == mix || mix.storesSnapshots();
+            case LOST_DISK -> Mix.LOST_DISKS == mix;
+            case OPERATOR -> mix.isOperated();
+            default -> true;
+        };
     }
 
     /**

@@ -61,6 +61,16 @@ final class SimActs
         return world.group();
     }
 
+    SimNetworkFaults network()
+    {
+        return network;
+    }
+
+    SimDiskFaults disks()
+    {
+        return disks;
+    }
+
     void cutOffFromGroup()
     {
         world.group().cutOrJoin(anyNode());
@@ -280,41 +290,6 @@ final class SimActs
         }
     }
 
-    void hold()
-    {
-        network.hold();
-    }
-
-    void loseMessages()
-    {
-        network.loseTail();
-    }
-
-    void resetConnection()
-    {
-        network.endLane();
-    }
-
-    void damageMessage()
-    {
-        network.damage();
-    }
-
-    void repeatMessage()
-    {
-        network.repeat();
-    }
-
-    void partition()
-    {
-        network.partition();
-    }
-
-    void block()
-    {
-        network.block();
-    }
-
     void fill()
     {
         final SimNode node = anyNode();
@@ -381,11 +356,6 @@ final class SimActs
         }
     }
 
-    void damageDisk()
-    {
-        disks.damage();
-    }
-
     /** The applications at a node hand over what they know. */
     void storeSnapshots()
     {
@@ -431,11 +401,6 @@ final class SimActs
         {
             node.snapshots().retire();
         }
-    }
-
-    void disturbSnapshots()
-    {
-        network.disturbSnapshots();
     }
 
     /** A disk is lost while others hold all that it held; an operator promotes one of them where it was the owner. */
