@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntFunction;
 
 /**
  * The channels of the simulated world, by name: what a node is sent, what it sends itself, what clients and nodes say.
@@ -123,48 +124,29 @@ final class SimNetwork
     /** What owners have sent to the other node: there, and in acks, messages are lost and late. */
     List<SimEar.Lane> walLanes()
     {
-        final List<SimEar.Lane> lanes = new ArrayList<>();
-        for (final int nodeId : nodeIds)
-        {
-            lanes.addAll(walTo(nodeId).lanes());
-        }
-
-        return lanes;
+        return lanesToAll(this::walTo);
     }
 
     /** What replicas have sent to the other node. */
     List<SimEar.Lane> ackLanes()
     {
-        final List<SimEar.Lane> lanes = new ArrayList<>();
-        for (final int nodeId : nodeIds)
-        {
-            lanes.addAll(acksTo(nodeId).lanes());
-        }
-
-        return lanes;
+        return lanesToAll(this::acksTo);
     }
 
     /** What the snapshots' agents have sent to each other. */
     List<SimEar.Lane> snapshotLanes()
     {
-        final List<SimEar.Lane> lanes = new ArrayList<>();
-        for (final int nodeId : nodeIds)
-        {
-            lanes.addAll(snapshotsTo(nodeId).lanes());
-        }
-
-        return lanes;
+        return lanesToAll(this::snapshotsTo);
     }
 
     List<SimEar.Lane> appendLanes()
     {
-        final List<SimEar.Lane> lanes = new ArrayList<>();
-        for (final int nodeId : nodeIds)
-        {
-            lanes.addAll(appendsTo(nodeId).lanes());
-        }
+        return lanesToAll(this::appendsTo);
+    }
 
-        return lanes;
+    private List<SimEar.Lane> lanesToAll(final IntFunction<SimChannel> channelTo)
+    {
+        return Arrays.stream(nodeIds).mapToObj(channelTo).flatMap((channel) -> channel.lanes().stream()).toList();
     }
 
     /** The open sources of nodes, to each other and to themselves. */

@@ -92,10 +92,7 @@ final class SimNetworkFaults
             final byte[] bytes = lane.messages.peekLast();
             if (Entry.isEntry(Entry.templateId(new UnsafeBuffer(bytes), 0)))
             {
-                final byte[] damaged = bytes.clone();
-                damaged[Entry.HEADER_LENGTH + dice.nextInt(damaged.length - Entry.HEADER_LENGTH)] ^= 4;
-                lane.messages.pollLast();
-                lane.messages.addLast(damaged);
+                flipLast(lane);
                 world.becomeLossy();
                 world.inject(Fault.DAMAGED_MESSAGE, () -> lane + ": a bit of " + new SimEntry(bytes) + " is flipped");
             }
@@ -138,12 +135,17 @@ final class SimNetworkFaults
         final byte[] bytes = lane.messages.peekLast();
         if (null != bytes && SnapshotResponseDecoder.TEMPLATE_ID == Entry.templateId(new UnsafeBuffer(bytes), 0))
         {
-            final byte[] damaged = bytes.clone();
-            damaged[Entry.HEADER_LENGTH + dice.nextInt(damaged.length - Entry.HEADER_LENGTH)] ^= 4;
-            lane.messages.pollLast();
-            lane.messages.addLast(damaged);
+            flipLast(lane);
             world.inject(Fault.DAMAGED_MESSAGE, () -> lane + ": a bit of a part of a snapshot is flipped");
         }
+    }
+
+    /** In a copy: other ears hold the same bytes. */
+    private void flipLast(final SimEar.Lane lane)
+    {
+        final byte[] damaged = lane.messages.pollLast().clone();
+        damaged[Entry.HEADER_LENGTH + dice.nextInt(damaged.length - Entry.HEADER_LENGTH)] ^= 4;
+        lane.messages.addLast(damaged);
     }
 
     void repeat()
