@@ -711,11 +711,7 @@ enum Scenario
 
     private static void runUntil(final SimWorld world, final BooleanSupplier condition)
     {
-        for (int i = 0; i < ROUNDS_MAX && !condition.getAsBoolean(); i++)
-        {
-            world.round();
-            world.check();
-        }
+        world.roundsUntil(ROUNDS_MAX, condition);
     }
 
     private static void runRounds(final SimWorld world, final int count)
@@ -728,10 +724,6 @@ enum Scenario
 
     private static void settle(final SimWorld world)
     {
-        for (int i = 0; i < 60; i++)
-        {
-            world.pass(SimNode.HEARTBEAT_NS);
-            world.check();
-        }
+        world.passChecked(60 * SimNode.HEARTBEAT_NS);
     }
 }

@@ -31,8 +31,7 @@ final class SimDrill
         clients.forEach((client) -> client.node.ownedNow().forEach((marketId) -> store(client, marketId)));
         for (int i = 0; i < BEATS_MAX && !areOnBothDisks(); i++)
         {
-            world.pass(SimNode.HEARTBEAT_NS);
-            world.check();
+            world.passChecked(SimNode.HEARTBEAT_NS);
             clients.forEach(SimClient::storeAgain);
         }
 
@@ -60,8 +59,7 @@ final class SimDrill
                 client.succeed(former);
                 world.pass(SimNode.HEARTBEAT_NS);
                 final List<SimAppend> repeated = client.repeatDurableAppends(SimNode.CLIENT_WINDOW);
-                world.pass(SimNode.HEARTBEAT_NS);
-                world.check();
+                world.passChecked(SimNode.HEARTBEAT_NS);
                 repeated.forEach((append) -> Property.S9.check(
                     append.isDurable(), () -> "sent again behind a snapshot: " + append));
             }

@@ -48,11 +48,7 @@ final class SimFailover
             orphans.forEach((market) -> world.clients().get(world.clients().size() - 1).append(market.marketId()));
         }
 
-        for (long passedNs = 0; passedNs < BOUND_NS; passedNs += SimNode.HEARTBEAT_NS)
-        {
-            world.pass(SimNode.HEARTBEAT_NS);
-            world.check();
-        }
+        world.passChecked(BOUND_NS);
 
         orphans.forEach((market) -> Property.GOES_ON.check(
             world.nodes().stream().anyMatch((node) -> node != lost && isLive(node, market)),

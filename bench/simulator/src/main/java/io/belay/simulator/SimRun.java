@@ -36,27 +36,13 @@ final class SimRun
     static SimRun of(final Schedule schedule, final boolean isTold)
     {
         final SimRun run = new SimRun(schedule, isTold);
-        try
+        try (SimWorld world = run.world)
         {
-            run.play();
+            run.violation = violationOf(run::play);
+            world.tally().seeds = 1;
+            world.tally().bases = world.ledger().baseCount();
+            world.tally().simulatedNs = world.nowNs();
         }
-        catch (final Violation ex)
-        {
-            run.violation = ex;
-        }
-        catch (final RuntimeException ex)
-        {
-            run.violation = new Violation(Property.SANE, ex.toString(), ex);
-        }
-
-        finally
-        {
-            run.world.close();
-        }
-
-        run.world.tally().seeds = 1;
-        run.world.tally().bases = run.world.ledger().baseCount();
-        run.world.tally().simulatedNs = run.world.nowNs();
 
         return run;
     }
@@ -64,9 +50,14 @@ final class SimRun
     /** Plays a scenario to its end, or to the first violation. */
     static Violation of(final Scenario scenario, final Trace trace)
     {
+        return violationOf(() -> scenario.play(trace));
+    }
+
+    private static Violation violationOf(final Runnable play)
+    {
         try
         {
-            scenario.play(trace);
+            play.run();
 
             return null;
         }
@@ -177,10 +168,11 @@ final class SimRun
 
     private void checkHealed()
     {
-        pass(HEAL_NS);
+        world.passChecked(HEAL_NS);
         if (world.mix().storesSnapshots())
         {
-            awaitFilled();
+            // A snapshot whose transfer was disturbed is asked for again after up to ten seconds, and another one after that.
+            world.passUntil(FILL_BEATS_MAX, this::areAllLive);
         }
 
         world.markets().forEach(this::checkAlive);
@@ -189,20 +181,10 @@ final class SimRun
             world.markets().stream().filter((market) -> 2 == market.w()).forEach(this::checkTold);
         }
 
-
         Property.S9.checkEqual(List.of(), world.ledger().unanswered(), () -> "appends without an outcome");
         appendAgain();
         List.copyOf(world.traders()).forEach(SimTrader::checkHealed);
         world.ledger().markets().forEach(this::checkJournals);
-    }
-
-    /** A snapshot whose transfer was disturbed is asked for again after up to ten seconds, and another one after that. */
-    private void awaitFilled()
-    {
-        for (int i = 0; i < FILL_BEATS_MAX && !areAllLive(); i++)
-        {
-            pass(SimNode.HEARTBEAT_NS);
-        }
     }
 
     private boolean areAllLive()
@@ -213,15 +195,6 @@ final class SimRun
 
             return 1 == owners.size() && OwnerState.LIVE == owners.get(0).state();
         });
-    }
-
-    private void pass(final long durationNs)
-    {
-        for (long passed = 0; passed < durationNs; passed += SimNode.HEARTBEAT_NS)
-        {
-            world.pass(SimNode.HEARTBEAT_NS);
-            world.check();
-        }
     }
 
     private void checkAlive(final MarketDefinition market)
@@ -240,10 +213,7 @@ final class SimRun
     /** Else the one that is left may not go on when the other one dies. Who is promoted in vain says nothing meanwhile. */
     private void checkTold(final MarketDefinition market)
     {
-        for (int i = 0; i < FILL_BEATS_MAX && !isTold(market); i++)
-        {
-            pass(SimNode.HEARTBEAT_NS);
-        }
+        world.passUntil(FILL_BEATS_MAX, () -> isTold(market));
 
         Property.TOLD.check(isTold(market), () -> market.name() + " has two disks in epoch " +
             Epoch.toString(world.ownersOf(market.marketId()).get(0).epoch()) + ", and the group knows " +
@@ -262,7 +232,7 @@ final class SimRun
     private void appendAgain()
     {
         world.nodes().forEach(world::addClient);
-        pass(SimNode.HEARTBEAT_NS);
+        world.passChecked(SimNode.HEARTBEAT_NS);
         for (final SimClient client : world.clients())
         {
             if (client.isReady())
@@ -280,11 +250,7 @@ final class SimRun
             appends.add(client.append(marketId));
         }
 
-        for (int i = 0; i < ANSWER_ROUNDS_MAX && !appends.get(SimNode.CLIENT_WINDOW - 1).isAnswered(); i++)
-        {
-            world.round();
-            world.check();
-        }
+        world.roundsUntil(ANSWER_ROUNDS_MAX, appends.get(SimNode.CLIENT_WINDOW - 1)::isAnswered);
 
         appends.forEach(
             (append) -> Property.ALIVE.check(append.isDurable() || client.isOutlived(), append::toString));

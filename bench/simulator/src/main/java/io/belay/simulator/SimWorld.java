@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
@@ -394,6 +395,35 @@ final class SimWorld implements AutoCloseable
             nowNs += SimNode.HEARTBEAT_NS / 4;
             round();
             round();
+        }
+    }
+
+    /** Lets a time pass, and checks after each heartbeat. */
+    void passChecked(final long durationNs)
+    {
+        for (long passedNs = 0; passedNs < durationNs; passedNs += SimNode.HEARTBEAT_NS)
+        {
+            pass(SimNode.HEARTBEAT_NS);
+            check();
+        }
+    }
+
+    /** The same until something holds, or so many heartbeats have passed. */
+    void passUntil(final int beatsMax, final BooleanSupplier condition)
+    {
+        for (int i = 0; i < beatsMax && !condition.getAsBoolean(); i++)
+        {
+            passChecked(SimNode.HEARTBEAT_NS);
+        }
+    }
+
+    /** Duty cycles until something holds, or so many have passed; checks after each. */
+    void roundsUntil(final int roundsMax, final BooleanSupplier condition)
+    {
+        for (int i = 0; i < roundsMax && !condition.getAsBoolean(); i++)
+        {
+            round();
+            check();
         }
     }
 
