@@ -51,7 +51,6 @@ final class SimClient
     /** By market: the number of this life of the client. */
     private final Map<Long, Long> incarnations = new HashMap<>();
     private boolean wasBlocked;
-    private int windowFullCount;
     private long commandCount;
     private final Map<Long, SimUpload> uploads = new HashMap<>();
 
@@ -94,11 +93,6 @@ final class SimClient
     boolean isGone()
     {
         return isGone || isOrphan;
-    }
-
-    int windowFullCount()
-    {
-        return windowFullCount;
     }
 
     SimAppend append(final long marketId)
@@ -348,7 +342,6 @@ final class SimClient
     private void onOutcome(final OutcomeDecoder outcome)
     {
         world.refreshDurable();
-        windowFullCount += RefusalCode.WINDOW_FULL == outcome.code() ? 1 : 0;
         final OutcomeKind kind = outcome.kind();
         final RefusalCode code = outcome.code();
         final long sequence = outcome.clientSequence();

@@ -8,6 +8,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 import io.belay.replication.log.OwnerState;
 import io.belay.sbe.client.RefusalCode;
@@ -67,16 +68,9 @@ final class Tally
     /** How much was run, what went wrong in it, and how much of the protocol was seen. */
     String inOneLine()
     {
-        final StringBuilder kinds = new StringBuilder();
-        for (final Fault fault : Fault.values())
-        {
-            final long count = faults.getOrDefault(fault, 0L);
-            if (count > 0)
-            {
-                kinds.append(kinds.isEmpty() ? "" : ", ").append(fault.inWords()).append(' ')
-                    .append(String.format(Locale.ROOT, "%,d", count));
-            }
-        }
+        final String kinds = faults.entrySet().stream()
+            .map((fault) -> String.format(Locale.ROOT, "%s %,d", fault.getKey().inWords(), fault.getValue()))
+            .collect(Collectors.joining(", "));
 
         return String.format(
             Locale.ROOT,
