@@ -1,5 +1,7 @@
 package io.belay.bench.book;
 
+import java.util.stream.Stream;
+
 import io.belay.bench.flow.OrderEvent;
 import org.agrona.collections.Long2ObjectHashMap;
 
@@ -17,8 +19,6 @@ public final class LimitOrderBook
     public static final long NO_PRICE = 0;
 
     private final Long2ObjectHashMap<RestingOrder> orders = new Long2ObjectHashMap<>();
-    private final PriceLadder bids = new PriceLadder(OrderEvent.BUY);
-    private final PriceLadder asks = new PriceLadder(OrderEvent.SELL);
     private RestingOrder free;
     private long eventCount;
     private long unseenCount;
@@ -90,7 +90,6 @@ public final class LimitOrderBook
         order.direction = event.direction();
         order.priority = eventCount;
         orders.put(event.orderId(), order);
-        side(order).add(order.price, order.shares);
     }
 
     private void take(final OrderEvent event, final boolean isTrade)
@@ -136,7 +135,6 @@ public final class LimitOrderBook
 
     private void reduce(final long orderId, final RestingOrder order, final int shares)
     {
-        side(order).remove(order.price, shares);
         order.shares -= shares;
         if (0 == order.shares)
         {
@@ -144,11 +142,6 @@ public final class LimitOrderBook
             order.nextFree = free;
             free = order;
         }
-    }
-
-    private PriceLadder side(final RestingOrder order)
-    {
-        return OrderEvent.BUY == order.direction ? bids : asks;
     }
 
     /**
@@ -187,7 +180,7 @@ public final class LimitOrderBook
      */
     public long bestBid()
     {
-        return bids.bestPrice(NO_PRICE);
+        return side(OrderEvent.BUY).mapToLong((order) -> order.price).max().orElse(NO_PRICE);
     }
 
     /**
@@ -195,17 +188,19 @@ public final class LimitOrderBook
      */
     public long bestAsk()
     {
-        return asks.bestPrice(NO_PRICE);
+        return side(OrderEvent.SELL).mapToLong((order) -> order.price).min().orElse(NO_PRICE);
     }
 
-    /**
-     * @param direction of the side.
-     * @param price     to look at.
-     * @return how many shares rest there.
-     */
-    public long sharesAt(final int direction, final long price)
+    /** How many shares rest at a price. */
+    long sharesAt(final int direction, final long price)
     {
-        return (OrderEvent.BUY == direction ? bids : asks).sharesAt(price);
+        return side(direction).filter((order) -> price == order.price).mapToLong((order) -> order.shares).sum();
+    }
+
+    /** Prices are asked for once, when all events were followed: so nothing keeps them in order meanwhile. */
+    private Stream<RestingOrder> side(final int direction)
+    {
+        return orders.values().stream().filter((order) -> (OrderEvent.BUY == direction) == (OrderEvent.BUY == order.direction));
     }
 
     /**
@@ -214,14 +209,6 @@ public final class LimitOrderBook
     public int orderCount()
     {
         return orders.size();
-    }
-
-    /**
-     * @return how many prices have shares, on both sides.
-     */
-    public int depth()
-    {
-        return bids.depth() + asks.depth();
     }
 
     /**

@@ -32,7 +32,8 @@ class LimitOrderBookTest
 
         assertEquals(3, book.unseenCount());
         assertEquals(0, book.contradictionCount());
-        assertEquals(0, book.depth());
+        assertEquals(LimitOrderBook.NO_PRICE, book.bestBid());
+        assertEquals(LimitOrderBook.NO_PRICE, book.bestAsk());
         assertEquals(10, book.tradedShares());
     }
 
