@@ -18,6 +18,8 @@ public final class LimitOrderBook
     /** What {@link #bestBid()} and {@link #bestAsk()} answer for an empty side. */
     public static final long NO_PRICE = 0;
 
+    private static final int TRADING = 1;
+
     private final Long2ObjectHashMap<RestingOrder> orders = new Long2ObjectHashMap<>();
     private RestingOrder free;
     private long eventCount;
@@ -26,30 +28,7 @@ public final class LimitOrderBook
     private long tradedShares;
     private long hiddenShares;
     private long crossedShares;
-    private TradingState state = TradingState.TRADING;
-
-    /** Whether a market trades. */
-    public enum TradingState
-    {
-        /** Orders are executed. */
-        TRADING(1),
-        /** Nothing happens. */
-        HALTED(-1),
-        /** Orders are taken but not executed. */
-        QUOTING(0);
-
-        private final int code;
-
-        TradingState(final int code)
-        {
-            this.code = code;
-        }
-
-        static TradingState of(final long code)
-        {
-            return 0 == code ? QUOTING : code < 0 ? HALTED : TRADING;
-        }
-    }
+    private int state = TRADING;
 
     /**
      * Follows one event.
@@ -68,7 +47,7 @@ public final class LimitOrderBook
             case OrderEvent.EXECUTION -> take(event, true);
             case OrderEvent.HIDDEN_EXECUTION -> hiddenShares += event.size();
             case OrderEvent.CROSS_TRADE -> crossedShares += event.size();
-            case OrderEvent.HALT -> state = TradingState.of(event.price());
+            case OrderEvent.HALT -> state = Long.signum(event.price());
             default -> throw new IllegalArgumentException("unknown type of event: " + event);
         }
     }
@@ -171,7 +150,7 @@ public final class LimitOrderBook
             .add(tradedShares)
             .add(hiddenShares)
             .add(crossedShares)
-            .add(state.code)
+            .add(state)
             .value();
     }
 
@@ -259,10 +238,8 @@ public final class LimitOrderBook
         return crossedShares;
     }
 
-    /**
-     * @return whether the market trades.
-     */
-    public TradingState state()
+    /** As the last halt says: 1 when orders are executed, 0 when they are only taken, -1 when nothing happens. */
+    int state()
     {
         return state;
     }

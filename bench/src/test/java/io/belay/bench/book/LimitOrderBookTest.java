@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.belay.bench.book.LimitOrderBook.TradingState;
 import io.belay.bench.flow.OrderEvent;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
@@ -110,13 +109,13 @@ class LimitOrderBookTest
     @Test
     void shouldTellTheTradingStateWhenAMarketHaltsAndResumes()
     {
-        assertEquals(TradingState.TRADING, book.state());
+        assertEquals(1, book.state());
         apply(book, OrderEvent.HALT, 0, 0, -1, SELL);
-        assertEquals(TradingState.HALTED, book.state());
+        assertEquals(-1, book.state());
         apply(book, OrderEvent.HALT, 0, 0, 0, SELL);
-        assertEquals(TradingState.QUOTING, book.state());
+        assertEquals(0, book.state());
         apply(book, OrderEvent.HALT, 0, 0, 1, SELL);
-        assertEquals(TradingState.TRADING, book.state());
+        assertEquals(1, book.state());
     }
 
     @Test
