@@ -3,10 +3,14 @@ package io.belay.bench.flow;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
+import de.siegmar.fastcsv.reader.CsvParseException;
+import de.siegmar.fastcsv.reader.CsvReader;
+import de.siegmar.fastcsv.reader.CsvRecord;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -27,6 +31,12 @@ public final class LobsterFile
     {
     }
 
+    /** Takes an event, which is valid until the next one. */
+    private interface Handler
+    {
+        void onEvent(OrderEvent event) throws IOException;
+    }
+
     /**
      * Reads and checks a whole file.
      *
@@ -45,9 +55,8 @@ public final class LobsterFile
             {
                 final byte[] bytes = new byte[OrderEvent.LENGTH];
                 final UnsafeBuffer buffer = new UnsafeBuffer(bytes);
-                LobsterReader.read(path, (event, line) ->
+                file.parse(path, (event) ->
                 {
-                    file.add(event, line);
                     event.copyTo(buffer, 0);
                     out.write(bytes);
                 });
@@ -77,9 +86,44 @@ public final class LobsterFile
     public static int count(final Path path) throws IOException
     {
         final LobsterFile file = new LobsterFile();
-        LobsterReader.read(path, file::add);
+        file.parse(path, (event) -> { });
 
         return file.count;
+    }
+
+    /**
+     * Also as spreadsheets save it: in UTF-16, with semicolons or tabs, behind the last column too, with quotes, blanks, empty
+     * rows, and titles or a header above the first event.
+     */
+    private void parse(final Path path, final Handler handler) throws IOException
+    {
+        final LobsterLine line = new LobsterLine(path.toString());
+        try (CsvReader<CsvRecord> rows = CsvForm.of(path, LobsterLine.COLUMN_COUNT).open(path))
+        {
+            for (final CsvRecord row : rows)
+            {
+                line.wrap(row.getStartingLineNumber(), row.getFields());
+                if (!line.isEmpty() && (count > 0 || !line.isHeader()))
+                {
+                    final OrderEvent event = line.parse();
+                    add(event, line);
+                    handler.onEvent(event);
+                }
+            }
+        }
+        catch (final UncheckedIOException ex)
+        {
+            throw ex.getCause();
+        }
+        catch (final CsvParseException ex)
+        {
+            throw new LobsterFormatException(path + ": not a LOBSTER message file, or a quote is left open: " + ex.getMessage());
+        }
+
+        if (0 == count)
+        {
+            throw new LobsterFormatException(path + ": holds no event");
+        }
     }
 
     private void add(final OrderEvent event, final LobsterLine line) throws LobsterFormatException
