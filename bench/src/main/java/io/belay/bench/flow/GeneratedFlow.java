@@ -62,7 +62,7 @@ public final class GeneratedFlow implements OrderFlow
         else
         {
             final int index = random.below(live.count());
-            take(event, OrderEvent.DELETE, index, live.size(index));
+            take(event, OrderEvent.DELETE, index, live.get(index).size);
         }
     }
 
@@ -99,7 +99,7 @@ public final class GeneratedFlow implements OrderFlow
     private void cancelPart(final OrderEvent event)
     {
         final int index = random.below(live.count());
-        final int size = live.size(index);
+        final int size = live.get(index).size;
         if (1 == size)
         {
             take(event, OrderEvent.DELETE, index, size);
@@ -116,16 +116,17 @@ public final class GeneratedFlow implements OrderFlow
         for (int i = 1; i < EXECUTION_CANDIDATES; i++)
         {
             final int candidate = random.below(live.count());
-            best = live.isBetter(candidate, best) ? candidate : best;
+            best = live.get(candidate).isBetter(live.get(best)) ? candidate : best;
         }
 
-        final int size = live.size(best);
+        final int size = live.get(best).size;
         take(event, OrderEvent.EXECUTION, best, random.below(10) < 7 ? size : 1 + random.below(size));
     }
 
     private void take(final OrderEvent event, final int type, final int index, final int shares)
     {
-        event.set(timeNs, type, live.id(index), shares, live.price(index), live.direction(index));
+        final LiveOrders.Order order = live.get(index);
+        event.set(timeNs, type, order.id, shares, order.price, order.direction);
         live.reduce(index, shares);
     }
 

@@ -1,22 +1,33 @@
 package io.belay.bench.flow;
 
+import java.util.stream.Stream;
+
 /**
  * The orders that a generator has placed and not yet taken back, in no particular order.
  */
 final class LiveOrders
 {
-    private final long[] ids;
-    private final long[] prices;
-    private final int[] sizes;
-    private final byte[] directions;
+    private final Order[] orders;
     private int count;
+
+    /** Reused, so that a flow allocates nothing. */
+    static final class Order
+    {
+        long id;
+        long price;
+        int size;
+        int direction;
+
+        /** Whether it is nearer to the market than another one; false when they are on different sides. */
+        boolean isBetter(final Order other)
+        {
+            return direction == other.direction && direction * (price - other.price) > 0;
+        }
+    }
 
     LiveOrders(final int countMax)
     {
-        ids = new long[countMax];
-        prices = new long[countMax];
-        sizes = new int[countMax];
-        directions = new byte[countMax];
+        orders = Stream.generate(Order::new).limit(countMax).toArray(Order[]::new);
     }
 
     int count()
@@ -26,55 +37,32 @@ final class LiveOrders
 
     boolean isFull()
     {
-        return ids.length == count;
+        return orders.length == count;
     }
 
     void add(final long id, final long price, final int size, final int direction)
     {
-        ids[count] = id;
-        prices[count] = price;
-        sizes[count] = size;
-        directions[count++] = (byte)direction;
+        final Order order = orders[count++];
+        order.id = id;
+        order.price = price;
+        order.size = size;
+        order.direction = direction;
     }
 
     /** Takes shares off an order; one without shares is gone, and the last order takes its place. */
     void reduce(final int index, final int shares)
     {
-        sizes[index] -= shares;
-        if (0 == sizes[index])
+        final Order order = orders[index];
+        order.size -= shares;
+        if (0 == order.size)
         {
-            count--;
-            ids[index] = ids[count];
-            prices[index] = prices[count];
-            sizes[index] = sizes[count];
-            directions[index] = directions[count];
+            orders[index] = orders[--count];
+            orders[count] = order;
         }
     }
 
-    /** Whether the first is nearer to the market than the second; false when they are on different sides. */
-    boolean isBetter(final int first, final int second)
+    Order get(final int index)
     {
-        return directions[first] == directions[second] &&
-            directions[first] * (prices[first] - prices[second]) > 0;
-    }
-
-    long id(final int index)
-    {
-        return ids[index];
-    }
-
-    long price(final int index)
-    {
-        return prices[index];
-    }
-
-    int size(final int index)
-    {
-        return sizes[index];
-    }
-
-    int direction(final int index)
-    {
-        return directions[index];
+        return orders[index];
     }
 }
