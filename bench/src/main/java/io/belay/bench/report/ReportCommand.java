@@ -8,11 +8,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 
-import io.belay.bench.command.BenchOutput;
 import io.belay.bench.result.BenchFile;
 import io.belay.bench.result.BenchJson;
+import io.belay.journal.OutputFile;
 import io.belay.node.cli.ExitCodes;
 import io.belay.node.cli.InputPath;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -76,7 +77,7 @@ public final class ReportCommand implements Callable<Integer>
 
     private void write(final Merge merge) throws IOException
     {
-        final PrintWriter out = BenchOutput.words(spec.commandLine(), json, html);
+        final PrintWriter out = words(spec.commandLine(), json, html);
         if (null != json)
         {
             BenchJson.write(merge.file(), json);
@@ -98,6 +99,26 @@ public final class ReportCommand implements Callable<Integer>
         }
         merge.remarks().forEach(out::println);
         out.flush();
+    }
+
+    /**
+     * @param commandLine of a command.
+     * @param results     files that it writes, or null.
+     * @return where its words go: to standard error when a result goes to standard output.
+     * @throws IOException when a result cannot be written where it is wanted.
+     */
+    public static PrintWriter words(final CommandLine commandLine, final Path... results) throws IOException
+    {
+        PrintWriter words = commandLine.getOut();
+        for (final Path result : results)
+        {
+            if (null != result && OutputFile.of(result).isStandardOutput())
+            {
+                words = commandLine.getErr();
+            }
+        }
+
+        return words;
     }
 
     private Merge merged() throws IOException
