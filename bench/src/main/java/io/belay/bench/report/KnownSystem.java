@@ -5,79 +5,58 @@ package io.belay.bench.report;
  */
 enum KnownSystem
 {
-    BELAY("belay", "Belay", Promise.TWO_DISKS,
+    BELAY("belay", "Belay", true,
         "Each frame is written and synced by the owner and by its standby, two processes, before it is acknowledged " +
             "(W=2)."),
-    BELAY_1000("belay-1000-markets", "Belay, 1,000 markets", Promise.TWO_DISKS,
+    BELAY_1000("belay-1000-markets", "Belay, 1,000 markets", true,
         "As Belay, with the same load spread over 1,000 markets."),
-    BELAY_ALONE("belay-alone", "Belay, standby away", Promise.ONE_DISK,
+    BELAY_ALONE("belay-alone", "Belay, standby away", false,
         "The standby is dead, and the market goes on with its owner's disk alone (W=1)."),
-    BELAY_CATCH_UP("belay-catch-up", "Belay beside a catch-up", Promise.ONE_DISK,
+    BELAY_CATCH_UP("belay-catch-up", "Belay beside a catch-up", false,
         "As before, while the standby is back and is sent all that it missed (W=1 until it has it)."),
-    BELAY_16_READERS("belay-16-readers", "Belay, 16 readers", Promise.TWO_DISKS,
+    BELAY_16_READERS("belay-16-readers", "Belay, 16 readers", true,
         "As Belay, while 16 readers take each frame at once, and another one has stopped polling."),
-    BELAY_4_READERS("belay-4-readers", "Belay, 4 readers", Promise.TWO_DISKS,
+    BELAY_4_READERS("belay-4-readers", "Belay, 4 readers", true,
         "As Belay, while 4 readers take each frame at once."),
-    BELAY_1_READER("belay-1-reader", "Belay, 1 reader", Promise.TWO_DISKS,
+    BELAY_1_READER("belay-1-reader", "Belay, 1 reader", true,
         "As Belay, while a reader takes each frame at once."),
-    BELAY_TRIP("belay-commit-to-reader", "commit to reader", Promise.MEMORY,
+    BELAY_TRIP("belay-commit-to-reader", "commit to reader", false,
         "From when the owner answered a frame, which is on two disks then, to when that reader had it."),
-    AERON_CLUSTER_2("aeron-cluster-2", "Aeron Cluster, level 2", Promise.QUORUM,
+    AERON_CLUSTER_2("aeron-cluster-2", "Aeron Cluster, level 2", true,
         "Three members; a request is answered when two of them have written it and synced data and metadata."),
-    AERON_CLUSTER_1("aeron-cluster-1", "Aeron Cluster, level 1", Promise.QUORUM,
+    AERON_CLUSTER_1("aeron-cluster-1", "Aeron Cluster, level 1", true,
         "Three members; a request is answered when two of them have written it and synced the data."),
-    AERON_CLUSTER_0("aeron-cluster-0", "Aeron Cluster, level 0", Promise.MEMORY,
+    AERON_CLUSTER_0("aeron-cluster-0", "Aeron Cluster, level 0", false,
         "Three members; a request is answered when two of them have it in the page cache. Nothing is synced, so a " +
         "power cut may take what was acknowledged: this is less than Belay promises, and it has no ratio to the " +
             "floor."),
-    AERON_ARCHIVE("aeron-archive", "Aeron Archive", Promise.ONE_DISK,
+    AERON_ARCHIVE("aeron-archive", "Aeron Archive", false,
         "A request is answered when one process has written and synced it, while a reader follows."),
-    BOOKKEEPER("bookkeeper", "BookKeeper", Promise.QUORUM,
+    BOOKKEEPER("bookkeeper", "BookKeeper", true,
         "Two bookies, both must answer, each after its journal is synced."),
-    NIO_PAIR("nio-pair", "bare NIO pair", Promise.TWO_DISKS,
+    NIO_PAIR("nio-pair", "bare NIO pair", true,
         "Two Java processes, one socket, group commit, both sides synced. No recovery, no order of markets, no flow " +
         "control: what two synced copies cost at least in Java."),
-    AERON_ECHO("aeron-echo", "Aeron UDP echo, no disk", Promise.MEMORY,
+    AERON_ECHO("aeron-echo", "Aeron UDP echo, no disk", false,
         "Requests come back over Aeron's UDP. Nothing is stored."),
-    FLOOR_SUM("floor-sum", "floor's sum", Promise.FLOOR,
+    FLOOR_SUM("floor-sum", "floor's sum", false,
         "The disk's floor, one UDP and one IPC round trip added up, percentile by percentile, at 1 in flight."),
-    FLOOR_DISK("floor-disk", "floor: disk", Promise.FLOOR,
+    FLOOR_DISK("floor-disk", "floor: disk", false,
         "Two processes at once, each writes and syncs one record after the other in a prepared file."),
-    FLOOR_UDP("floor-udp", "floor: UDP", Promise.FLOOR, "Aeron round trip over the loop-back interface."),
-    FLOOR_IPC("floor-ipc", "floor: IPC", Promise.FLOOR, "Aeron round trip through shared memory."),
-    OTHER("", "", Promise.MEMORY, "");
-
-    /** What an answer stands for. */
-    enum Promise
-    {
-        /** On two disks. */
-        TWO_DISKS,
-        /** On one disk. */
-        ONE_DISK,
-        /** On the disks of a quorum. */
-        QUORUM,
-        /** In memory only. */
-        MEMORY,
-        /** Nothing: part of a yardstick. */
-        FLOOR;
-
-        /** Whether its time may be divided by the floor's, which syncs. */
-        boolean isComparable()
-        {
-            return TWO_DISKS == this || QUORUM == this;
-        }
-    }
+    FLOOR_UDP("floor-udp", "floor: UDP", false, "Aeron round trip over the loop-back interface."),
+    FLOOR_IPC("floor-ipc", "floor: IPC", false, "Aeron round trip through shared memory."),
+    OTHER("", "", false, "");
 
     private final String key;
     private final String label;
-    private final Promise promise;
+    private final boolean isComparable;
     private final String meaning;
 
-    KnownSystem(final String key, final String label, final Promise promise, final String meaning)
+    KnownSystem(final String key, final String label, final boolean isComparable, final String meaning)
     {
         this.key = key;
         this.label = label;
-        this.promise = promise;
+        this.isComparable = isComparable;
         this.meaning = meaning;
     }
 
@@ -115,9 +94,10 @@ enum KnownSystem
         return key;
     }
 
-    Promise promise()
+    /** Whether its answer stands for two disks or more, so that its time may be divided by the floor's, which syncs. */
+    boolean isComparable()
     {
-        return promise;
+        return isComparable;
     }
 
     /** What its acknowledgement says. */

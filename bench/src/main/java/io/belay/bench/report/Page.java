@@ -167,7 +167,7 @@ public final class Page
 
     private double perFloor(final Series series, final ToDoubleFunction<Measurement> value)
     {
-        return KnownSystem.of(series.system()).promise().isComparable() ? run.timePerFloor(series, value) : Double.NaN;
+        return KnownSystem.of(series.system()).isComparable() ? run.timePerFloor(series, value) : Double.NaN;
     }
 
     private static Map<String, Object> round(final Measurement each)

@@ -109,11 +109,6 @@ final class Run
         return belay.isEmpty() ? series : belay;
     }
 
-    boolean hasFloor()
-    {
-        return series.stream().anyMatch((each) -> KnownSystem.FLOOR_SUM.key().equals(each.system()));
-    }
-
     /** Name of a load for people. */
     String text(final Series.Group group)
     {
