@@ -100,15 +100,10 @@ final class Comparison
         else
         {
             comparedLoads++;
-            compareTimes(before, after, what);
+            addTime(before, after, what + ": p50", Measurement::p50Ns);
+            addTime(before, after, what + ": p99", Measurement::p99Ns);
             compareRates(before, after, what);
         }
-    }
-
-    private void compareTimes(final Series before, final Series after, final String what)
-    {
-        addTime(before, after, what + ": p50", Measurement::p50Ns);
-        addTime(before, after, what + ": p99", Measurement::p99Ns);
     }
 
     private void addTime(
@@ -178,7 +173,8 @@ final class Comparison
 
     private List<String> otherProcessors()
     {
-        return Surroundings.ofProcessors("the base", base.file().environment(), "the new run", now.file().environment());
+        return Surroundings.differences(
+            Surroundings.PROCESSORS, "the base", base.file().environment(), "the new run", now.file().environment());
     }
 
     private void addRemarks()

@@ -105,26 +105,18 @@ record Merge(BenchFile file, List<String> remarks)
         final Map.Entry<String, BenchFile> first = runs.entrySet().iterator().next();
         for (final Map.Entry<String, BenchFile> run : runs.entrySet())
         {
-            remarks.addAll(differences(first.getKey(), first.getValue(), run.getKey(), run.getValue()));
+            remarks.addAll(Surroundings.differences(
+                Surroundings.ALL, first.getKey(), first.getValue().environment(), run.getKey(), run.getValue().environment()));
+            run.getValue().settings().forEach((system, settings) ->
+            {
+                if (!Objects.equals(settings, first.getValue().settings().getOrDefault(system, settings)))
+                {
+                    remarks.add("Not the same settings of " + KnownSystem.labelOf(system) + " in " + first.getKey() +
+                        " and " + run.getKey() + "; those of the former are shown.");
+                }
+            });
         }
 
         return remarks;
-    }
-
-    private static List<String> differences(
-        final String firstName, final BenchFile first, final String name, final BenchFile file)
-    {
-        final List<String> differences =
-            new ArrayList<>(Surroundings.differences(firstName, first.environment(), name, file.environment()));
-        file.settings().forEach((system, settings) ->
-        {
-            if (first.settings().containsKey(system) && !first.settings().get(system).equals(settings))
-            {
-                differences.add("Not the same settings of " + KnownSystem.labelOf(system) + " in " + firstName +
-                    " and " + name + "; those of the former are shown.");
-            }
-        });
-
-        return differences;
     }
 }
