@@ -56,15 +56,15 @@ public final class DemoCommand implements SubCommand, Callable<Integer>
 
     @Option(names = "--count", paramLabel = "N", defaultValue = "100000", converter = Quantity.class,
         description = "How many events; 100K and 1M may be written. Default: ${DEFAULT-VALUE}.")
-    private Quantity count;
+    private double count;
 
     @Option(names = "--rate", paramLabel = "N|max", converter = Quantity.class, description = "Events a second, " +
         "evenly spaced, or max: each as soon as there is room. Default: 20,000, for made-up events in bursts.")
-    private Quantity rate;
+    private Double rate;
 
     @Option(names = "--speed", paramLabel = "Nx|max", converter = Quantity.class, description = "How many times " +
         "faster than their own times the events are sent, bursts and pauses kept.")
-    private Quantity speed;
+    private Double speed;
 
     @Option(names = "--markets", paramLabel = "N", defaultValue = "1", description = "How many markets, 1 to 64; each " +
         "has a flow of its own. Default: ${DEFAULT-VALUE}.")
@@ -207,8 +207,8 @@ public final class DemoCommand implements SubCommand, Callable<Integer>
         }
 
         final Fault fault = killOwner ? Fault.KILL_OWNER : killStandby ? Fault.KILL_STANDBY : Fault.NONE;
-        final boolean asap = (null != rate && rate.isMax()) || (null != speed && speed.isMax());
-        if (count.isMax() || count.value() < markets || count.value() > COUNT_MAX)
+        final boolean asap = (null != rate && Quantity.MAX == rate) || (null != speed && Quantity.MAX == speed);
+        if (count < markets || count > COUNT_MAX)
         {
             throw wrong("--count is not " + markets + " to " + COUNT_MAX);
         }
@@ -217,9 +217,9 @@ public final class DemoCommand implements SubCommand, Callable<Integer>
             orders,
             null == orders ? 0 : eventsIn(orders),
             null == seed ? System.nanoTime() & 0xFFFF_FFFFL : seed,
-            (int)count.value(),
-            null != rate && !asap ? rate.value() : RATE_DEFAULT,
-            asap || null != rate ? 0 : null != speed ? speed.value() : null == orders ? 1 : 0,
+            (int)count,
+            null != rate && !asap ? rate : RATE_DEFAULT,
+            asap || null != rate ? 0 : null != speed ? speed : null == orders ? 1 : 0,
             asap,
             marketNames(),
             null == out ? defaultOut() : out,

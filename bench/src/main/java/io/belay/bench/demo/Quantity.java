@@ -8,40 +8,17 @@ import picocli.CommandLine.TypeConversionException;
 /**
  * A number as people write it on a command line: 20000, 100K, 1M, 10x, or max.
  */
-final class Quantity implements ITypeConverter<Quantity>
+final class Quantity implements ITypeConverter<Double>
 {
-    private static final double MAX = Double.POSITIVE_INFINITY;
-
-    private final double value;
-
-    /** Made by picocli, to convert. */
-    Quantity()
-    {
-        this(0);
-    }
-
-    private Quantity(final double value)
-    {
-        this.value = value;
-    }
-
-    boolean isMax()
-    {
-        return MAX == value;
-    }
-
-    double value()
-    {
-        return value;
-    }
+    static final double MAX = Double.POSITIVE_INFINITY;
 
     @Override
-    public Quantity convert(final String text)
+    public Double convert(final String text)
     {
         final String lower = text.toLowerCase(Locale.ROOT);
         if ("max".equals(lower))
         {
-            return new Quantity(MAX);
+            return MAX;
         }
 
         final String digits = lower.replaceAll("[kmx]$", "");
@@ -56,6 +33,6 @@ final class Quantity implements ITypeConverter<Quantity>
             throw new TypeConversionException("'" + text + "' is not above 0");
         }
 
-        return new Quantity(number);
+        return number;
     }
 }

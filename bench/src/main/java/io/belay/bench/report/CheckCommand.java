@@ -43,7 +43,7 @@ public final class CheckCommand implements Callable<Integer>
 
     @Option(names = "--tolerance", paramLabel = "N%", defaultValue = "10%", converter = Tolerance.class,
         description = "By how much of the base a figure may be worse. Default: ${DEFAULT-VALUE}.")
-    private Tolerance tolerance;
+    private double tolerance;
 
     @Spec
     private CommandSpec spec;
@@ -79,7 +79,7 @@ public final class CheckCommand implements Callable<Integer>
     {
         final PrintWriter out = spec.commandLine().getOut();
         final List<Change> worse = comparison.changes().stream()
-            .filter((each) -> each.isRegression(tolerance.share())).toList();
+            .filter((each) -> each.isRegression(tolerance)).toList();
         final int width = comparison.changes().stream().mapToInt((each) -> each.what().length()).max().orElse(0);
         final String format = "%-" + Math.max(WHAT_WIDTH_MIN, width) + "s  %10s  %10s  %8s  %s%n";
         out.printf(Locale.ROOT, format, "what", "base", "new", "change", "");
@@ -93,7 +93,7 @@ public final class CheckCommand implements Callable<Integer>
 
         final int count = worse.size() + comparison.losses().size();
         out.println((0 == count ? "ok: nothing is" : count + (1 == count ? " figure is" : " figures are")) +
-            " worse by more than " + Figures.trimmed(Figures.number(tolerance.share() * 100)) + "%");
+            " worse by more than " + Figures.trimmed(Figures.number(tolerance * 100)) + "%");
         out.flush();
 
         return 0 == count;
