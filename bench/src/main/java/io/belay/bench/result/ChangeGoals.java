@@ -73,6 +73,6 @@ public final class ChangeGoals
 
     private PerRound figure(final String name)
     {
-        return PerRound.largest(figures.stream().filter((each) -> name.equals(each.name())).toList());
+        return PerRound.largest(figures, name::equals);
     }
 }

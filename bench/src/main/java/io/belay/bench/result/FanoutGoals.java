@@ -79,8 +79,7 @@ public final class FanoutGoals
             Goals.goal("a late reader's frames/s, against Aeron Archive", "x", new Bounds(1, 2, false),
                 figure(LATE).dividedBy(figure(ARCHIVE_LATE)), MISSING),
             Goals.goal("bytes allocated per frame, the worst of reader, owner, journals", "B", new Bounds(0, 0, true),
-                PerRound.largest(figures.stream()
-                    .filter((each) -> each.name().startsWith(Goals.ALLOCATED_PREFIX)).toList()), MISSING));
+                PerRound.largest(figures, (name) -> name.startsWith(Goals.ALLOCATED_PREFIX)), MISSING));
     }
 
     private PerRound against(
@@ -100,6 +99,6 @@ public final class FanoutGoals
 
     private PerRound figure(final String name)
     {
-        return PerRound.largest(figures.stream().filter((each) -> name.equals(each.name())).toList());
+        return PerRound.largest(figures, name::equals);
     }
 }

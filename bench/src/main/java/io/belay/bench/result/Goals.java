@@ -2,6 +2,7 @@ package io.belay.bench.result;
 
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.function.ToDoubleFunction;
 
 import io.belay.bench.result.BenchFile.Figure;
 
@@ -50,57 +51,32 @@ public final class Goals
     public List<Goal> rows()
     {
         return List.of(
-            medianAgainstPair(),
-            tailAgainstPair(),
-            rateRatio("frames/s, 64 in flight, against the bare pair", PAIR, 64, atLeast(0.8, 1)),
-            rateRatio("frames/s, 256 in flight, against the bare pair", PAIR, 256, atLeast(0.9, 1.3)),
+            againstPeer("p50, 1 in flight, against the bare pair", PAIR, 1, Measurement::p50Ns, atMost(1.3, 1.1)),
+            againstPeer("p99, 1 in flight, against the bare pair", PAIR, 1, Measurement::p99Ns, atMost(3, 1.5)),
+            againstPeer("frames/s, 64 in flight, against the bare pair", PAIR, 64, Measurement::rate, atLeast(0.8, 1)),
+            againstPeer("frames/s, 256 in flight, against the bare pair", PAIR, 256, Measurement::rate, atLeast(0.9, 1.3)),
             openLoopTailAgainstPair(),
-            rateAgainstCluster(),
-            rateAgainstBookKeeper(),
-            manyMarketsAgainstOne(),
-            processorTime(),
-            idleCpu(),
-            idleMemory(),
-            bytesAllocated());
-    }
-
-    /** Median latency at 1 in flight. */
-    Goal medianAgainstPair()
-    {
-        return ratio("p50, 1 in flight, against the bare pair", atMost(1.3, 1.1),
-            medians(BELAY, closed(1)), medians(PAIR, closed(1)));
-    }
-
-    /** 99th percentile at 1 in flight. */
-    Goal tailAgainstPair()
-    {
-        return ratio("p99, 1 in flight, against the bare pair", atMost(3, 1.5),
-            tails(BELAY, closed(1)), tails(PAIR, closed(1)));
-    }
-
-    /** Rate against the nearest peer that syncs. */
-    Goal rateAgainstCluster()
-    {
-        return rateRatio("frames/s, 256 in flight, against Aeron Cluster at level 1", CLUSTER, 256, atLeast(2.5, 5));
-    }
-
-    /** Rate against the other journal on two disks. */
-    Goal rateAgainstBookKeeper()
-    {
-        return rateRatio("frames/s, 64 in flight, against BookKeeper", "bookkeeper", 64, atLeast(6, 12));
-    }
-
-    /** Time that the driver and both nodes take under a light load. */
-    Goal processorTime()
-    {
-        return goal("processor time of driver and both nodes at 1,000/s", "cores", atMost(0.5, 0.25), PerRound.of(
-            select(BELAY, (each) -> isOpen(each, LIGHT_RATE)), (each) -> each.cpu() - each.loadCpu()), "it was not measured");
+            againstPeer("frames/s, 256 in flight, against Aeron Cluster at level 1", CLUSTER, 256, Measurement::rate,
+                atLeast(2.5, 5)),
+            againstPeer("frames/s, 64 in flight, against BookKeeper", "bookkeeper", 64, Measurement::rate, atLeast(6, 12)),
+            ratio("frames/s, 256 in flight, 1,000 markets against 1", atLeast(0.85, 0.95),
+                PerRound.of(select("belay-1000-markets", (each) -> isClosed(each, 256)), Measurement::rate),
+                closed(BELAY, 256, Measurement::rate)),
+            goal("processor time of driver and both nodes at 1,000/s", "cores", atMost(0.5, 0.25),
+                PerRound.of(select(BELAY, (each) -> isOpen(each, LIGHT_RATE)), (each) -> each.cpu() - each.loadCpu()),
+                "it was not measured"),
+            goal("idle node with 1,000 markets: share of a core", "%", atMost(3, 1),
+                scaled(IDLE_CPU, PERCENT), "an idle node was not measured"),
+            goal("idle node with 1,000 markets: memory", "MB", atMost(300, 150),
+                scaled(IDLE_MEMORY, MB_PER_BYTE), "an idle node was not measured"),
+            goal("bytes allocated per append, the worst of client, owner and journal", "B", atMost(0, 0),
+                PerRound.largest(figures, (name) -> name.startsWith(ALLOCATED_PREFIX)), "allocation was not measured"));
     }
 
     /**
      * 99th percentile at a fixed rate, of undisturbed rounds; a rate that was missed misses the goal.
      */
-    Goal openLoopTailAgainstPair()
+    private Goal openLoopTailAgainstPair()
     {
         final List<Measurement> tries = select(BELAY, (each) -> isSteadyOpenLoop(each) && !isDisturbed(each.round()));
         final long misses = tries.stream().filter((each) -> !each.valid()).count();
@@ -113,35 +89,6 @@ public final class Goals
 
         return 0 == misses ? goal :
             missed(goal, "the rate was missed in " + misses + " of " + tries.size() + " rounds");
-    }
-
-    /** What it costs to spread the same load over many markets. */
-    Goal manyMarketsAgainstOne()
-    {
-        return ratio("frames/s, 256 in flight, 1,000 markets against 1", atLeast(0.85, 0.95),
-            rates("belay-1000-markets", (each) -> isClosed(each, 256)),
-            rates(BELAY, closed(256)));
-    }
-
-    /** Bytes per append on the thread that allocates most. */
-    Goal bytesAllocated()
-    {
-        return figureGoal("bytes allocated per append, the worst of client, owner and journal", "B", 1, atMost(0, 0),
-            (name) -> name.startsWith(ALLOCATED_PREFIX), "allocation was not measured");
-    }
-
-    /** Time that a node takes that has nothing to do. */
-    Goal idleCpu()
-    {
-        return figureGoal("idle node with 1,000 markets: share of a core", "%", PERCENT, atMost(3, 1),
-            IDLE_CPU::equals, "an idle node was not measured");
-    }
-
-    /** Memory of a node that has nothing to do. */
-    Goal idleMemory()
-    {
-        return figureGoal("idle node with 1,000 markets: memory", "MB", MB_PER_BYTE, atMost(300, 150),
-            IDLE_MEMORY::equals, "an idle node was not measured");
     }
 
     /**
@@ -171,14 +118,16 @@ public final class Goals
             BYTES == each.load().bytes();
     }
 
-    private static Predicate<Measurement> closed(final int inFlight)
+    /** Of a system with one market, and so many in flight. */
+    private PerRound closed(final String system, final int inFlight, final ToDoubleFunction<Measurement> value)
     {
-        return (each) -> isClosed(each, inFlight) && each.load().markets() <= 1;
+        return PerRound.of(select(system, (each) -> isClosed(each, inFlight) && each.load().markets() <= 1), value);
     }
 
-    private Goal rateRatio(final String name, final String peer, final int inFlight, final Bounds bounds)
+    private Goal againstPeer(
+        final String name, final String peer, final int inFlight, final ToDoubleFunction<Measurement> value, final Bounds bounds)
     {
-        return ratio(name, bounds, rates(BELAY, closed(inFlight)), rates(peer, closed(inFlight)));
+        return ratio(name, bounds, closed(BELAY, inFlight, value), closed(peer, inFlight, value));
     }
 
     private static Goal ratio(final String name, final Bounds bounds, final PerRound values, final PerRound bases)
@@ -186,20 +135,6 @@ public final class Goals
         return goal(name, "x", bounds, values.dividedBy(bases),
             values.isEmpty() ? "Belay was not measured under that load" :
                 bases.isEmpty() ? "there is nothing to compare with" : "the two were not measured in the same round");
-    }
-
-    private Goal figureGoal(
-        final String name,
-        final String unit,
-        final double factor,
-        final Bounds bounds,
-        final Predicate<String> isMeant,
-        final String missing)
-    {
-        return goal(name, unit, bounds, PerRound.largest(figures.stream()
-            .filter((each) -> isMeant.test(each.name()))
-            .map((each) -> new Figure(each.name(), each.round(), each.value() * factor, unit, each.label()))
-            .toList()), missing);
     }
 
     static Goal goal(
@@ -221,19 +156,12 @@ public final class Goals
             goal.lowerIsBetter(), "missed", note);
     }
 
-    private PerRound medians(final String system, final Predicate<Measurement> filter)
+    private PerRound scaled(final String name, final double factor)
     {
-        return PerRound.of(select(system, filter), Measurement::p50Ns);
-    }
+        final PerRound values = PerRound.largest(figures, name::equals);
+        values.values().replaceAll((round, value) -> value * factor);
 
-    private PerRound tails(final String system, final Predicate<Measurement> filter)
-    {
-        return PerRound.of(select(system, filter), Measurement::p99Ns);
-    }
-
-    private PerRound rates(final String system, final Predicate<Measurement> filter)
-    {
-        return PerRound.of(select(system, filter), Measurement::rate);
+        return values;
     }
 
     private List<Measurement> select(final String system, final Predicate<Measurement> filter)

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.DoubleBinaryOperator;
+import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 
@@ -30,16 +31,11 @@ public record PerRound(Map<Integer, Double> values)
             .collect(Collectors.groupingBy(Measurement::round, TreeMap::new, Collectors.averagingDouble(value))));
     }
 
-    /**
-     * @param figures of several parts.
-     * @return the largest of each round.
-     */
-    public static PerRound largest(final List<Figure> figures)
+    /** The largest of each round, of the figures whose name is meant. */
+    static PerRound largest(final List<Figure> figures, final Predicate<String> isMeant)
     {
-        final Map<Integer, Double> values = new TreeMap<>();
-        figures.forEach((each) -> values.merge(each.round(), each.value(), Math::max));
-
-        return new PerRound(values);
+        return new PerRound(figures.stream().filter((each) -> isMeant.test(each.name()))
+            .collect(Collectors.toMap(Figure::round, Figure::value, Math::max, TreeMap::new)));
     }
 
     /**

@@ -54,7 +54,7 @@ public final class RecoveryGoals
 
     private PerRound figure(final String name)
     {
-        return PerRound.largest(figures.stream().filter((each) -> name.equals(each.name())).toList());
+        return PerRound.largest(figures, name::equals);
     }
 
     private PerRound tail(final String system)

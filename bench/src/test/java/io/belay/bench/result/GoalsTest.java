@@ -39,8 +39,8 @@ class GoalsTest
         times("belay", ONE, 1, 100, 200);
         times("nio-pair", ONE, 2, 100, 200);
 
-        assertEquals("unknown", goals().medianAgainstPair().met());
-        assertTrue(goals().medianAgainstPair().note().contains("same round"), goals().medianAgainstPair().note());
+        assertEquals("unknown", goal("p50, 1 in flight").met());
+        assertTrue(goal("p50, 1 in flight").note().contains("same round"), goal("p50, 1 in flight").note());
     }
 
     @Test
@@ -49,7 +49,7 @@ class GoalsTest
         times("nio-pair", ONE, 1, 100, 200);
         add("belay", ONE, 1, 900, 900, 1, false, false);
 
-        assertEquals("unknown", goals().medianAgainstPair().met());
+        assertEquals("unknown", goal("p50, 1 in flight").met());
     }
 
     @Test
@@ -62,9 +62,9 @@ class GoalsTest
         times("belay", new Load("open-bursts", 0, 5000, 10, 256, 1, ""), 1, 500, 500);
         times("nio-pair", new Load("closed", 1, 0, 1, 1024, 1, ""), 1, 10, 10);
 
-        assertEquals(1.2, goals().medianAgainstPair().value(), 1e-9);
-        assertEquals(1.3, goals().tailAgainstPair().value(), 1e-9);
-        assertEquals("unknown", goals().openLoopTailAgainstPair().met());
+        assertEquals(1.2, goal("p50, 1 in flight").value(), 1e-9);
+        assertEquals(1.3, goal("p99, 1 in flight").value(), 1e-9);
+        assertEquals("unknown", goal("open loop").met());
     }
 
     @Test
@@ -77,7 +77,7 @@ class GoalsTest
         ratio(4, 110, 100);
         ratio(5, 330, 50);
 
-        final Goal goal = goals().medianAgainstPair();
+        final Goal goal = goal("p50, 1 in flight");
 
         assertEquals(1.2, goal.value(), 1e-9);
         assertEquals((6.6 - 1.1) / 1.2, goal.spread(), 1e-9);
@@ -92,7 +92,7 @@ class GoalsTest
         ratio(3, 140, 100);
         ratio(4, 400, 100);
 
-        assertEquals(1.3, goals().medianAgainstPair().value(), 1e-9);
+        assertEquals(1.3, goal("p50, 1 in flight").value(), 1e-9);
     }
 
     @Test
@@ -102,7 +102,7 @@ class GoalsTest
         times("belay", ONE, 1, 150, 150);
         times("nio-pair", ONE, 1, 120, 120);
 
-        assertEquals(1.5, goals().medianAgainstPair().value(), 1e-9);
+        assertEquals(1.5, goal("p50, 1 in flight").value(), 1e-9);
     }
 
     @Test
@@ -122,11 +122,11 @@ class GoalsTest
         rate("nio-pair", MANY, 1, 500_000);
         rate("belay-1000-markets", new Load("closed", 256, 0, 1, 256, 1000, ""), 1, 351_000);
 
-        assertEquals("must", goals().rateAgainstCluster().met());
-        assertEquals(3.6, goals().rateAgainstCluster().value(), 1e-9);
+        assertEquals("must", goal("Aeron Cluster").met());
+        assertEquals(3.6, goal("Aeron Cluster").value(), 1e-9);
         assertTrue(goals().rows().stream().anyMatch((row) ->
             "missed".equals(row.met()) && row.name().equals("frames/s, 256 in flight, against the bare pair")));
-        assertEquals("aim", goals().manyMarketsAgainstOne().met());
+        assertEquals("aim", goal("markets against 1").met());
     }
 
     @Test
@@ -135,9 +135,9 @@ class GoalsTest
         openRound(1, 200, 100, false);
         openRound(2, 900, 100, true);
 
-        assertEquals(2.0, goals().openLoopTailAgainstPair().value(), 1e-9);
-        assertEquals(1, goals().openLoopTailAgainstPair().rounds());
-        assertEquals(2, goals().tailAgainstPair().rounds());
+        assertEquals(2.0, goal("open loop").value(), 1e-9);
+        assertEquals(1, goal("open loop").rounds());
+        assertEquals(2, goal("p99, 1 in flight").rounds());
     }
 
     @Test
@@ -146,8 +146,8 @@ class GoalsTest
         measurements.add(new Measurement("belay", new Load("open", 0, 1000, 1, 256, 1, ""), 1, null, 1, 1, 0, 1000, true,
             null, false, 0, 0.75, 0.25, 1, 1, 1, 1, 1, null, List.of(), List.of(), null));
 
-        assertEquals(0.5, goals().processorTime().value(), 1e-9);
-        assertEquals("must", goals().processorTime().met());
+        assertEquals(0.5, goal("processor time").value(), 1e-9);
+        assertEquals("must", goal("processor time").met());
     }
 
     @Test
@@ -157,7 +157,7 @@ class GoalsTest
         openRound(2, 110, 100, false);
         add("belay", OPEN, 3, 100, 100, 4000, false, false);
 
-        final Goal goal = goals().openLoopTailAgainstPair();
+        final Goal goal = goal("open loop");
 
         assertEquals("missed", goal.met());
         assertEquals("the rate was missed in 1 of 3 rounds", goal.note());
@@ -169,8 +169,8 @@ class GoalsTest
         openRound(1, 110, 100, false);
         add("belay", OPEN, 2, 100, 100, 4000, false, true);
 
-        assertEquals("must", goals().openLoopTailAgainstPair().met());
-        assertNull(goals().openLoopTailAgainstPair().note());
+        assertEquals("must", goal("open loop").met());
+        assertNull(goal("open loop").note());
     }
 
     @Test
@@ -180,8 +180,8 @@ class GoalsTest
         figure("allocated.owner", 1, 24);
         figure("allocated.journal", 1, 0);
 
-        assertEquals(24, goals().bytesAllocated().value());
-        assertEquals("missed", goals().bytesAllocated().met());
+        assertEquals(24, goal("bytes allocated").value());
+        assertEquals("missed", goal("bytes allocated").met());
     }
 
     @Test
@@ -190,10 +190,10 @@ class GoalsTest
         figure(Goals.IDLE_CPU, 1, 0.03);
         figure(Goals.IDLE_MEMORY, 1, 140e6);
 
-        assertEquals(3, goals().idleCpu().value(), 1e-9);
-        assertEquals("must", goals().idleCpu().met());
-        assertEquals(140, goals().idleMemory().value(), 1e-9);
-        assertEquals("aim", goals().idleMemory().met());
+        assertEquals(3, goal("share of a core").value(), 1e-9);
+        assertEquals("must", goal("share of a core").met());
+        assertEquals(140, goal("memory").value(), 1e-9);
+        assertEquals("aim", goal("memory").met());
     }
 
     private String metAt(final long ns)
@@ -201,12 +201,20 @@ class GoalsTest
         measurements.clear();
         ratio(1, ns, 100);
 
-        return goals().medianAgainstPair().met();
+        return goal("p50, 1 in flight").met();
     }
 
     private Goals goals()
     {
         return new Goals(measurements, figures);
+    }
+
+    private Goal goal(final String words)
+    {
+        final List<Goal> rows = goals().rows().stream().filter((row) -> row.name().contains(words)).toList();
+        assertEquals(1, rows.size(), words);
+
+        return rows.get(0);
     }
 
     private void ratio(final int round, final long ns, final long floorNs)
