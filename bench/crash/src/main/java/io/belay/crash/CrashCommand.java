@@ -9,6 +9,7 @@ import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 
 import io.belay.bench.process.RunException;
+import io.belay.journal.tools.base.Format;
 import io.belay.node.Durations;
 import io.belay.node.cli.ExitCodes;
 import io.belay.node.cli.SubCommand;
@@ -79,15 +80,6 @@ public final class CrashCommand implements SubCommand, Callable<Integer>
 
     @Spec
     private CommandSpec spec;
-
-    /** What is written to standard output. */
-    enum Format
-    {
-        /** A line a round and a table. */
-        TEXT,
-        /** The sum, for programs. */
-        JSON
-    }
 
     @Override
     public Integer call() throws IOException

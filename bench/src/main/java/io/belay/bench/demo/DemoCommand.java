@@ -7,15 +7,15 @@ import java.nio.file.Path;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
+import java.util.stream.IntStream;
 
 import io.belay.bench.flow.LobsterFile;
 import io.belay.bench.process.RunDirectories;
 import io.belay.bench.process.RunException;
 import io.belay.driver.DriverProfile;
+import io.belay.journal.tools.base.Format;
 import io.belay.node.cli.ExitCodes;
 import io.belay.node.cli.SubCommand;
 import picocli.CommandLine.Command;
@@ -98,15 +98,6 @@ public final class DemoCommand implements SubCommand, Callable<Integer>
     @Spec
     private CommandSpec spec;
 
-    /** What is written to standard output. */
-    enum Format
-    {
-        /** A line a step, for people. */
-        TEXT,
-        /** The summary, for programs. */
-        JSON
-    }
-
     @Override
     public Integer call() throws IOException, InterruptedException
     {
@@ -120,9 +111,7 @@ public final class DemoCommand implements SubCommand, Callable<Integer>
         }
         catch (final RunException ex)
         {
-            screen.endProgress();
-            err.println("belay demo: " + ex.getMessage());
-            err.flush();
+            screen.notice("belay demo: " + ex.getMessage());
 
             return ex.exitCode();
         }
@@ -221,22 +210,11 @@ public final class DemoCommand implements SubCommand, Callable<Integer>
             null != rate && !asap ? rate : RATE_DEFAULT,
             asap || null != rate ? 0 : null != speed ? speed : null == orders ? 1 : 0,
             asap,
-            marketNames(),
+            IntStream.rangeClosed(1, markets).mapToObj((i) -> String.format(Locale.ROOT, "DEMO-%02d", i)).toList(),
             null == out ? defaultOut() : out,
             keep,
             fault,
             readers);
-    }
-
-    private List<String> marketNames()
-    {
-        final List<String> names = new ArrayList<>();
-        for (int i = 1; i <= markets; i++)
-        {
-            names.add(String.format(Locale.ROOT, "DEMO-%02d", i));
-        }
-
-        return names;
     }
 
     private static Path defaultOut()

@@ -142,12 +142,6 @@ final class Screen
         isBarShown = true;
     }
 
-    /** Takes the bar away, so that something else can be written. */
-    synchronized void endProgress()
-    {
-        clearBar();
-    }
-
     private void clearBar()
     {
         if (isBarShown)
