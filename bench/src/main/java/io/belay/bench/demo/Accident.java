@@ -4,7 +4,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 
 import io.belay.bench.audit.History;
@@ -13,6 +12,7 @@ import io.belay.bench.process.NodeFile;
 import io.belay.bench.process.RunDirectories;
 import io.belay.bench.process.RunException;
 import io.belay.bench.process.RunProcesses;
+import io.belay.bench.process.Until;
 import io.belay.node.ConfigException;
 import io.belay.node.NodeStatus;
 import io.belay.node.cli.ExitCodes;
@@ -29,7 +29,7 @@ final class Accident
     private static final String LATE = "5s";
     private static final long TAKE_OVER_TIMEOUT_NS = 30_000_000_000L;
     private static final long BACK_TIMEOUT_NS = 90_000_000_000L;
-    private static final long LOOK_INTERVAL_NS = 20_000_000;
+    private static final long LOOK_INTERVAL_MS = 20;
     private static final String SUBJECT = "node";
 
     private final DemoConfig config;
@@ -61,10 +61,11 @@ final class Accident
         this.directories = directories;
         this.processes = processes;
         this.history = history;
-        killedName = Fault.KILL_OWNER == config.fault() ? NodeFile.OWNER : NodeFile.STANDBY;
-        survivorName = Fault.KILL_OWNER == config.fault() ? NodeFile.STANDBY : NodeFile.OWNER;
-        killed = Fault.KILL_OWNER == config.fault() ? owner : standby;
-        survivor = Fault.KILL_OWNER == config.fault() ? standby : owner;
+        final boolean isOwnerKilled = Fault.KILL_OWNER == config.fault();
+        killed = isOwnerKilled ? owner : standby;
+        survivor = isOwnerKilled ? standby : owner;
+        killedName = killed.name();
+        survivorName = survivor.name();
     }
 
     /** What the nodes' files must say for it. */
@@ -105,17 +106,10 @@ final class Accident
     /** Nobody commands anything: the other node notices by itself, and so does the trading process. */
     private void awaitAlone() throws RunException, InterruptedException
     {
-        final long deadlineNs = System.nanoTime() + TAKE_OVER_TIMEOUT_NS;
-        while (!areAll(survivorName, (market) -> isLiveHere(market) && 1 == market.w()))
+        if (!Until.holds(LOOK_INTERVAL_MS, TAKE_OVER_TIMEOUT_NS, this::isAlone))
         {
-            processes.requireAlive(survivor);
-            if (System.nanoTime() - deadlineNs > 0)
-            {
-                throw new RunException(ExitCodes.NOT_DURABLE, "node " + survivorName + " has not gone on alone; see " +
-                    directories.log(survivor.name()));
-            }
-
-            LockSupport.parkNanos(LOOK_INTERVAL_NS);
+            throw new RunException(ExitCodes.NOT_DURABLE, "node " + survivorName + " has not gone on alone; see " +
+                directories.log(survivor.name()));
         }
 
         hasTakenOver = Fault.KILL_OWNER == config.fault();
@@ -123,16 +117,17 @@ final class Accident
             killedName + " was silent, the coordinators let it go on alone, and it holds all that was acknowledged. There is " +
             "one copy now (W=1)");
         final long acked = history.durableCount();
-        final long takenNs = System.nanoTime();
-        while (history.durableCount() == acked && System.nanoTime() - takenNs < TRADER_WAIT_NS_MAX)
-        {
-            LockSupport.parkNanos(LOOK_INTERVAL_NS);
-        }
-
-        if (history.durableCount() > acked)
+        if (Until.holds(LOOK_INTERVAL_MS, TRADER_WAIT_NS_MAX, () -> history.durableCount() > acked))
         {
             screen.step("trader", "acknowledged again; what it did not know about it has sent once more, under the old numbers");
         }
+    }
+
+    private boolean isAlone() throws RunException, InterruptedException
+    {
+        processes.requireAlive(survivor);
+
+        return areAll(survivorName, (market) -> isLiveHere(market) && 1 == market.w());
     }
 
     private void kill(final String role) throws RunException, InterruptedException
@@ -164,27 +159,29 @@ final class Accident
         {
             backNs = System.nanoTime();
             screen.verdict(SUBJECT, true, String.format(Locale.ROOT, "%-9s is back as the standby, %,d ms after its start: " +
-                "caught up by itself, two copies again (W=2)", killedName, ms(backNs - restartNs)));
+                "caught up by itself, two copies again (W=2)", killedName, TimeUnit.NANOSECONDS.toMillis(backNs - restartNs)));
         }
     }
 
     /** Waits until the killed node holds everything again. */
     void awaitBack() throws RunException, InterruptedException
     {
-        final long deadlineNs = System.nanoTime() + BACK_TIMEOUT_NS;
+        if (null != restarted && !Until.holds(LOOK_INTERVAL_MS, BACK_TIMEOUT_NS, this::hasComeBack))
+        {
+            throw new RunException(ExitCodes.NOT_DURABLE, "node " + killedName + " is not back after " +
+                BACK_TIMEOUT_NS / 1_000_000_000L + " s; see " + directories.log(restarted.name()));
+        }
+    }
+
+    private boolean hasComeBack() throws RunException, InterruptedException
+    {
         look();
-        while (null != restarted && 0 == backNs)
+        if (0 == backNs)
         {
             processes.requireAlive(survivor, restarted);
-            if (System.nanoTime() - deadlineNs > 0)
-            {
-                throw new RunException(ExitCodes.NOT_DURABLE, "node " + killedName + " is not back after " +
-                    BACK_TIMEOUT_NS / 1_000_000_000L + " s; see " + directories.log(restarted.name()));
-            }
-
-            LockSupport.parkNanos(LOOK_INTERVAL_NS);
-            look();
         }
+
+        return 0 != backNs;
     }
 
     private boolean areAll(final String node, final Predicate<NodeStatus.Market> condition)
@@ -215,13 +212,9 @@ final class Accident
     /** The nodes that run now, the owner of the markets first. */
     ChildProcess[] nodes()
     {
-        final boolean isOwnerKilled = Fault.KILL_OWNER == config.fault();
-        if (null == restarted)
-        {
-            return isOwnerKilled ? new ChildProcess[]{killed, survivor} : new ChildProcess[]{survivor, killed};
-        }
+        final ChildProcess other = null == restarted ? killed : restarted;
 
-        return new ChildProcess[]{survivor, restarted};
+        return killedName.equals(ownerName()) ? new ChildProcess[]{other, survivor} : new ChildProcess[]{survivor, other};
     }
 
     /** The node that owns the markets now. */
@@ -240,10 +233,5 @@ final class Accident
     AccidentReport report(final Interruption seen)
     {
         return new AccidentReport(config.fault(), seen, seen.pauseEndNs() - killNs, backNs - restartNs);
-    }
-
-    private static long ms(final long ns)
-    {
-        return TimeUnit.NANOSECONDS.toMillis(ns);
     }
 }
