@@ -1,7 +1,10 @@
 package io.belay.bench.demo;
 
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,8 +23,10 @@ import io.belay.bench.process.RunProcesses;
 import io.belay.bench.result.BenchJson;
 import io.belay.bench.trade.TraderCommand;
 import io.belay.driver.DriverProfile;
+import io.belay.journal.JournalException;
 import io.belay.journal.OutputFile;
 import io.belay.journal.tools.base.OutputReader;
+import io.belay.node.cli.Belay;
 import io.belay.node.cli.ExitCodes;
 
 /**
@@ -94,6 +99,7 @@ final class DemoRun implements AutoCloseable
         }
     }
 
+    /** Compares both journals with what was acknowledged, and with each other, when no node writes to them any more. */
     private Verdict check(final History history, final DemoReaders readers) throws RunException, IOException
     {
         final TraderResult result = TraderResult.of(history, config.markets().size(), accident.killNs());
@@ -101,9 +107,15 @@ final class DemoRun implements AutoCloseable
 
         stopNodes();
         isEvidence = true;
-        final Verdict verdict =
-            new Check(config, screen, directories).run(
-                history, result, accident.ownerName(), accident.standbyName(), readers);
+        final String owner = accident.ownerName();
+        final String standby = accident.standbyName();
+        final long faultNs = result.pause().pauseStartNs();
+        final Verdict verdict = new Verdict(
+            result, read(owner, history, faultNs), read(standby, history, faultNs), config.count(),
+            Fault.NONE == config.fault() || isSame(directories.journal(owner), directories.journal(standby)),
+            readers.isWhole(config.count(), result.stateHash()));
+        verdict.show(screen);
+        readers.show(screen, verdict.areReadersWhole());
         final AccidentReport report = accident.report(result.pause());
         report.show(screen, verdict);
         summary = BenchJson.text(
@@ -115,6 +127,32 @@ final class DemoRun implements AutoCloseable
         screen.step("journals", journalsText());
 
         return verdict;
+    }
+
+    private JournalResult read(final String node, final History history, final long faultNs)
+        throws RunException, IOException
+    {
+        try
+        {
+            return JournalResult.read(directories.journal(node), node, config.markets(), history, faultNs);
+        }
+        catch (final JournalException ex)
+        {
+            throw new RunException(ExitCodes.CORRUPTION, "the journal of " + node + " in " +
+                directories.journal(node) + " cannot be read: " + ex.getMessage(), ex);
+        }
+    }
+
+    /**
+     * As {@code belay diff} finds. What the owner wrote of itself while it was stopped, its standby need not have; that
+     * every event is in both is counted elsewhere.
+     */
+    private static boolean isSame(final Path one, final Path other)
+    {
+        final PrintWriter nobody = new PrintWriter(new StringWriter());
+
+        return ExitCodes.OK == Belay.commandLine().setOut(nobody).setErr(nobody)
+            .execute("diff", "--common", one.toString(), other.toString());
     }
 
     private void stopNodes()

@@ -10,7 +10,6 @@ import io.belay.bench.audit.History;
 import io.belay.bench.audit.JournalAudit;
 import io.belay.bench.audit.JournalFrames;
 import io.belay.bench.audit.Violations;
-import io.belay.bench.audit.Violations.Kind;
 import io.belay.bench.book.Books;
 import io.belay.bench.flow.OrderEvent;
 
@@ -55,35 +54,5 @@ record JournalResult(long entries, long unacknowledged, long presentBefore, long
         audit.holds((append) -> true);
 
         return new JournalResult(counts[0], counts[1], counts[2], books.stateHash(), audit.violations());
-    }
-
-    /** Acknowledged events that are not there. */
-    long lost()
-    {
-        return violations.count(Kind.LOST);
-    }
-
-    /** Events that are there more than once, or txids used more than once. */
-    long duplicated()
-    {
-        return violations.count(Kind.DOUBLED);
-    }
-
-    /** Places at which txids are missing. */
-    long gaps()
-    {
-        return violations.count(Kind.GAP);
-    }
-
-    /** Frames whose bytes, epoch or time are not those that were sent or acknowledged. */
-    long different()
-    {
-        return violations.count(Kind.ALTERED);
-    }
-
-    /** Frames that stand behind one that is newer. */
-    long disordered()
-    {
-        return (long)violations.count(Kind.REORDERED) + violations.count(Kind.TIME);
     }
 }

@@ -1,5 +1,9 @@
 package io.belay.bench.demo;
 
+import java.util.HexFormat;
+import java.util.Locale;
+
+import io.belay.bench.audit.Violations.Kind;
 import io.belay.node.cli.ExitCodes;
 
 /**
@@ -20,14 +24,20 @@ record Verdict(
     boolean areJournalsEqual,
     boolean areReadersWhole)
 {
+    /** In both journals together. */
+    long found(final Kind kind)
+    {
+        return (long)owner.violations().count(kind) + standby.violations().count(kind);
+    }
+
     long lost()
     {
-        return owner.lost() + standby.lost();
+        return found(Kind.LOST);
     }
 
     long duplicated()
     {
-        return owner.duplicated() + standby.duplicated();
+        return found(Kind.DOUBLED);
     }
 
     /** Events acknowledged before the fault that are in both journals. */
@@ -44,7 +54,7 @@ record Verdict(
 
     long gaps()
     {
-        return owner.gaps() + standby.gaps();
+        return found(Kind.GAP);
     }
 
     long unacknowledged()
@@ -60,13 +70,13 @@ record Verdict(
     boolean isSequenceWhole()
     {
         return 0 == lost() && 0 == duplicated() && 0 == gaps() && 0 == unacknowledged() && 0 == trader.disordered() &&
-            0 == owner.disordered() && 0 == standby.disordered();
+            0 == found(Kind.REORDERED) && 0 == found(Kind.TIME);
     }
 
     /** Whether each acknowledged event is in both journals, byte for byte. */
     boolean arePayloadsEqual()
     {
-        return 0 == owner.different() && 0 == standby.different() && 0 == lost();
+        return 0 == found(Kind.ALTERED) && 0 == lost();
     }
 
     boolean isStateHashEqual()
@@ -85,5 +95,24 @@ record Verdict(
     {
         return isCountEqual() && isSequenceWhole() && arePayloadsEqual() && isStateHashEqual() && isKept() &&
             areJournalsEqual && areReadersWhole;
+    }
+
+    /** Tells it to people. */
+    void show(final Screen screen)
+    {
+        screen.verdict("check", isCountEqual(), String.format(Locale.ROOT, "acknowledged %,d, owner's journal %,d, " +
+            "standby's journal %,d", trader.acked(), owner.entries(), standby.entries()));
+        screen.verdict("check", isSequenceWhole(), String.format(Locale.ROOT,
+            "lost %,d, gaps %,d, duplicates %,d, never acknowledged %,d",
+            lost(), gaps(), duplicated(), unacknowledged()));
+        screen.verdict("check", arePayloadsEqual(), String.format(Locale.ROOT, "payloads byte for byte: %,d differ",
+            found(Kind.ALTERED)));
+        final HexFormat hex = HexFormat.of();
+        screen.verdict("book", isStateHashEqual(), String.format(Locale.ROOT,
+            "state hash: trader %s, replay of owner's journal %s, of standby's %s (%,d orders rest)",
+            hex.toHexDigits(trader.stateHash()), hex.toHexDigits(owner.stateHash()),
+            hex.toHexDigits(standby.stateHash()), trader.resting()));
+        owner.violations().lines().forEach(screen::line);
+        standby.violations().lines().forEach(screen::line);
     }
 }

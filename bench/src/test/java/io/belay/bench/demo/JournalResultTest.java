@@ -13,6 +13,7 @@ import java.util.List;
 
 import io.belay.bench.audit.Fate;
 import io.belay.bench.audit.History;
+import io.belay.bench.audit.Violations.Kind;
 import io.belay.bench.book.Books;
 import io.belay.bench.flow.OrderEvent;
 import io.belay.wire.Crc32c;
@@ -40,9 +41,9 @@ class JournalResultTest
 
         final JournalResult result = audit();
 
-        assertEquals(2, result.lost());
+        assertEquals(2, result.violations().count(Kind.LOST));
         assertEquals(2, result.presentBefore(), "of the first " + BEFORE);
-        assertEquals(1, result.gaps());
+        assertEquals(1, result.violations().count(Kind.GAP));
         assertEquals(3, result.entries());
         assertFalse(isExact(result));
     }
@@ -58,7 +59,7 @@ class JournalResultTest
 
         final JournalResult result = audit();
 
-        assertEquals(1, result.duplicated());
+        assertEquals(1, result.violations().count(Kind.DOUBLED));
         assertEquals(1, result.unacknowledged());
         assertFalse(isExact(result));
     }
@@ -72,7 +73,7 @@ class JournalResultTest
             journal.frame(6, 5, AuditedJournal.event(4));
         }
 
-        assertEquals(2, audit().duplicated(), "the txid and the event");
+        assertEquals(2, audit().violations().count(Kind.DOUBLED), "the txid and the event");
     }
 
     @Test
@@ -90,8 +91,8 @@ class JournalResultTest
 
         final JournalResult result = audit();
 
-        assertEquals(1, result.different());
-        assertEquals(0, result.lost());
+        assertEquals(1, result.violations().count(Kind.ALTERED));
+        assertEquals(0, result.violations().count(Kind.LOST));
     }
 
     @Test
