@@ -44,7 +44,7 @@ record AccidentReport(Fault fault, Interruption seen, long pauseNs, long backNs)
     Map<String, Object> json(final Verdict verdict)
     {
         return BenchJson.object(
-            "fault", fault.option().replaceFirst("^--", ""),
+            "fault", fault.name().toLowerCase(Locale.ROOT).replace('_', '-'),
             "ackedBefore", seen.ackedBefore(),
             "presentAfter", verdict.presentBefore(),
             "lost", verdict.lost(),

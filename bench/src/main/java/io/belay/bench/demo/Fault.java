@@ -6,21 +6,9 @@ package io.belay.bench.demo;
 enum Fault
 {
     /** Nothing. */
-    NONE(""),
+    NONE,
     /** The node that owns the markets is killed, and the other one goes on by itself. */
-    KILL_OWNER("--kill-owner"),
+    KILL_OWNER,
     /** The node that stands by is killed, and the owner goes on alone. */
-    KILL_STANDBY("--kill-standby");
-
-    private final String option;
-
-    Fault(final String option)
-    {
-        this.option = option;
-    }
-
-    String option()
-    {
-        return option;
-    }
+    KILL_STANDBY
 }

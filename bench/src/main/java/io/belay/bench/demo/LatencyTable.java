@@ -1,10 +1,12 @@
 package io.belay.bench.demo;
 
-import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 import io.belay.bench.latency.LatencyReport;
 import io.belay.bench.latency.Stage;
@@ -26,48 +28,26 @@ final class LatencyTable
     static void print(final Screen screen, final LatencyReport report, final boolean asap, final String title)
     {
         screen.line(title);
-        final List<String[]> rows = new ArrayList<>();
-        final String[] head = new String[NAMES.length + 1];
-        head[0] = "";
-        System.arraycopy(NAMES, 0, head, 1, NAMES.length);
-        rows.add(head);
+        final Map<String, List<String>> rows = new LinkedHashMap<>();
+        rows.put("", List.of(NAMES));
         for (final Stage stage : Stage.values())
         {
             if (report.count(stage) > 0)
             {
-                rows.add(row(report, stage, asap));
+                rows.put(stage.label(asap), Arrays.stream(PERCENTILES)
+                    .mapToObj((each) -> String.format(Locale.ROOT, "%,.1f", report.valueNs(stage, each) / 1000.0)).toList());
             }
         }
 
-        final int labelWidth = width(rows, 0, 1);
-        final int width = width(rows, 1, NAMES.length + 1);
-        for (final String[] row : rows)
-        {
-            final StringBuilder line = new StringBuilder("  ").append(row[0]).append(" ".repeat(labelWidth - row[0].length()));
-            for (int i = 1; i < row.length; i++)
-            {
-                line.append(" ".repeat(2 + width - row[i].length())).append(row[i]);
-            }
-
-            screen.line(line.toString());
-        }
+        final int labelWidth = width(rows.keySet().stream());
+        final int width = 2 + width(rows.values().stream().flatMap(List::stream));
+        rows.forEach((label, cells) -> screen.line("  " + label + " ".repeat(labelWidth - label.length()) +
+            cells.stream().map((cell) -> " ".repeat(width - cell.length()) + cell).collect(Collectors.joining())));
     }
 
-    private static String[] row(final LatencyReport report, final Stage stage, final boolean asap)
+    private static int width(final Stream<String> cells)
     {
-        final String[] row = new String[NAMES.length + 1];
-        row[0] = stage.label(asap);
-        for (int i = 0; i < NAMES.length; i++)
-        {
-            row[1 + i] = String.format(Locale.ROOT, "%,.1f", report.valueNs(stage, PERCENTILES[i]) / 1000.0);
-        }
-
-        return row;
-    }
-
-    private static int width(final List<String[]> rows, final int from, final int to)
-    {
-        return rows.stream().flatMap((row) -> Arrays.stream(row, from, to)).mapToInt(String::length).max().orElse(0);
+        return cells.mapToInt(String::length).max().orElse(0);
     }
 
     static Map<String, Object> json(final LatencyReport report, final Stage stage)
