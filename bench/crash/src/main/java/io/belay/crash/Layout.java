@@ -25,6 +25,9 @@ record Layout(
 
     private static final List<Driver> DRIVERS =
         List.of(Driver.EMBEDDED, Driver.OWN, Driver.EMBEDDED, Driver.SHARED);
+    /** More often what most do. */
+    private static final List<Survivor> SURVIVORS =
+        List.of(Survivor.DEGRADE, Survivor.HEIR, Survivor.ARBITER, Survivor.STOP, Survivor.STOP);
     private static final int RATE_MIN = 100;
     private static final int RATE_MAX = 600;
     /** Few pairs are so busy: the processor is needed to start what was killed. */
@@ -40,19 +43,7 @@ record Layout(
         /** Goes on as the standby without an owner. */
         HEIR,
         /** Goes on as the owner or as the standby, when a coordinator lets it. */
-        ARBITER;
-
-        /** In turns: more often what most do. */
-        private static Survivor of(final int number)
-        {
-            return switch (number)
-            {
-                case 0 -> DEGRADE;
-                case 1 -> HEIR;
-                case 2 -> ARBITER;
-                default -> STOP;
-            };
-        }
+        ARBITER
     }
 
     /** Where a media driver runs. */
@@ -80,7 +71,7 @@ record Layout(
             null == bench.whyNoVolume() ? kind : null,
             null != bench.namespaces() && Driver.SHARED != driver,
             0 == random.nextInt(3) ? "QUEUE" : "DIRECT",
-            Survivor.of(random.nextInt(5)));
+            SURVIVORS.get(random.nextInt(SURVIVORS.size())));
     }
 
     /** Index of the machine whose node owns a market at first. Operators change that: {@link Pair#owner} knows. */

@@ -1,6 +1,5 @@
 package io.belay.crash;
 
-import java.util.List;
 import java.util.Locale;
 import java.util.Random;
 
@@ -12,108 +11,51 @@ import io.belay.bench.process.ChildProcess;
 enum Target
 {
     /** The node that owns a market. */
-    OWNER
-    {
-        @Override
-        Machine machine(final Pair pair, final Random random)
-        {
-            return pair.machine(pair.owner(random.nextInt(Layout.MARKETS.size())));
-        }
-    },
+    OWNER,
     /** The node that stands by for one. */
-    STANDBY
-    {
-        @Override
-        Machine machine(final Pair pair, final Random random)
-        {
-            return pair.machine(1 - pair.owner(random.nextInt(Layout.MARKETS.size())));
-        }
-    },
+    STANDBY,
     /** A media driver that is a process of its own. */
-    DRIVER
-    {
-        @Override
-        Machine machine(final Pair pair, final Random random)
-        {
-            return pair.machine(Layout.Driver.OWN == pair.layout().driver() ? random.nextInt(2) : 0);
-        }
-
-        @Override
-        ChildProcess process(final Machine machine, final Random random)
-        {
-            return machine.driver();
-        }
-
-        @Override
-        boolean isIn(final Layout layout)
-        {
-            return Layout.Driver.EMBEDDED != layout.driver();
-        }
-    },
+    DRIVER,
     /** A trading process. */
-    CLIENT
-    {
-        @Override
-        Machine machine(final Pair pair, final Random random)
-        {
-            return pair.traders().get(random.nextInt(pair.traders().size())).machine();
-        }
-
-        @Override
-        ChildProcess process(final Machine machine, final Random random)
-        {
-            final List<Trader> traders = machine.traders();
-
-            return traders.get(random.nextInt(traders.size())).process();
-        }
-    },
+    CLIENT,
     /** Who decides which node goes on alone. */
-    COORDINATOR
-    {
-        @Override
-        Machine machine(final Pair pair, final Random random)
-        {
-            return pair.machine(0);
-        }
-
-        @Override
-        ChildProcess process(final Machine machine, final Random random)
-        {
-            return machine.coordinator();
-        }
-
-        @Override
-        boolean isIn(final Layout layout)
-        {
-            return Layout.Survivor.ARBITER == layout.survivor();
-        }
-    },
+    COORDINATOR,
     /** Who reads what is committed. */
-    READER
+    READER;
+
+    Machine machine(final Pair pair, final Random random)
     {
-        @Override
-        Machine machine(final Pair pair, final Random random)
+        return switch (this)
         {
-            return pair.follower().machine();
-        }
-
-        @Override
-        ChildProcess process(final Machine machine, final Random random)
-        {
-            return machine.reader();
-        }
-    };
-
-    abstract Machine machine(Pair pair, Random random);
+            case OWNER -> pair.machine(pair.owner(random.nextInt(Layout.MARKETS.size())));
+            case STANDBY -> pair.machine(1 - pair.owner(random.nextInt(Layout.MARKETS.size())));
+            case DRIVER -> pair.machine(Layout.Driver.OWN == pair.layout().driver() ? random.nextInt(2) : 0);
+            case CLIENT -> pair.traders().get(random.nextInt(pair.traders().size())).machine();
+            case COORDINATOR -> pair.machine(0);
+            case READER -> pair.follower().machine();
+        };
+    }
 
     ChildProcess process(final Machine machine, final Random random)
     {
-        return machine.node();
+        return switch (this)
+        {
+            case OWNER, STANDBY -> machine.node();
+            case DRIVER -> machine.driver();
+            case CLIENT -> machine.traders().get(random.nextInt(machine.traders().size())).process();
+            case COORDINATOR -> machine.coordinator();
+            case READER -> machine.reader();
+        };
     }
 
     boolean isIn(final Layout layout)
     {
-        return true;
+        return switch (this)
+        {
+            case DRIVER -> Layout.Driver.EMBEDDED != layout.driver();
+            case COORDINATOR -> Layout.Survivor.ARBITER == layout.survivor();
+            default -> true;
+        };
     }
 
     boolean isNode()
