@@ -106,7 +106,7 @@ public final class CrashCommand implements SubCommand, Callable<Integer>
         {
             Thread.currentThread().interrupt();
 
-            return JournalTool.EXIT_INTERRUPTED; // The sum until then was told.
+            return Order.EXIT_INTERRUPTED; // The sum until then was told.
         }
     }
 

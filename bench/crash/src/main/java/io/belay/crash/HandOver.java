@@ -16,7 +16,7 @@ record HandOver() implements FaultKind
     }
 
     @Override
-    public Fault inject(final Pair pair, final Random random)
+    public Fault inject(final Pair pair, final Random random) throws InterruptedException
     {
         final int market = random.nextInt(Layout.MARKETS.size());
         final boolean isDue = pair.isCalm();
@@ -28,7 +28,7 @@ record HandOver() implements FaultKind
         }
 
         final String[] words = {"handover", "--market", Layout.MARKETS.get(market), "--to", standby.name()};
-        final OwnerOrder order = isDue ? OwnerOrder.insist(pair, owner, words) : OwnerOrder.give(owner, words);
+        final Order order = isDue ? Order.insist(pair, owner, words) : Order.give(owner, words);
         if (isDue && !order.isDone() && pair.isAlive())
         {
             pair.violations().add(Kind.COMMAND, "nothing was wrong, but: " + order.said());

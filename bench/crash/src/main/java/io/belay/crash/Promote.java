@@ -43,8 +43,8 @@ record Promote(boolean isOwnerKilled) implements FaultKind
         }
 
         final String[] words = {"promote", "--market", Layout.MARKETS.get(market)};
-        final OwnerOrder order = isCalm && !isOwnerKilled ?
-            OwnerOrder.insist(pair, standby, words) : OwnerOrder.give(standby, words);
+        final Order order = isCalm && !isOwnerKilled ?
+            Order.insist(pair, standby, words) : Order.give(standby, words);
         final boolean isDue = !isOwnerKilled || Layout.Survivor.DEGRADE != pair.layout().survivor();
         final boolean isAnswerKnown = !isOwnerKilled || Layout.Survivor.STOP == pair.layout().survivor(); // It may be under way.
         if (isCalm && isAnswerKnown && isDue != order.isDone() && isAsItWas(pair, standby))

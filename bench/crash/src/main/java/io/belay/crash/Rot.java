@@ -59,8 +59,8 @@ record Rot() implements FaultKind
         }
 
         pair.awaitLive();
-        final JournalTool verify = JournalTool.run("verify", machine.journal());
-        if (verify.isOk())
+        final Order verify = Order.inspect("verify", machine.journal());
+        if (verify.isDone())
         {
             pair.follower().damaged().end();
 

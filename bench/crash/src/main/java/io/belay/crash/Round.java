@@ -278,8 +278,8 @@ final class Round
 
     private void tool(final String command, final Path... journals) throws InterruptedException
     {
-        final JournalTool tool = JournalTool.run(command, journals);
-        if (!tool.isOk())
+        final Order tool = Order.inspect(command, journals);
+        if (!tool.isDone())
         {
             violations.add(Kind.TOOL, tool.command() + " ended with " + tool.code() + ": " + tool.said());
         }
