@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 import io.belay.bench.audit.Append;
@@ -16,6 +15,7 @@ import io.belay.bench.audit.Span;
 import io.belay.bench.audit.Violations;
 import io.belay.bench.audit.Violations.Kind;
 import io.belay.bench.process.ChildProcess;
+import io.belay.bench.process.Until;
 import io.belay.node.NodeStatus;
 import org.agrona.CloseHelper;
 import org.agrona.IoUtil;
@@ -46,7 +46,7 @@ final class Pair implements AutoCloseable
     private static final long MEND_INTERVAL_MS = 500;
     /** Exit code of a process that {@code kill -9} ended. */
     private static final int KILLED = 137;
-    private static final long LOOK_NS = TimeUnit.MILLISECONDS.toNanos(10);
+    private static final long LOOK_MS = 10;
 
     private final Workbench bench;
     private final Layout layout;
@@ -225,27 +225,16 @@ final class Pair implements AutoCloseable
     }
 
     /** Whether so many more appends were acknowledged before the time was up. */
-    boolean awaitProgress(final int count, final long timeoutMs)
+    boolean awaitProgress(final int count, final long timeoutMs) throws InterruptedException
     {
         final long wanted = durableCount() + count;
 
         return await(timeoutMs, () -> durableCount() >= wanted);
     }
 
-    static boolean await(final long timeoutMs, final BooleanSupplier condition)
+    static boolean await(final long timeoutMs, final BooleanSupplier condition) throws InterruptedException
     {
-        final long deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
-        while (!condition.getAsBoolean())
-        {
-            if (System.nanoTime() - deadlineNs > 0 || Thread.currentThread().isInterrupted())
-            {
-                return false;
-            }
-
-            LockSupport.parkNanos(LOOK_NS);
-        }
-
-        return true;
+        return Until.holds(LOOK_MS, TimeUnit.MILLISECONDS.toNanos(timeoutMs), condition::getAsBoolean);
     }
 
     /** Index of the machine whose node owns a market now, by its newest term; the last known when none says so. */
@@ -351,7 +340,7 @@ final class Pair implements AutoCloseable
     }
 
     /** Waits until all nodes have said that they run, or the time is up. */
-    void awaitReady(final long timeoutMs)
+    void awaitReady(final long timeoutMs) throws InterruptedException
     {
         await(timeoutMs, () -> machines.stream().allMatch(Machine::isNodeReady));
     }
@@ -537,7 +526,7 @@ final class Pair implements AutoCloseable
     }
 
     /** Waits until no trading process has anything in flight; they make no more appends then. */
-    void rest() throws StuckException
+    void rest() throws InterruptedException, StuckException
     {
         wish(History.Wish.REST);
         final long[] counts = {-1};
