@@ -1,7 +1,6 @@
 package io.belay.crash;
 
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.Random;
 
 import io.belay.bench.process.ChildProcess;
@@ -29,15 +28,7 @@ record Kill(Target target) implements FaultKind
         final Machine machine = target.machine(pair, random);
         if (target.isNode())
         {
-            if (!machine.isNodeAlive())
-            {
-                return Fault.missed(name() + " found it dead");
-            }
-
-            machine.killNode();
-            pair.countKill();
-
-            return Fault.over(name() + " " + machine.name());
+            return pair.killNode(machine) ? Fault.over(name() + " " + machine.name()) : Fault.missed(name() + " found it dead");
         }
 
         final ChildProcess process = target.process(machine, random);
@@ -49,23 +40,14 @@ record Kill(Target target) implements FaultKind
         Machine.kill(process);
         pair.countKill();
         final boolean isWithNodes = Target.DRIVER == target && random.nextBoolean();
-        if (isWithNodes)
+        for (final Machine each : pair.machines())
         {
-            killNodesOf(machine.aeronDirectory(), pair);
+            if (isWithNodes && each.aeronDirectory().equals(machine.aeronDirectory()))
+            {
+                pair.killNode(each);
+            }
         }
 
         return Fault.over(name() + " of " + machine.name() + (isWithNodes ? ", and its nodes" : ""));
-    }
-
-    private static void killNodesOf(final Path aeronDirectory, final Pair pair) throws InterruptedException
-    {
-        for (final Machine machine : pair.machines())
-        {
-            if (machine.aeronDirectory().equals(aeronDirectory) && machine.isNodeAlive())
-            {
-                machine.killNode();
-                pair.countKill();
-            }
-        }
     }
 }

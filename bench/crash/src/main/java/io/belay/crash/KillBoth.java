@@ -17,17 +17,10 @@ record KillBoth() implements FaultKind
     public Fault inject(final Pair pair, final Random random) throws InterruptedException
     {
         final int first = random.nextInt(2);
-        final int killsBefore = pair.kills();
-        for (final int index : new int[]{first, 1 - first})
-        {
-            if (pair.machine(index).isNodeAlive())
-            {
-                pair.machine(index).killNode();
-                pair.countKill();
-            }
-        }
+        final boolean wasFirstAlive = pair.killNode(pair.machine(first));
+        final boolean wasSecondAlive = pair.killNode(pair.machine(1 - first));
 
-        return killsBefore == pair.kills() ? Fault.missed(name() + " found them dead") :
-            Fault.over(name() + ", " + pair.machine(first).name() + " first");
+        return wasFirstAlive || wasSecondAlive ? Fault.over(name() + ", " + pair.machine(first).name() + " first") :
+            Fault.missed(name() + " found them dead");
     }
 }

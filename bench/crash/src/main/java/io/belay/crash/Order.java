@@ -62,7 +62,7 @@ record Order(String command, int code, String said)
         Order order = give(machine, words);
         for (int i = 1; i < TRIES_MAX && !order.isDone() && Pair.await(CALM_TIMEOUT_MS, pair::isCalm); i++)
         {
-            pair.diary().note("asks again: " + order.said);
+            pair.note("asks again: " + order.said);
             order = give(machine, words);
         }
 

@@ -1,8 +1,12 @@
 package io.belay.crash;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -57,7 +61,6 @@ final class Pair implements AutoCloseable
     private final List<Span> doubts = new ArrayList<>();
     private final Violations violations = new Violations();
     private final NodeFiles files;
-    private final Diary diary;
     private final int[] owners = new int[Layout.MARKETS.size()];
     private Follower follower;
     private Checked checked;
@@ -75,7 +78,6 @@ final class Pair implements AutoCloseable
         Files.createDirectories(folder.resolve("log"));
         shared = Files.createDirectories(bench.shared().resolve("pair-" + number));
         files = new NodeFiles(this);
-        diary = new Diary(folder.resolve("log").resolve("diary.log"));
     }
 
     static Pair create(final Workbench bench, final Layout layout, final int number, final Random random)
@@ -134,9 +136,22 @@ final class Pair implements AutoCloseable
         return shared;
     }
 
-    Diary diary()
+    /**
+     * What the harness did and when, beside the logs of the processes, for whoever looks into a violation. Times come twice:
+     * as the logs have them, and as histories have them.
+     */
+    void note(final String text)
     {
-        return diary;
+        final String line = Instant.now().truncatedTo(ChronoUnit.MILLIS) + " " + System.nanoTime() + " " + text;
+        try
+        {
+            Files.write(
+                folder.resolve("log").resolve("diary.log"), List.of(line), StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+        }
+        catch (final IOException ex)
+        {
+            throw new UncheckedIOException(ex);
+        }
     }
 
     NodeFiles files()
@@ -284,6 +299,19 @@ final class Pair implements AutoCloseable
         kills++;
     }
 
+    /** A fault ends the node of a machine so, if that lives; answers whether it did. */
+    boolean killNode(final Machine machine) throws InterruptedException
+    {
+        final boolean isAlive = machine.isNodeAlive();
+        if (isAlive)
+        {
+            machine.killNode();
+            countKill();
+        }
+
+        return isAlive;
+    }
+
     /** Processes that such faults have ended. */
     int kills()
     {
@@ -364,7 +392,7 @@ final class Pair implements AutoCloseable
         if (null != node && !node.isAlive() && !machine.isEndExcused())
         {
             machine.excuseEnd();
-            diary.note(machine.name() + "'s node has ended with " + node.exitCode());
+            note(machine.name() + "'s node has ended with " + node.exitCode());
             switch (node.exitCode())
             {
                 case 3 -> throw stuck(machine.name() + " says that its journal is damaged: " + node.lastWords());
@@ -424,7 +452,7 @@ final class Pair implements AutoCloseable
             if (!isRested && System.nanoTime() - deadlineNs > 0)
             {
                 isRested = true;
-                diary.note("not live while trading goes on");
+                note("not live while trading goes on");
                 wish(History.Wish.REST);
             }
 

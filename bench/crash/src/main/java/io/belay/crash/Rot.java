@@ -43,7 +43,7 @@ record Rot() implements FaultKind
         pair.follower().damaged().begin(machine.journal(), file);
         final String place = name() + " of " + machine.name() + ", byte " + flip(file, random) + " of " +
             machine.journal().relativize(file);
-        pair.diary().note(place);
+        pair.note(place);
         machine.startNode(pair.files().write(machine));
         if (!machine.node().awaitReady(Machine.READY_TIMEOUT_MS))
         {

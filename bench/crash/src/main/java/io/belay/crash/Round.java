@@ -59,7 +59,7 @@ final class Round
     RoundResult run() throws IOException, InterruptedException
     {
         final long beginNs = System.nanoTime();
-        pair.diary().note("round " + number);
+        pair.note("round " + number);
         final long before = pair.durableCount();
         final int killsBefore = pair.kills();
         try
@@ -72,17 +72,17 @@ final class Round
             pair.bench().classes().make();
             pair.wish(History.Wish.TRADE);
             injectAll();
-            pair.diary().note("mend");
+            pair.note("mend");
             pair.mend();
-            pair.diary().note("await live");
+            pair.note("await live");
             pair.awaitLive();
-            pair.diary().note("live");
+            pair.note("live");
             pair.awaitResumed();
             pair.rest();
             pair.awaitEqual();
-            pair.diary().note("check");
+            pair.note("check");
             checkAll();
-            pair.diary().note("checked");
+            pair.note("checked");
         }
         catch (final StuckException ex)
         {
@@ -141,7 +141,7 @@ final class Round
                 deck.putBack(kind);
             }
 
-            pair.diary().note(fault.text());
+            pair.note(fault.text());
             active.push(fault);
             if (0 != random.nextInt(4))
             {
@@ -214,7 +214,7 @@ final class Round
             active.pop().healing().heal();
         }
 
-        pair.diary().note("healed");
+        pair.note("healed");
     }
 
     private void healAllQuietly() throws IOException, InterruptedException
