@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Two network namespaces with a cable between them, one for each machine.
@@ -30,20 +31,7 @@ final class Namespaces implements AutoCloseable
     /** Why there can be none here, or null. */
     static String whyNot()
     {
-        if (!"root".equals(System.getProperty("user.name")))
-        {
-            return "needs root";
-        }
-
-        for (final String program : List.of("ip", "nsenter"))
-        {
-            if (!Program.isThere(program))
-            {
-                return "no " + program;
-            }
-        }
-
-        return null;
+        return Program.whyNotAsRoot("ip", "nsenter");
     }
 
     static Namespaces create() throws IOException
@@ -146,10 +134,7 @@ final class Namespaces implements AutoCloseable
 
     private static void ip(final String... words) throws IOException
     {
-        final String[] command = new String[words.length + 1];
-        command[0] = "ip";
-        System.arraycopy(words, 0, command, 1, words.length);
-        Program.run(command);
+        Program.run(Stream.concat(Stream.of("ip"), Stream.of(words)).toArray(String[]::new));
     }
 
     @Override

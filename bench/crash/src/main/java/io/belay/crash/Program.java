@@ -27,6 +27,13 @@ final class Program
         return null != find(name);
     }
 
+    /** Why programs that need root cannot be run here, or null. */
+    static String whyNotAsRoot(final String... names)
+    {
+        return !"root".equals(System.getProperty("user.name")) ? "needs root" :
+            Stream.of(names).filter((name) -> !isThere(name)).map((name) -> "no " + name).findFirst().orElse(null);
+    }
+
     private static String find(final String name)
     {
         final String path = String.valueOf(System.getenv("PATH"));

@@ -66,20 +66,9 @@ final class Volume implements AutoCloseable
     /** Why there can be none here, or null. */
     static String whyNot()
     {
-        if (!"root".equals(System.getProperty("user.name")))
-        {
-            return "needs root";
-        }
+        final String whyNot = Program.whyNotAsRoot(Kind.EXT4.program, "mount", "umount", "perl");
 
-        for (final String program : List.of(Kind.EXT4.program, "mount", "umount", "perl"))
-        {
-            if (!Program.isThere(program))
-            {
-                return "no " + program;
-            }
-        }
-
-        return Files.exists(Path.of("/dev/loop-control")) ? null : "no loop devices";
+        return null != whyNot || Files.exists(Path.of("/dev/loop-control")) ? whyNot : "no loop devices";
     }
 
     static Volume create(final Kind kind, final Path folder, final String name) throws IOException
