@@ -15,7 +15,6 @@ final class FaultControl implements AutoCloseable
     private static final int MODE = 8;
     private static final int DELAY_US = 16;
     private static final int FAILED_AT_NS = 24;
-    private static final int COUNT = 32;
     private static final int LENGTH = 4096;
 
     private final Path path;
@@ -70,7 +69,6 @@ final class FaultControl implements AutoCloseable
     {
         buffer.putLongVolatile(MODE, Mode.WELL.code);
         buffer.putLongVolatile(FAILED_AT_NS, 0);
-        buffer.putLongVolatile(COUNT, 0);
         buffer.putLongVolatile(DELAY_US, delayUs);
         buffer.putLongVolatile(MODE, mode.code);
     }
@@ -79,12 +77,6 @@ final class FaultControl implements AutoCloseable
     long failedAtNs()
     {
         return buffer.getLongVolatile(FAILED_AT_NS);
-    }
-
-    /** How many syncs failed or were slow since the disk was told to. */
-    long count()
-    {
-        return buffer.getLongVolatile(COUNT);
     }
 
     @Override

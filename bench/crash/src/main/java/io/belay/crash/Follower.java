@@ -72,7 +72,7 @@ final class Follower implements AutoCloseable
         damaged.onReader();
         process = machine.start("reader", List.of(
             "read", "--aeron-dir", machine.aeronDirectory().toString(), "--all", "--resume", file.toString(),
-            "--payload", "none"), "20", this::onLine);
+            "--payload", "none"), false, "20", this::onLine);
     }
 
     /** Why the last one has ended. */

@@ -1,7 +1,6 @@
 package io.belay.crash;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -184,14 +183,7 @@ final class Machine implements AutoCloseable
         return start(role, belay, hasDisk, ready, RunProcesses.IGNORE);
     }
 
-    /** One without a disk, that is listened to. */
-    ChildProcess start(final String role, final List<String> belay, final String ready, final Consumer<String> listener)
-        throws IOException
-    {
-        return start(role, belay, false, ready, listener);
-    }
-
-    private ChildProcess start(
+    ChildProcess start(
         final String role,
         final List<String> belay,
         final boolean hasDisk,
@@ -303,11 +295,5 @@ final class Machine implements AutoCloseable
                 volume.close();
             }
         }
-    }
-
-    /** Whether there is a journal yet. */
-    boolean hasJournal()
-    {
-        return Files.isDirectory(journal());
     }
 }

@@ -106,7 +106,7 @@ final class Round
 
         violations.addAll(pair.violations());
 
-        return new RoundResult(number, pair.layout(), kinds, faults, pair.kills() - killsBefore,
+        return new RoundResult(number, kinds, faults, pair.kills() - killsBefore,
             pair.durableCount() - before, violations,
             TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beginNs));
     }

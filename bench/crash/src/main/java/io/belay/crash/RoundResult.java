@@ -8,7 +8,6 @@ import io.belay.bench.audit.Violations;
  * What came of one round.
  *
  * @param number     of the round, from 1.
- * @param layout     of its pair.
  * @param kinds      names of the faults that were injected.
  * @param faults     the same, with what they were done to.
  * @param kills      processes that they ended by {@code kill -9}.
@@ -17,7 +16,6 @@ import io.belay.bench.audit.Violations;
  * @param ms         it took.
  */
 record RoundResult(
-    int number, Layout layout, List<String> kinds, List<String> faults, int kills, long durable,
-    Violations violations, long ms)
+    int number, List<String> kinds, List<String> faults, int kills, long durable, Violations violations, long ms)
 {
 }

@@ -54,11 +54,6 @@ final class Tally
         return violations.isEmpty();
     }
 
-    int rounds()
-    {
-        return rounds;
-    }
-
     Map<String, Integer> done()
     {
         return done;

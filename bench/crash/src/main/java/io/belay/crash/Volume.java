@@ -26,7 +26,6 @@ final class Volume implements AutoCloseable
     private static final String SWITCH = "power-switch";
     private static final String BALLAST = "ballast";
 
-    private final Kind kind;
     private final Path image;
     private final Path mountPoint;
     private boolean isMounted;
@@ -56,9 +55,8 @@ final class Volume implements AutoCloseable
         }
     }
 
-    private Volume(final Kind kind, final Path image, final Path mountPoint)
+    private Volume( final Path image, final Path mountPoint)
     {
-        this.kind = kind;
         this.image = image;
         this.mountPoint = mountPoint;
     }
@@ -80,15 +78,10 @@ final class Volume implements AutoCloseable
         }
 
         Program.run(kind.program, "-q", kind.force, image.toString());
-        final Volume volume = new Volume(kind, image, Files.createDirectories(folder.resolve(name)).toAbsolutePath());
+        final Volume volume = new Volume( image, Files.createDirectories(folder.resolve(name)).toAbsolutePath());
         volume.mount();
 
         return volume;
-    }
-
-    Kind kind()
-    {
-        return kind;
     }
 
     Path root()

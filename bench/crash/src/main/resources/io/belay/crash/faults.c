@@ -2,11 +2,11 @@
  * Preloaded into a process under test: lets its disk fail or be slow, and moves its wall clock, while it runs. What to do
  * stands in a file that both sides have mapped, so that a fault begins without a word to the process.
  *
- *   0               8       16       24         32             40
- *  +---------------+-------+--------+----------+--------------+------+
- *  | clock offset  | mode  | delay  | failed   | failures,    |      |
- *  | ns            |       | us     | at ns    | delays       |      |
- *  +---------------+-------+--------+----------+--------------+------+
+ *   0               8       16       24         32
+ *  +---------------+-------+--------+----------+
+ *  | clock offset  | mode  | delay  | failed   |
+ *  | ns            |       | us     | at ns    |
+ *  +---------------+-------+--------+----------+
  *
  * Only what makes data durable is touched: msync, fsync, fdatasync, and a write to a file that was opened for synchronous
  * writes. The monotonic clock is never touched.
@@ -37,7 +37,6 @@ struct control
     volatile int64_t mode;
     volatile int64_t delay_us;
     volatile int64_t failed_at_ns;
-    volatile int64_t count;
 };
 
 static struct control nothing;
@@ -107,7 +106,6 @@ static int is_refused(void)
         return 0;
     }
 
-    __sync_fetch_and_add(&control->count, 1);
     while (MODE_HOLD == control->mode)
     {
         usleep(10000);

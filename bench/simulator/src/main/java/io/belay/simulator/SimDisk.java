@@ -27,11 +27,6 @@ final class SimDisk
         journal = new MemoryJournal(journalId);
     }
 
-    long journalId()
-    {
-        return journalId;
-    }
-
     Path snapshots()
     {
         return snapshots;
