@@ -5,7 +5,6 @@ import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.stream.Stream;
 
 import io.belay.journal.ChronicleJournal;
@@ -314,16 +313,16 @@ final class SimFiles implements AutoCloseable
     void rot()
     {
         final Path copy = image();
-        final Path file = anyFile(copy);
-        final long offset = dice.nextLong(Math.max(1, sizeOf(file)));
-        world.inject(Fault.BIT_FLIP, () -> "a bit flips at " + offset + " of " + file.getFileName());
-        flip(file, offset);
-        final CutDisk other = new CutDisk();
-        try (ChronicleJournal opened = other.open(configIn(copy), world::wallMs))
+        try
         {
-            final long last = opened.durableSequence();
-            Property.S8.checkEqual(last, other.readable(opened, opened.firstSequence()),
-                () -> "the last entry that is right after a bit has flipped");
+            flipAnyBit(copy);
+            final CutDisk other = new CutDisk();
+            try (ChronicleJournal opened = other.open(configIn(copy), world::wallMs))
+            {
+                final long last = opened.durableSequence();
+                Property.S8.checkEqual(last, other.readable(opened, opened.firstSequence()),
+                    () -> "the last entry that is right after a bit has flipped");
+            }
         }
         catch (final CorruptJournalException ex)
         {
@@ -337,37 +336,22 @@ final class SimFiles implements AutoCloseable
         SimFolder.delete(copy);
     }
 
-    private Path anyFile(final Path place)
+    private void flipAnyBit(final Path place) throws IOException
     {
+        final Path path;
         try (Stream<Path> paths = Files.walk(place))
         {
-            final List<Path> files = paths.filter((path) -> Files.isRegularFile(path) && sizeOf(path) > 0).sorted().toList();
-
-            return dice.any(files);
+            path = dice.any(paths.filter((each) -> Files.isRegularFile(each) && each.toFile().length() > 0).sorted().toList());
         }
-        catch (final IOException ex)
-        {
-            throw new UncheckedIOException(ex);
-        }
-    }
 
-    private static long sizeOf(final Path file)
-    {
-        return file.toFile().length();
-    }
-
-    private void flip(final Path path, final long offset)
-    {
         try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw"))
         {
+            final long offset = dice.nextLong(file.length());
+            world.inject(Fault.BIT_FLIP, () -> "a bit flips at " + offset + " of " + path.getFileName());
             file.seek(offset);
             final int flipped = file.read() ^ 1 << dice.nextInt(Byte.SIZE);
             file.seek(offset);
             file.write(flipped);
-        }
-        catch (final IOException ex)
-        {
-            throw new UncheckedIOException(ex);
         }
     }
 
