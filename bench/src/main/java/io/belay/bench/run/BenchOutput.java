@@ -10,9 +10,9 @@ import java.util.Locale;
 
 import io.belay.bench.load.LoadException;
 import io.belay.bench.process.RunException;
-import io.belay.bench.process.Words;
 import io.belay.bench.report.HistogramFiles;
 import io.belay.bench.report.Page;
+import io.belay.bench.report.ReportCommand;
 import io.belay.bench.result.BenchFile;
 import io.belay.bench.result.BenchJson;
 import picocli.CommandLine.Model.CommandSpec;
@@ -60,7 +60,7 @@ public final class BenchOutput
      */
     public int run(final boolean showsStages, final Benchmark benchmark) throws IOException, InterruptedException
     {
-        final BenchScreen screen = new BenchScreen(Words.of(spec.commandLine(), json, html), showsStages);
+        final BenchScreen screen = new BenchScreen(ReportCommand.words(spec.commandLine(), json, html), showsStages);
         try
         {
             return benchmark.measure(new Findings(spec.name(), null == directory ? newDirectory() : directory, screen));

@@ -52,13 +52,13 @@ final class ImportRules
         "net.openhft", List.of("io.belay.journal"),
         "io.aeron", List.of(
             "io.belay.driver", "io.belay.transport", "io.belay.coordination.cluster", "io.belay.node",
-            "io.belay.bench.floor", "io.belay.bench.peers", "io.belay.bench.command"),
+            "io.belay.bench.floor", "io.belay.bench.peers"),
         "uk.co.real_logic", List.of());
 
     /** Modules whose packages use each other one way only. */
     private static final List<String> WITHOUT_CIRCLES = List.of(
         "wire", "wake", "transfer", "journal", "driver", "transport", "clock", "client", "replication", "node", "simulator",
-        "crash");
+        "crash", "bench");
 
     /**
      * Types that programs of 0.1.0 have by their names, and the package whose work each does. They count there: the rest of
