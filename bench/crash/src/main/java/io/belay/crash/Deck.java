@@ -89,7 +89,8 @@ final class Deck
         }
 
         final FaultKind next = waiting.stream()
-            .filter((kind) -> kind.fits(layout) && (isAlive || !kind.isForTheLiving()) && (isCalm || !kind.isForTheCalm()))
+            .filter((kind) -> kind.fits(layout) && (isAlive || !kind.needs().contains(FaultKind.Need.LIVING)) &&
+                (isCalm || !kind.needs().contains(FaultKind.Need.CALM)))
             .findFirst().orElse(null);
         waiting.remove(next);
 

@@ -68,7 +68,7 @@ record Layout(
             random.nextBoolean(),
             0 == random.nextInt(4) ? 2 : 1,
             0 == random.nextInt(4) ? random.nextInt(RATE_MAX, BUSY_RATE_MAX) : random.nextInt(RATE_MIN, RATE_MAX),
-            null == bench.whyNoVolume() ? kind : null,
+            null == bench.whyNot(FaultKind.Need.VOLUMES) ? kind : null,
             null != bench.namespaces() && Driver.SHARED != driver,
             0 == random.nextInt(3) ? "QUEUE" : "DIRECT",
             SURVIVORS.get(random.nextInt(SURVIVORS.size())));
@@ -78,6 +78,18 @@ record Layout(
     int firstOwner(final int market)
     {
         return isSplit ? market : 0;
+    }
+
+    /** Whether what a fault needs is there, as far as that depends on the layout. */
+    boolean has(final FaultKind.Need need)
+    {
+        return switch (need)
+        {
+            case NAMESPACES -> isWired;
+            case DRIVER -> Driver.EMBEDDED != driver;
+            case COORDINATOR -> Survivor.ARBITER == survivor;
+            case VOLUMES, LIBRARY, NFT, LIVING, CALM -> true;
+        };
     }
 
     @Override

@@ -130,7 +130,7 @@ final class Round
                 break;
             }
 
-            final Fault fault = kind.inject(pair, random);
+            final Fault fault = kind.injection().inject(kind.name(), pair, random);
             faults.add(fault.text());
             if (fault.isDone())
             {

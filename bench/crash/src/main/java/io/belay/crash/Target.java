@@ -1,6 +1,5 @@
 package io.belay.crash;
 
-import java.util.Locale;
 import java.util.Random;
 
 import io.belay.bench.process.ChildProcess;
@@ -48,23 +47,8 @@ enum Target
         };
     }
 
-    boolean isIn(final Layout layout)
-    {
-        return switch (this)
-        {
-            case DRIVER -> Layout.Driver.EMBEDDED != layout.driver();
-            case COORDINATOR -> Layout.Survivor.ARBITER == layout.survivor();
-            default -> true;
-        };
-    }
-
     boolean isNode()
     {
         return OWNER == this || STANDBY == this;
-    }
-
-    String label()
-    {
-        return name().toLowerCase(Locale.ROOT);
     }
 }

@@ -114,24 +114,22 @@ final class Workbench implements AutoCloseable
         return library;
     }
 
-    String whyNoLibrary()
+    /** Why this system lacks what a fault needs, or null. */
+    String whyNot(final FaultKind.Need need)
     {
-        return FaultLibrary.whyNot();
-    }
-
-    String whyNoVolume()
-    {
-        return whyNoVolume;
+        return switch (need)
+        {
+            case VOLUMES -> whyNoVolume;
+            case LIBRARY -> FaultLibrary.whyNot();
+            case NAMESPACES -> whyNoNamespaces;
+            case NFT -> Program.isThere("nft") ? null : "no nft";
+            case DRIVER, COORDINATOR, LIVING, CALM -> null;
+        };
     }
 
     Namespaces namespaces()
     {
         return namespaces;
-    }
-
-    String whyNoNamespaces()
-    {
-        return whyNoNamespaces;
     }
 
     @Override

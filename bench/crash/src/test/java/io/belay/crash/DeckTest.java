@@ -34,37 +34,43 @@ class DeckTest
         return new Deck(kinds, (kind) -> null);
     }
 
+    private static FaultKind kind(final String name)
+    {
+        return Faults.ALL.stream().filter((kind) -> name.equals(kind.name())).findFirst().orElseThrow();
+    }
+
     @Test
     void shouldNameEveryKindThatIsSkippedWithTheReason()
     {
         final Deck deck = new Deck(
-            List.of(new PowerCut(true), new Kill(Target.OWNER)), (kind) -> kind instanceof PowerCut ? "needs root" : null);
+            List.of(kind("power-both"), kind("kill-owner")),
+            (kind) -> kind.name().startsWith("power") ? "needs root" : null);
         assertEquals(Map.of("power-both", "needs root"), deck.skipped());
-        assertEquals(new Kill(Target.OWNER), deck.draw(OWN, true, true, random));
-        assertEquals(new Kill(Target.OWNER), deck.draw(OWN, true, true, random));
+        assertEquals(kind("kill-owner"), deck.draw(OWN, true, true, random));
+        assertEquals(kind("kill-owner"), deck.draw(OWN, true, true, random));
     }
 
     @Test
     void shouldBeEmptyWhenAllAreSkipped()
     {
-        assertTrue(new Deck(List.of(new PowerCut(true)), (kind) -> "needs root").isEmpty());
+        assertTrue(new Deck(List.of(kind("power-both")), (kind) -> "needs root").isEmpty());
     }
 
     @Test
     void shouldDrawNothingWhenNothingFits()
     {
-        assertFalse(whole(List.of(new Partition(true))).fits(SHARED));
-        assertNull(whole(List.of(new Partition(true))).draw(SHARED, true, true, random));
-        assertNull(whole(List.of(new TwoOwners())).draw(OWN, false, false, random));
+        assertFalse(whole(List.of(kind("partition-one-way"))).fits(SHARED));
+        assertNull(whole(List.of(kind("partition-one-way"))).draw(SHARED, true, true, random));
+        assertNull(whole(List.of(kind("mistake-two-owners"))).draw(OWN, false, false, random));
     }
 
     @Test
     void shouldDealNothingAgainBeforeAPairHasComeThatFitsTheRest()
     {
-        final Deck deck = whole(List.of(new Partition(true), new Kill(Target.DRIVER), new Kill(Target.COORDINATOR)));
+        final Deck deck = whole(List.of(kind("partition-one-way"), kind("kill-driver"), kind("kill-coordinator")));
         assertTrue(deck.fits(EMBEDDED));
         assertFalse(deck.isDealtOut());
-        assertEquals(new Partition(true), deck.draw(EMBEDDED, true, true, random));
+        assertEquals(kind("partition-one-way"), deck.draw(EMBEDDED, true, true, random));
         assertFalse(deck.fits(EMBEDDED));
         assertNull(deck.draw(EMBEDDED, true, true, random));
         assertFalse(deck.isDealtOut());
@@ -102,8 +108,8 @@ class DeckTest
         assertEquals(2, settings.turns("kill-owner"));
         assertEquals(1, settings.turns("kill-both"));
         assertEquals(0, settings.turns("power-both"));
-        final FaultKind often = new Kill(Target.OWNER);
-        final Deck deck = whole(List.of(often, often, new Kill(Target.CLIENT)));
+        final FaultKind often = kind("kill-owner");
+        final Deck deck = whole(List.of(often, often, kind("kill-client")));
         for (int i = 0; i < 3; i++)
         {
             final List<FaultKind> dealt = List.of(
@@ -115,19 +121,19 @@ class DeckTest
     @Test
     void shouldComeBackFirstToWhatDidNotFit()
     {
-        final Deck deck = whole(List.of(new TwoOwners(), new Kill(Target.OWNER), new Kill(Target.CLIENT)));
+        final Deck deck = whole(List.of(kind("mistake-two-owners"), kind("kill-owner"), kind("kill-client")));
         final Set<String> names = new HashSet<>();
         names.add(deck.draw(OWN, false, false, random).name());
         names.add(deck.draw(OWN, false, false, random).name());
         assertEquals(Set.of("kill-owner", "kill-client"), names);
-        assertEquals(new TwoOwners(), deck.draw(OWN, true, true, random));
+        assertEquals(kind("mistake-two-owners"), deck.draw(OWN, true, true, random));
     }
 
     @Test
     void shouldDealAgainWhatFoundNothingToDo()
     {
-        final FaultKind owner = new Kill(Target.OWNER);
-        final Deck deck = whole(List.of(owner, new Kill(Target.CLIENT)));
+        final FaultKind owner = kind("kill-owner");
+        final Deck deck = whole(List.of(owner, kind("kill-client")));
         deck.draw(OWN, true, true, random);
         deck.draw(OWN, true, true, random);
         deck.putBack(owner);
