@@ -45,6 +45,17 @@
       </exclusions>
     </dependency>
     <dependency>
+      <!-- For the ports of their members. -->
+      <groupId>io.belay</groupId>
+      <artifactId>belay-transport</artifactId>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
       <!-- For the files that results are written to. -->
       <groupId>io.belay</groupId>
       <artifactId>belay-journal</artifactId>

@@ -2,9 +2,6 @@ package io.belay.driver;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import java.net.DatagramSocket;
-import java.net.InetAddress;
-import java.net.SocketException;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -12,6 +9,7 @@ import java.util.function.BooleanSupplier;
 import io.aeron.Aeron;
 import io.aeron.ExclusivePublication;
 import io.aeron.Subscription;
+import io.belay.transport.UdpPorts;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -34,7 +32,7 @@ class WokenThreadTest
         try (BelayDriver driver = BelayDriver.launch(config);
             Aeron aeron = Aeron.connect(new Aeron.Context().aeronDirectoryName(driver.aeronDirectoryName())))
         {
-            final String channel = "aeron:udp?endpoint=127.0.0.1:" + freePort();
+            final String channel = "aeron:udp?endpoint=127.0.0.1:" + UdpPorts.free();
             for (int round = 0; round < ROUNDS; round++)
             {
                 aeron.addSubscription(channel, 10).close();
@@ -48,18 +46,6 @@ class WokenThreadTest
                 await(() -> 0 < subscription.poll((buffer, offset, count, header) -> length[0] = count, 1));
                 assertEquals(message.capacity(), length[0]);
             }
-        }
-    }
-
-    private static int freePort()
-    {
-        try (DatagramSocket socket = new DatagramSocket(0, InetAddress.getLoopbackAddress()))
-        {
-            return socket.getLocalPort();
-        }
-        catch (final SocketException ex)
-        {
-            throw new AssertionError(ex);
         }
     }
 

@@ -7,7 +7,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-import io.belay.bench.process.UdpPorts;
+import io.belay.transport.UdpPorts;
+
+
 
 /**
  * The configuration files of a pair's nodes. All timeouts are short, so that a fault outlives them, and all memory small.

@@ -11,7 +11,6 @@ import java.util.concurrent.TimeUnit;
 
 import io.belay.bench.process.NodeFile;
 import io.belay.bench.process.RunException;
-import io.belay.bench.process.UdpPorts;
 import io.belay.bench.process.Until;
 import io.belay.bench.result.ChangeGoals;
 import io.belay.bench.run.BenchOutput;
@@ -22,6 +21,7 @@ import io.belay.bench.system.Site;
 import io.belay.client.BelayClient;
 import io.belay.client.Change;
 import io.belay.node.cli.ExitCodes;
+import io.belay.transport.UdpPorts;
 import org.HdrHistogram.Histogram;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

@@ -1,6 +1,5 @@
 package io.belay.bench.demo;
 
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -14,12 +13,12 @@ import io.belay.bench.process.NodeFile;
 import io.belay.bench.process.RunDirectories;
 import io.belay.bench.process.RunException;
 import io.belay.bench.process.RunProcesses;
-import io.belay.bench.process.UdpPorts;
 import io.belay.coordination.cluster.GroupInquiry;
 import io.belay.coordination.cluster.GroupMember;
 import io.belay.coordination.cluster.GroupMembers;
 import io.belay.node.cli.ExitCodes;
 import io.belay.transport.TransportException;
+import io.belay.transport.UdpPorts;
 import org.agrona.IoUtil;
 
 /**
@@ -46,7 +45,7 @@ final class DemoGroup
         this.members = members;
     }
 
-    static DemoGroup onFreePorts() throws IOException
+    static DemoGroup onFreePorts()
     {
         return new DemoGroup(GroupMembers.parse(String.format(
             Locale.ROOT, "c1@127.0.0.1:%d,c2@127.0.0.1:%d,%s@127.0.0.1:%d", UdpPorts.free(GroupMembers.PORT_COUNT),

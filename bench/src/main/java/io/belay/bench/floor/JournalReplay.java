@@ -13,8 +13,8 @@ import io.aeron.Subscription;
 import io.belay.bench.process.ChildProcess;
 import io.belay.bench.process.RunException;
 import io.belay.bench.process.RunProcesses;
-import io.belay.bench.process.UdpPorts;
 import io.belay.transport.Channels;
+import io.belay.transport.UdpPorts;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.YieldingIdleStrategy;
 

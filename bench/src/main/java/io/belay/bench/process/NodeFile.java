@@ -6,6 +6,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
+import io.belay.transport.UdpPorts;
+
+
 /**
  * The configuration files of a run's two nodes: one owns all markets, the other stands by for them.
  */
@@ -29,9 +32,8 @@ public final class NodeFile
      * Chooses UDP ports that are free.
      *
      * @return files on these ports.
-     * @throws IOException when there is no port.
      */
-    public static NodeFile onFreePorts() throws IOException
+    public static NodeFile onFreePorts()
     {
         return new NodeFile(UdpPorts.free(), UdpPorts.free());
     }

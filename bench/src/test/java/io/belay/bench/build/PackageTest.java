@@ -1,6 +1,6 @@
 package io.belay.bench.build;
 
-import io.belay.bench.process.UdpPorts;
+import io.belay.transport.UdpPorts;
 import org.agrona.IoUtil;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;

@@ -30,6 +30,7 @@ import io.belay.journal.JournalConfig;
 import io.belay.node.cli.Belay;
 import io.belay.sbe.wal.MessageHeaderEncoder;
 import io.belay.sbe.wal.WalFrameEncoder;
+import io.belay.transport.UdpPorts;
 import io.belay.wire.Crc32c;
 import io.belay.wire.Entry;
 import io.belay.wire.MarketId;
@@ -220,7 +221,7 @@ class AeronReplayTest
     void shouldSendEveryFrameOverUdpWhenItEndsBeforeTheSubscriberHasRead() throws IOException, InterruptedException
     {
         final List<String> texts = journal(500, 3_000);
-        final String channel = "aeron:udp?endpoint=localhost:" + Ports.free(1)[0];
+        final String channel = "aeron:udp?endpoint=localhost:" + UdpPorts.free();
         try (Subscription subscription = aeron.addSubscription(channel, STREAM_ID))
         {
             final AtomicInteger exitCode = new AtomicInteger();

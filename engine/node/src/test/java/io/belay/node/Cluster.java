@@ -18,6 +18,7 @@ import io.belay.coordination.cluster.GroupMembers;
 import io.belay.driver.BelayDriver;
 import io.belay.driver.DriverConfig;
 import io.belay.driver.DriverLaunch;
+import io.belay.transport.UdpPorts;
 import org.agrona.CloseHelper;
 
 /**
@@ -38,7 +39,7 @@ final class Cluster implements AutoCloseable
     Cluster(final Path directory)
     {
         this.directory = directory;
-        final int[] ports = Ports.free(2);
+        final int[] ports = {UdpPorts.free(), UdpPorts.free()};
         with("belay.node.alpha.id", "1");
         with("belay.node.alpha.endpoint", "127.0.0.1:" + ports[0]);
         with("belay.node.beta.id", "2");
@@ -64,14 +65,14 @@ final class Cluster implements AutoCloseable
     /** A third node that may keep markets, too. */
     Cluster withGamma()
     {
-        return with("belay.node.gamma.id", "3").with("belay.node.gamma.endpoint", "127.0.0.1:" + Ports.free(1)[0]);
+        return with("belay.node.gamma.id", "3").with("belay.node.gamma.endpoint", "127.0.0.1:" + UdpPorts.free());
     }
 
     /** Coordinators c1 and so on, to be started. */
     Cluster withCoordinators(final int count)
     {
         return with("belay.coordination.members", IntStream.rangeClosed(1, count)
-            .mapToObj((i) -> "c" + i + "@127.0.0.1:" + Ports.range(GroupMembers.PORT_COUNT))
+            .mapToObj((i) -> "c" + i + "@127.0.0.1:" + UdpPorts.free(GroupMembers.PORT_COUNT))
             .collect(Collectors.joining(",")));
     }
 

@@ -13,6 +13,7 @@ import java.util.stream.Collectors;
 
 import io.belay.coordination.cluster.GroupMember;
 import io.belay.coordination.cluster.GroupMembers;
+import io.belay.transport.UdpPorts;
 import org.agrona.CloseHelper;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -134,7 +135,7 @@ class CoordinatorTest
     @Test
     void shouldRunAgainAtOnceWhenItWasKilledAndEndWhenItIsTold()
     {
-        final String members = "c1@127.0.0.1:" + Ports.range(5);
+        final String members = "c1@127.0.0.1:" + UdpPorts.free(5);
         coordinator(members, "c1").awaitLine("READY coordinator member=" + members).kill();
         final Child again = coordinator(members, "c1").awaitLine("READY");
         final Child second = coordinator(members, "c1");

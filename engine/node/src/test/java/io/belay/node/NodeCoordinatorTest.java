@@ -28,6 +28,7 @@ import io.aeron.cluster.ClusterControl;
 import io.belay.coordination.cluster.GroupMember;
 import io.belay.coordination.cluster.GroupMembers;
 import io.belay.driver.DriverLaunch;
+import io.belay.transport.UdpPorts;
 import org.agrona.CloseHelper;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -119,7 +120,7 @@ class NodeCoordinatorTest
         }
 
         final Path ofAnother = directory.resolve("c9");
-        final GroupMembers others = GroupMembers.parse("c9@127.0.0.1:" + Ports.range(GroupMembers.PORT_COUNT));
+        final GroupMembers others = GroupMembers.parse("c9@127.0.0.1:" + UdpPorts.free(GroupMembers.PORT_COUNT));
         GroupMember.prepare(others, "c9", ofAnother, DriverLaunch::of, (error) -> {}, () -> {}).close();
         cluster.with(DIRECTORY, ofAnother.toString());
         assertRefused(ofAnother + " is the directory of member c9 of c9, and not of c1 of c1", cluster);

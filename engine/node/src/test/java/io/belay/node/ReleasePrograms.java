@@ -15,6 +15,7 @@ import java.util.stream.Collectors;
 
 import io.belay.driver.BelayDriver;
 import io.belay.driver.DriverConfig;
+import io.belay.transport.UdpPorts;
 
 /** Runs the programs of a {@link Release} as processes of their own. */
 final class ReleasePrograms
@@ -27,7 +28,7 @@ final class ReleasePrograms
     static Map<String, String> run(final Release release, final String classPath, final Path directory) throws IOException
     {
         final Map<String, String> printed = new TreeMap<>();
-        final int[] ports = Ports.free(2);
+        final int[] ports = {UdpPorts.free(), UdpPorts.free()};
         final String ofAlpha = "127.0.0.1:" + ports[0];
         final String ofBeta = "127.0.0.1:" + ports[1];
         try (Cluster cluster = Cluster.withDriver(directory)
@@ -60,7 +61,7 @@ final class ReleasePrograms
     /** A program with a node inside; what it printed. */
     static String embed(final String classPath, final Path directory) throws IOException
     {
-        return run(classPath, "Embedder", directory.toString(), Integer.toString(Ports.free(1)[0]));
+        return run(classPath, "Embedder", directory.toString(), Integer.toString(UdpPorts.free()));
     }
 
     /** Those of others: they are today's for old classes, too. */

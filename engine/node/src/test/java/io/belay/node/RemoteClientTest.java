@@ -24,6 +24,7 @@ import io.belay.client.RefusalCode;
 import io.belay.driver.BelayDriver;
 import io.belay.driver.DriverConfig;
 import io.belay.node.cli.ExitCodes;
+import io.belay.transport.UdpPorts;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
@@ -49,7 +50,7 @@ class RemoteClientTest
     @BeforeEach
     void startDrivers()
     {
-        final int[] ports = Ports.free(2);
+        final int[] ports = {UdpPorts.free(), UdpPorts.free()};
         cluster = Cluster.withDriver(directory)
             .with("belay.market.failover.after", "500ms")
             .with("belay.node.alpha.clients", "127.0.0.1:" + ports[0])

@@ -20,6 +20,7 @@ import io.belay.driver.DriverConfig;
 import io.belay.fanout.BelayReader;
 import io.belay.fanout.FrameServer;
 import io.belay.fanout.ReaderException;
+import io.belay.transport.UdpPorts;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -89,7 +90,7 @@ class RemoteReaderTest
         cluster.start(BETA);
         alpha = cluster.start(ALPHA);
         readersDriver = BelayDriver.launch(DriverConfig.embedded());
-        serving = new Serving("127.0.0.1:" + Ports.free(1)[0]);
+        serving = new Serving("127.0.0.1:" + UdpPorts.free());
     }
 
     @AfterEach

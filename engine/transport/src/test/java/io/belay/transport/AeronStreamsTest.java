@@ -8,8 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.lang.management.ManagementFactory;
-import java.net.DatagramSocket;
-import java.net.SocketException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -309,14 +307,9 @@ class AeronStreamsTest
     }
 
     @Test
-    void shouldKeepTheSpyFedWhenTheStandbyVanishes() throws SocketException
+    void shouldKeepTheSpyFedWhenTheStandbyVanishes()
     {
-        final int port;
-        try (DatagramSocket free = new DatagramSocket(0))
-        {
-            port = free.getLocalPort();
-        }
-        // The standby first: the sender's own socket could be given its port.
+        final int port = UdpPorts.free();
         final Recorder standbyRecorder = new Recorder();
         final InboundStream standby =
             streams.inbound(Channels.udp("127.0.0.1:" + port), 5, standbyRecorder);

@@ -11,7 +11,7 @@ import io.aeron.exceptions.TimeoutException;
 import io.belay.bench.floor.Options;
 import io.belay.bench.floor.ScratchDirectory;
 import io.belay.bench.load.LoadException;
-import io.belay.bench.process.UdpPorts;
+import io.belay.transport.UdpPorts;
 import org.agrona.CloseHelper;
 import org.agrona.ErrorHandler;
 

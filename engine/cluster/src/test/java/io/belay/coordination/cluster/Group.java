@@ -12,6 +12,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 import io.aeron.Aeron;
 import io.aeron.CommonContext;
@@ -22,6 +24,7 @@ import io.belay.journal.EpochChain;
 import io.belay.sbe.group.MessageHeaderEncoder;
 import io.belay.sbe.group.NodeRemovalEncoder;
 import io.belay.sbe.wal.Alone;
+import io.belay.transport.UdpPorts;
 import org.agrona.CloseHelper;
 import org.agrona.ErrorHandler;
 import org.agrona.ExpandableArrayBuffer;
@@ -47,8 +50,16 @@ final class Group implements AutoCloseable
 
     Group(final int memberCount, final Path directory)
     {
-        members = Ports.members(memberCount);
+        members = onFreePorts(memberCount);
         this.directory = directory;
+    }
+
+    /** Members c1, c2 and so on of a group on this machine. */
+    static GroupMembers onFreePorts(final int count)
+    {
+        return GroupMembers.parse(IntStream.rangeClosed(1, count)
+            .mapToObj((i) -> "c" + i + "@127.0.0.1:" + UdpPorts.free(GroupMembers.PORT_COUNT))
+            .collect(Collectors.joining(",")));
     }
 
     /** Of a market that both nodes have. */

@@ -58,7 +58,7 @@ class GroupLogTest
         group = new Group(3, directory);
         group.start("c1");
         group.start("c2");
-        final int port = Ports.members(1).all().get(0).port();
+        final int port = Group.onFreePorts(1).all().get(0).port();
         Await.until("answers come to that port", () -> isHeardAt(port)); // On a busy machine it may have tried another one.
 
         group.start("c3");

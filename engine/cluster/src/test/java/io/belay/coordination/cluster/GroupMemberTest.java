@@ -106,7 +106,7 @@ class GroupMemberTest
     @Test
     void shouldSayHowMuchMemoryItLacks()
     {
-        final GroupMembers.Member member = Ports.members(1).all().get(0);
+        final GroupMembers.Member member = Group.onFreePorts(1).all().get(0);
         final String message = assertThrows(
             GroupRefusedException.class, () -> GroupMember.requireRoom(member, new File("/proc"))).getMessage();
         assertTrue(message.contains("takes up to 40 MB of memory in /proc, and 0 MB are free there"), message);
@@ -129,7 +129,7 @@ class GroupMemberTest
     @Test
     void shouldEndWhenOneOfItsThreadsHasDied() throws Exception
     {
-        final GroupMembers members = Ports.members(3);
+        final GroupMembers members = Group.onFreePorts(3);
         final CountDownLatch hasEnded = new CountDownLatch(1);
         final List<String> errors = new CopyOnWriteArrayList<>();
         try (GroupMember member = GroupMember.prepare(
@@ -174,7 +174,7 @@ class GroupMemberTest
 
     private GroupMember failing(final ErrorHandler errorHandler, final Runnable onEnd)
     {
-        return GroupMember.prepare(Ports.members(1), "c1", directory, MediaDriver::launch, errorHandler, onEnd, () ->
+        return GroupMember.prepare(Group.onFreePorts(1), "c1", directory, MediaDriver::launch, errorHandler, onEnd, () ->
         {
             throw new InternalError("no such page");
         });
@@ -187,7 +187,7 @@ class GroupMemberTest
         final CountDownLatch isClosed = new CountDownLatch(1);
         final List<String> errors = new CopyOnWriteArrayList<>();
         final AtomicReference<GroupMember> member = new AtomicReference<>();
-        final GroupMembers members = Ports.members(1);
+        final GroupMembers members = Group.onFreePorts(1);
         member.set(Group.launch(members, "c1", directory, (error) -> errors.add(error.getMessage()), () ->
         {
             new Thread(() ->
@@ -216,7 +216,7 @@ class GroupMemberTest
         final CountDownLatch hasBegun = new CountDownLatch(1);
         final AtomicReference<Boolean> isInterrupted = new AtomicReference<>();
         try (GroupMember member = GroupMember.prepare(
-            Ports.members(1), "c1", directory, MediaDriver::launch, (error) -> {}, () -> {}, () ->
+            Group.onFreePorts(1), "c1", directory, MediaDriver::launch, (error) -> {}, () -> {}, () ->
         {
             hasBegun.countDown();
             Await.until("the member is closed", () -> Thread.State.BLOCKED == closer.getState());
@@ -278,7 +278,7 @@ class GroupMemberTest
     @Test
     void shouldDeleteOldSnapshotsThoughItsClockIsAnHourBehind()
     {
-        final GroupMembers members = Ports.members(1);
+        final GroupMembers members = Group.onFreePorts(1);
         final Path firstSnapshot = directory.resolve("archive/1-0.rec"); // 0 is the log.
         try (MediaDriver driver = Group.newDriver();
             GroupMember member = GroupMember.prepare(members, "c1", directory, MediaDriver::launch, (error) -> {}, () -> {},

@@ -22,7 +22,7 @@ class MemberPartsTest
     @Test
     void shouldNeedNoMoreOfADiskThanItTakes()
     {
-        final GroupMembers members = Ports.members(1);
+        final GroupMembers members = Group.onFreePorts(1);
         final GroupMembers.Member self = members.all().get(0);
         try (MemberDirectory held = MemberDirectory.open(directory, members, self))
         {

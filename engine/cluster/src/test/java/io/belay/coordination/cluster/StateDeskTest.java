@@ -22,7 +22,7 @@ class StateDeskTest
     @Test
     void shouldAnswerThoughItWasHeldUpForLongerThanADriverWaits() throws Exception
     {
-        final GroupMembers members = Ports.members(1);
+        final GroupMembers members = Group.onFreePorts(1);
         final GroupMembers.Member self = members.all().get(0);
         try (MediaDriver driver = Group.newDriver(LIVENESS_NS);
             AeronStreams streams = AeronStreams.connect(
@@ -48,10 +48,10 @@ class StateDeskTest
     @Test
     void shouldNotBeTakenForAMemberOfAnotherGroup() throws Exception
     {
-        final GroupMembers members = Ports.members(1);
+        final GroupMembers members = Group.onFreePorts(1);
         final GroupMembers.Member self = members.all().get(0);
-        final GroupMembers.Member absent = Ports.members(1).all().get(0);
-        final String answers = "127.0.0.1:" + Ports.members(1).all().get(0).port();
+        final GroupMembers.Member absent = Group.onFreePorts(1).all().get(0);
+        final String answers = "127.0.0.1:" + Group.onFreePorts(1).all().get(0).port();
         try (MediaDriver driver = Group.newDriver();
             AeronStreams streams = AeronStreams.connect(
                 Group.client(driver.aeronDirectoryName()), (error) -> {}, (cause) -> {});

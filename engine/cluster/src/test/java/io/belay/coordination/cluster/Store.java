@@ -26,7 +26,7 @@ final class Store implements AutoCloseable
     private static final EpochClock CLOCK = () -> System.currentTimeMillis() - TimeUnit.HOURS.toMillis(1);
 
     private final Deque<AutoCloseable> closeables = new ArrayDeque<>();
-    private final GroupMembers members = Ports.members(3);
+    private final GroupMembers members = Group.onFreePorts(3);
     private final GroupMembers.Member self = members.all().get(0);
     private final MemberDirectory directory;
     private final MemberParts parts;

@@ -1,0 +1,116 @@
+package io.belay.transport;
+
+import java.io.IOException;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.SocketException;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.IntStream;
+
+import org.agrona.CloseHelper;
+
+/**
+ * Ports of the loopback address for the nodes of a demo, a benchmark or a test, which must be told theirs.
+ * <p>
+ * A port must stay free while its node is down. So the ports lie below those that Linux gives to sockets without one of their
+ * own, and each process takes them from a block that no other process has. A TCP socket that is bound to the block's first
+ * number, and never listens, holds the block until the process ends.
+ */
+public final class UdpPorts
+{
+    static final int BLOCK_LENGTH = 200;
+
+    private static final int FIRST = 22_000;
+    private static final int BLOCK_COUNT = 50;
+
+    private static UdpPorts ofThisProcess;
+
+    private final Socket holder;
+    private int next;
+
+    UdpPorts()
+    {
+        holder = holdBlock();
+    }
+
+    /** A port that is free now, another one with each call. */
+    public static int free()
+    {
+        return free(1);
+    }
+
+    /** The first of so many ports in a row that are free now, others with each call. */
+    public static synchronized int free(final int count)
+    {
+        if (null == ofThisProcess)
+        {
+            ofThisProcess = new UdpPorts();
+        }
+
+        return ofThisProcess.take(count);
+    }
+
+    int take(final int count)
+    {
+        for (int i = 0; i < BLOCK_LENGTH; i++)
+        {
+            final int offset = (next + i) % BLOCK_LENGTH;
+            final int first = holder.getLocalPort() + offset;
+            if (offset + count <= BLOCK_LENGTH && IntStream.range(first, first + count).allMatch(UdpPorts::isFree))
+            {
+                next = offset + count;
+                return first;
+            }
+        }
+
+        throw new TransportException("too few of the " + BLOCK_LENGTH + " UDP ports from " + holder.getLocalPort() +
+            " on are free on loopback: end the programs that use them");
+    }
+
+    void release()
+    {
+        CloseHelper.quietClose(holder);
+    }
+
+    private static Socket holdBlock()
+    {
+        final int start = ThreadLocalRandom.current().nextInt(BLOCK_COUNT);
+        IOException refusal = null;
+        for (int i = 0; i < BLOCK_COUNT; i++)
+        {
+            final Socket socket = new Socket();
+            try
+            {
+                socket.bind(loopback(FIRST + (start + i) % BLOCK_COUNT * BLOCK_LENGTH));
+                return socket;
+            }
+            catch (final IOException ex)
+            {
+                CloseHelper.quietClose(socket);
+                refusal = ex;
+            }
+        }
+
+        throw new TransportException("no block of ports from " + FIRST + " on can be had on loopback, where " + BLOCK_COUNT +
+            " demos, benchmarks and tests can run at once: " + refusal.getMessage(), refusal);
+    }
+
+    private static boolean isFree(final int port)
+    {
+        try (DatagramSocket socket = new DatagramSocket(loopback(port)))
+        {
+            return socket.isBound();
+        }
+        catch (final SocketException ex)
+        {
+            return false;
+        }
+    }
+
+    private static InetSocketAddress loopback(final int port)
+    {
+        return new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
+    }
+}
