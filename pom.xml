@@ -47,8 +47,8 @@
     <errorprone.version>2.42.0</errorprone.version>
 
     <belay.lint>-Xlint:all,-processing,-classfile</belay.lint>
-    <!-- -Dbelay.errorprone=-Xlint:-processing leaves it out, for a quicker look; what is committed passes it. -->
-    <belay.errorprone>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:MissingSummary:OFF -Xep:DefaultLocale:ERROR -Xep:StringCaseLocaleUsage:ERROR -Xep:DefaultCharset:ERROR -XepExcludedPaths:.*/generated-sources/.*</belay.errorprone>
+    <!-- -Dbelay.errorprone=-XepDisableAllChecks gives a quicker look; what is committed passes them. -->
+    <belay.errorprone>-Xep:MissingSummary:OFF</belay.errorprone>
     <belay.jvm.opens>--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED --add-opens=java.base/java.util.zip=ALL-UNNAMED --add-opens=java.base/sun.nio.ch=ALL-UNNAMED --add-opens=java.base/java.lang.reflect=ALL-UNNAMED --add-exports=java.base/jdk.internal.ref=ALL-UNNAMED</belay.jvm.opens>
     <belay.jvm.extra/>
     <!-- Turkish with Arabic digits: what others read must not follow the language of the machine. -->
@@ -276,7 +276,21 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
         <version>3.14.1</version>
+        <!-- As a part of this plugin Error Prone is loaded once. As a plugin of javac it would be for each folder of sources. -->
+        <dependencies>
+          <dependency>
+            <groupId>org.codehaus.plexus</groupId>
+            <artifactId>plexus-compiler-javac-errorprone</artifactId>
+            <version>2.15.0</version>
+          </dependency>
+          <dependency>
+            <groupId>com.google.errorprone</groupId>
+            <artifactId>error_prone_core</artifactId>
+            <version>${errorprone.version}</version>
+          </dependency>
+        </dependencies>
         <configuration>
+          <compilerId>javac-with-errorprone</compilerId>
           <release>17</release>
           <encoding>UTF-8</encoding>
           <compilerArgs>
@@ -286,15 +300,13 @@
             <arg>--should-stop=ifError=FLOW</arg>
             <arg>${belay.lint}</arg>
             <arg>-Werror</arg>
+            <arg>-XepDisableWarningsInGeneratedCode</arg>
+            <arg>-XepExcludedPaths:.*/generated-sources/.*</arg>
+            <arg>-Xep:DefaultLocale:ERROR</arg>
+            <arg>-Xep:StringCaseLocaleUsage:ERROR</arg>
+            <arg>-Xep:DefaultCharset:ERROR</arg>
             <arg>${belay.errorprone}</arg>
           </compilerArgs>
-          <annotationProcessorPaths>
-            <path>
-              <groupId>com.google.errorprone</groupId>
-              <artifactId>error_prone_core</artifactId>
-              <version>${errorprone.version}</version>
-            </path>
-          </annotationProcessorPaths>
         </configuration>
       </plugin>
       <plugin>

@@ -72,10 +72,12 @@ first_available()
 }
 
 # Maven with the Java that was found: never a prompt, never a colour code, never a progress bar. A build is over before the
-# JVM's optimizing compiler has earned what it costs: without that one javac takes half of the processor's time.
+# JVM's optimizing compiler has earned what it costs: without that one javac takes half of the processor's time. With
+# a small heap a tenth of that goes into collecting it.
 run_maven()
 {
-    (cd "$ROOT" && MAVEN_OPTS="-Djansi.noreset=true -XX:TieredStopAtLevel=1 -XX:+UseSerialGC ${MAVEN_OPTS:-}" \
+    (cd "$ROOT" && MAVEN_OPTS="-Djansi.noreset=true -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:InitialRAMPercentage=6 \
+        -XX:ReservedCodeCacheSize=128m ${MAVEN_OPTS:-}" \
         JAVA_HOME=$(dirname "$(dirname "$(readlink -f "$JAVA")")") mvn -B -ntp -Dstyle.color=never "$@" </dev/null)
 }
 
