@@ -37,7 +37,7 @@ record FanoutContender(BelaySettings settings, long warmupNs, long windowNs, Con
     private static final int WARMUP_IN_FLIGHT = 64;
     private static final int IN_FLIGHT = 256;
     private static final double RATE = 5000;
-    private static final long SETTLE_NS_MIN = 1_500_000_000L;
+    private static final long SETTLE_NS_MIN = 500_000_000L;
 
     /** A load with some readers beside it. */
     private record Phase(String name, int live, int stopped, List<LoadPlan> plans)
@@ -87,7 +87,7 @@ record FanoutContender(BelaySettings settings, long warmupNs, long windowNs, Con
         return LoadPlan.open(RATE, BYTES, settleNs(), windowNs);
     }
 
-    /** Readers come when the warm-up is over, and compile first; on a busy machine the last one takes so long. */
+    /** Readers come when the warm-up is over, and compile first. */
     private long settleNs()
     {
         return Math.max(SETTLE_NS_MIN, warmupNs / 2);

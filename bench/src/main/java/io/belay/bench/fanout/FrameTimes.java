@@ -19,6 +19,7 @@ public final class FrameTimes implements AutoCloseable
     private static final int SLOT_LENGTH = 2 * Long.BYTES;
     private static final int BEGUN_OFFSET = 0;
     private static final int ENDED_OFFSET = 8;
+    private static final int FOLLOWED_OFFSET = 16;
     private static final int HEADER_LENGTH = 64;
 
     private final MappedByteBuffer mapped;
@@ -76,6 +77,17 @@ public final class FrameTimes implements AutoCloseable
     public boolean hasBegun()
     {
         return 0 != buffer.getLongVolatile(BEGUN_OFFSET);
+    }
+
+    /** All readers have connected, and miss no frame from now on. */
+    public void followed()
+    {
+        buffer.putLongVolatile(FOLLOWED_OFFSET, 1);
+    }
+
+    public boolean isFollowed()
+    {
+        return 0 != buffer.getLongVolatile(FOLLOWED_OFFSET);
     }
 
     /** No more times are wanted: whoever notes them may go. */

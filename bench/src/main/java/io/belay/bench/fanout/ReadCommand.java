@@ -67,6 +67,8 @@ public final class ReadCommand implements SubCommand, Callable<Integer>
         spec.commandLine().getOut().flush();
         Until.holds(LOOK_MS, () -> times.hasBegun() || times.hasEnded());
         readers.forEach(TimedReader::start);
+        Until.holds(LOOK_MS, () -> readers.stream().noneMatch(TimedReader::isConnecting));
+        times.followed();
         for (final TimedReader each : readers)
         {
             each.join();

@@ -76,6 +76,12 @@ public final class Readers implements AutoCloseable
         return committedFile;
     }
 
+    /** File by which they are told to begin, and say that they follow. */
+    public Path readFile()
+    {
+        return readFile;
+    }
+
     /**
      * @return id of their process.
      */

@@ -28,6 +28,7 @@ final class TimedReader implements Runnable
     private long timeNs;
     /** Its thread came to the end: an error, such as too little memory, ends it without one. */
     private boolean isWhole;
+    private volatile boolean isConnected;
     private RuntimeException failure;
 
     /**
@@ -47,6 +48,11 @@ final class TimedReader implements Runnable
     void start()
     {
         thread.start();
+    }
+
+    boolean isConnecting()
+    {
+        return !isConnected && thread.isAlive();
     }
 
     /** Waits for its end; what it found may be asked then. */
@@ -70,6 +76,7 @@ final class TimedReader implements Runnable
             .liveOnly(0 == spec.lastTxid());
         try (BelayReader reader = BelayReader.connect(context))
         {
+            isConnected = true;
             final long startNs = System.nanoTime(); // A replay, too, has opened its files when its time begins.
             while (!hasEnded())
             {

@@ -214,6 +214,11 @@ public final class AeronRecording implements Target
         if (plan.windowNs() > 0)
         {
             readTimes.begin();
+            final long deadlineNs = System.nanoTime() + TIMEOUT_NS;
+            while (!readTimes.isFollowed() && reader.isAlive())
+            {
+                serve(deadlineNs);
+            }
         }
     }
 

@@ -101,6 +101,11 @@ public final class RecordingReader implements ControlledFragmentHandler
                 waiting.idle(WAIT_NS);
             }
 
+            if (!times.isFollowed() && messages.isLive())
+            {
+                times.followed();
+            }
+
             if (messages.hasFailed())
             {
                 throw new LoadException("the persistent subscription has failed: " + messages.failureReason());

@@ -67,8 +67,7 @@ public final class BelaySystem
     }
 
     /**
-     * Loads it as {@link #load(String, int, List)} does, beside readers. They begin with the last plan: at the rate of a
-     * warm-up they would fall behind, and the figures be those of readers that catch up.
+     * Loads it as {@link #load(String, int, List)} does, beside readers. They begin with the plan that is measured.
      *
      * @param name    of the system in the results.
      * @param round   of the run, from 1.
@@ -92,6 +91,7 @@ public final class BelaySystem
         if (null != readers)
         {
             options.put(BelayTarget.OPTION_COMMITTED, readers.committedFile().toString());
+            options.put(BelayTarget.OPTION_READ, readers.readFile().toString());
             pids.add(readers.pid());
         }
 
@@ -105,11 +105,6 @@ public final class BelaySystem
                 if (line.startsWith(LoadProcess.PLAN))
                 {
                     allocations.begin(); // The first plan only warms up.
-                }
-
-                if (null != readers && line.equals(LoadProcess.PLAN + (plans.size() - 2)))
-                {
-                    readers.begin();
                 }
             });
         final long lookMs = Math.max(

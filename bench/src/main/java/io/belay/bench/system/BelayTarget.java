@@ -37,8 +37,11 @@ final class BelayTarget implements Target, OutcomeHandler
     static final String OPTION_MARKETS = "markets";
     /** File for the times at which the owner committed the frames of a window. */
     static final String OPTION_COMMITTED = "committedTimes";
+    /** File of the readers, who connect before a measured load: at the rate of a warm-up they would fall behind. */
+    static final String OPTION_READ = "readTimes";
 
     private static final long LIVE_TIMEOUT_NS = 60_000_000_000L;
+    private static final long LOOK_NS = 2_000_000;
     private static final int WINDOW_MAX = 8192;
 
     private final AnswerListener answers;
@@ -49,6 +52,7 @@ final class BelayTarget implements Target, OutcomeHandler
     private final BelayClient client;
     private final Market[] markets;
     private final FrameTimes committed;
+    private final FrameTimes read;
     private int next;
     private long sequenceOfIdZero;
     private final AllocationMeter allocated = new AllocationMeter();
@@ -78,6 +82,7 @@ final class BelayTarget implements Target, OutcomeHandler
         markets = new Market[(int)options.number(OPTION_MARKETS, 1, 1, Integer.MAX_VALUE)];
         final String file = options.text(OPTION_COMMITTED, "");
         committed = file.isEmpty() ? null : FrameTimes.open(Path.of(file));
+        read = file.isEmpty() ? null : FrameTimes.open(options.path(OPTION_READ));
         try
         {
             goLive();
@@ -171,6 +176,11 @@ final class BelayTarget implements Target, OutcomeHandler
     @Override
     public void beginLoad(final LoadPlan plan)
     {
+        if (null != read && plan.windowNs() > 0)
+        {
+            awaitReaders();
+        }
+
         stages.reset();
         isLoaded = true;
         isMeasured = plan.windowNs() > 0;
@@ -179,6 +189,21 @@ final class BelayTarget implements Target, OutcomeHandler
         marketCount = Math.min(plan.markets(), markets.length);
         next = 0;
         allocated.begin();
+    }
+
+    private void awaitReaders()
+    {
+        read.begin();
+        final long startNs = System.nanoTime();
+        while (!read.isFollowed())
+        {
+            if (System.nanoTime() - startNs > LIVE_TIMEOUT_NS)
+            {
+                throw new LoadException("the readers do not connect");
+            }
+
+            client.await(LOOK_NS);
+        }
     }
 
     @Override
@@ -213,6 +238,6 @@ final class BelayTarget implements Target, OutcomeHandler
     @Override
     public void close()
     {
-        CloseHelper.closeAll(client, committed);
+        CloseHelper.closeAll(client, committed, read);
     }
 }
