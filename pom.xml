@@ -21,7 +21,6 @@
     <module>engine</module>
     <module>bench</module>
     <module>bench/peers</module>
-    <module>bench/jmh</module>
     <module>bench/crash</module>
   </modules>
 
@@ -109,6 +108,13 @@
         <groupId>io.belay</groupId>
         <artifactId>belay-transport</artifactId>
         <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <!-- The test kit: streams in memory, and waiting for other threads. -->
+        <groupId>io.belay</groupId>
+        <artifactId>belay-transport</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
       </dependency>
       <dependency>
         <groupId>io.belay</groupId>
@@ -414,14 +420,15 @@
 
   <profiles>
     <profile>
-      <!-- It is made of what other modules test with. -->
-      <id>simulator</id>
+      <!-- These are made of what other modules test with. -->
+      <id>with-test-kit</id>
       <activation>
         <property>
           <name>!maven.test.skip</name>
         </property>
       </activation>
       <modules>
+        <module>bench/jmh</module>
         <module>bench/simulator</module>
       </modules>
     </profile>

@@ -110,9 +110,10 @@ show_progress()
 # Builds a module, "$1", and what it needs.
 build_module()
 {
-    # The simulator is made of what other modules test with. Nobody else waits until tests are compiled.
-    TESTS=-Dmaven.test.skip=true
-    [ "$1" != bench/simulator ] || TESTS=-DskipTests
+    case $1 in
+        bench/jmh | bench/simulator) TESTS=-DskipTests ;; # They are made of what other modules test with.
+        *) TESTS=-Dmaven.test.skip=true ;;
+    esac
     run_build "$TESTS" package -pl "$1" -am
 }
 

@@ -30,6 +30,11 @@
       <artifactId>jmh-core</artifactId>
       <version>${jmh.version}</version>
     </dependency>
+    <dependency>
+      <groupId>io.belay</groupId>
+      <artifactId>belay-transport</artifactId>
+      <type>test-jar</type>
+    </dependency>
   </dependencies>
 
   <build>

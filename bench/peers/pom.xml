@@ -34,6 +34,19 @@
       </exclusions>
     </dependency>
     <dependency>
+      <groupId>io.belay</groupId>
+      <artifactId>belay-bench</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
       <!-- For the idle strategy and the timer slack that the load's thread has beside Belay. -->
       <groupId>io.belay</groupId>
       <artifactId>belay-media-driver</artifactId>

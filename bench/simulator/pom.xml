@@ -47,6 +47,11 @@
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-nop</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.belay</groupId>
+      <artifactId>belay-transport</artifactId>
+      <type>test-jar</type>
+    </dependency>
   </dependencies>
 
   <build>

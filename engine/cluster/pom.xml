@@ -21,5 +21,11 @@
       <groupId>io.belay</groupId>
       <artifactId>belay-coordination</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.belay</groupId>
+      <artifactId>belay-transport</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
+import io.belay.bench.load.InOrder;
 import io.belay.bench.load.LoadException;
 import io.belay.bench.load.LoadPlan;
 import io.belay.bench.result.BenchFile.Figure;

@@ -12,12 +12,12 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 
 import io.aeron.Aeron;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
 import io.belay.transport.AeronStreams;
+import io.belay.transport.Await;
 import io.belay.transport.NodeCounter;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.AgentTerminationException;
@@ -198,7 +198,7 @@ class DriverClientTest
             assertTrue(client.market("BTC-USD").appendAndAwait(bytes, 0, 100).isDurable());
         }
 
-        await("leave", () -> node.clientHasLeft);
+        Await.until("leave", () -> node.clientHasLeft);
     }
 
     @Test
@@ -212,9 +212,9 @@ class DriverClientTest
             assertEquals(1, market.append(bytes, 0, 8));
             nodeStreams.close();
 
-            await("outcome", () -> client.poll() > 0);
+            Await.until("outcome", () -> client.poll() > 0);
             assertTrue(outcomes.get(0).isUnknown());
-            await("the end", () ->
+            Await.until("the end", () ->
             {
                 client.poll();
 
@@ -238,11 +238,11 @@ class DriverClientTest
             assertEquals(1, market.append(bytes, 0, 8));
             driver.close();
 
-            await("outcome", () -> client.poll() > 0);
+            Await.until("outcome", () -> client.poll() > 0);
             assertTrue(outcomes.get(0).isUnknown());
 
             // The node loses the driver too, and its streams may end before the client has noticed for itself.
-            await("word of the driver", () ->
+            Await.until("word of the driver", () ->
             {
                 client.poll();
 
@@ -313,20 +313,6 @@ class DriverClientTest
         if (null != nodeThread)
         {
             nodeThread.join();
-        }
-    }
-
-    private static void await(final String what, final BooleanSupplier condition)
-    {
-        final long deadlineNs = System.nanoTime() + AWAIT_NS;
-        final YieldingIdleStrategy idle = new YieldingIdleStrategy();
-        while (!condition.getAsBoolean())
-        {
-            if (System.nanoTime() - deadlineNs > 0)
-            {
-                throw new AssertionError("did not happen: " + what);
-            }
-            idle.idle();
         }
     }
 

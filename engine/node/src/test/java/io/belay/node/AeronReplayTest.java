@@ -30,6 +30,7 @@ import io.belay.journal.JournalConfig;
 import io.belay.node.cli.Belay;
 import io.belay.sbe.wal.MessageHeaderEncoder;
 import io.belay.sbe.wal.WalFrameEncoder;
+import io.belay.transport.Await;
 import io.belay.transport.UdpPorts;
 import io.belay.wire.Crc32c;
 import io.belay.wire.Entry;

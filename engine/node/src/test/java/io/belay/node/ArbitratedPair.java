@@ -13,6 +13,7 @@ import io.belay.client.Market;
 import io.belay.client.Outcome;
 import io.belay.coordination.cluster.GroupMember;
 import io.belay.coordination.cluster.GroupMembers;
+import io.belay.transport.Await;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;

@@ -21,6 +21,7 @@ import io.belay.sbe.client.OpenMarketDecoder;
 import io.belay.sbe.client.OutcomeDecoder;
 import io.belay.sbe.wal.WalFrameAckDecoder;
 import io.belay.sbe.wal.WalFrameDecoder;
+import io.belay.transport.Await;
 import io.belay.wire.MarketId;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.UnsafeBuffer;

@@ -12,6 +12,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
+import io.belay.transport.Await;
+
 /**
  * Another JVM with the class path of the tests. It dies with this one: it watches the pipe between them.
  */

@@ -13,6 +13,7 @@ import java.util.stream.Collectors;
 
 import io.belay.coordination.cluster.GroupMember;
 import io.belay.coordination.cluster.GroupMembers;
+import io.belay.transport.Await;
 import io.belay.transport.UdpPorts;
 import org.agrona.CloseHelper;
 import org.junit.jupiter.api.AfterEach;

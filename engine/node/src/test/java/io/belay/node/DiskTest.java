@@ -26,6 +26,7 @@ import io.belay.driver.BelayDriver;
 import io.belay.driver.DriverConfig;
 import io.belay.journal.JournalFullException;
 import io.belay.journal.WriteMode;
+import io.belay.transport.Await;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

@@ -18,6 +18,7 @@ import io.belay.client.BelayException;
 import io.belay.client.Market;
 import io.belay.client.Outcome;
 import io.belay.client.OutcomeKind;
+import io.belay.transport.Await;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

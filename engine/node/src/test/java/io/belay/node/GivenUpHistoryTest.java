@@ -16,6 +16,7 @@ import io.belay.client.BelayClient;
 import io.belay.client.Change;
 import io.belay.client.Outcome;
 import io.belay.client.SnapshotOutcome;
+import io.belay.transport.Await;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;

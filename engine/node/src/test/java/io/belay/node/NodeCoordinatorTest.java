@@ -28,6 +28,7 @@ import io.aeron.cluster.ClusterControl;
 import io.belay.coordination.cluster.GroupMember;
 import io.belay.coordination.cluster.GroupMembers;
 import io.belay.driver.DriverLaunch;
+import io.belay.transport.Await;
 import io.belay.transport.UdpPorts;
 import org.agrona.CloseHelper;
 import org.junit.jupiter.api.AfterEach;

@@ -16,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 import io.belay.client.BelayClient;
 import io.belay.client.Change;
 import io.belay.client.Outcome;
+import io.belay.transport.Await;
 import org.agrona.IoUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;

@@ -17,6 +17,7 @@ import io.belay.client.BelayClient;
 import io.belay.client.Change;
 import io.belay.client.Market;
 import io.belay.client.Outcome;
+import io.belay.transport.Await;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

@@ -19,6 +19,7 @@ import java.util.regex.Pattern;
 
 import io.aeron.Aeron;
 import io.belay.client.BelayClient;
+import io.belay.transport.Await;
 import io.belay.transport.NodeCounter;
 import org.agrona.CloseHelper;
 import org.agrona.IoUtil;

@@ -16,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 
 import io.belay.client.Market;
 import io.belay.fanout.ResumeFile;
+import io.belay.transport.Await;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

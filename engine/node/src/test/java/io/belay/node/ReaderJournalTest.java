@@ -21,6 +21,7 @@ import io.belay.client.BelayClient;
 import io.belay.client.BelayException;
 import io.belay.client.Market;
 import io.belay.fanout.BelayReader;
+import io.belay.transport.Await;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

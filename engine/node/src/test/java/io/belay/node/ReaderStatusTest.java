@@ -18,6 +18,7 @@ import io.belay.client.Outcome;
 import io.belay.fanout.BelayReader;
 import io.belay.fanout.ReaderException;
 import io.belay.node.NodeStatus.ReaderState;
+import io.belay.transport.Await;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

@@ -17,6 +17,7 @@ import io.belay.client.Outcome;
 import io.belay.fanout.BelayReader;
 import io.belay.fanout.CommittedFrame;
 import io.belay.fanout.ReaderException;
+import io.belay.transport.Await;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

@@ -6,6 +6,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
+import io.belay.transport.Await;
+
 /** While it is open, the kernel answers a process's every sync and synchronous write with an I/O error, or not at all. */
 final class RefusingKernel implements AutoCloseable
 {

@@ -25,6 +25,7 @@ import javax.tools.ToolProvider;
 
 import io.belay.client.BelayClient;
 import io.belay.client.Outcome;
+import io.belay.transport.Await;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.objectweb.asm.ClassReader;
 import org.objectweb.asm.ClassWriter;

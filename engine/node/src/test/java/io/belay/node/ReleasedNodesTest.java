@@ -15,6 +15,7 @@ import java.util.regex.Pattern;
 
 import io.belay.client.BelayClient;
 import io.belay.client.Outcome;
+import io.belay.transport.Await;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;

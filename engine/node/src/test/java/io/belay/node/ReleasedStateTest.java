@@ -22,6 +22,7 @@ import java.util.stream.LongStream;
 import io.belay.client.BelayClient;
 import io.belay.client.Market;
 import io.belay.client.Outcome;
+import io.belay.transport.Await;
 import org.agrona.IoUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;

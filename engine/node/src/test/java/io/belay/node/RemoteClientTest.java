@@ -24,6 +24,7 @@ import io.belay.client.RefusalCode;
 import io.belay.driver.BelayDriver;
 import io.belay.driver.DriverConfig;
 import io.belay.node.cli.ExitCodes;
+import io.belay.transport.Await;
 import io.belay.transport.UdpPorts;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.UnsafeBuffer;

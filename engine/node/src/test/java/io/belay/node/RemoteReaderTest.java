@@ -20,6 +20,7 @@ import io.belay.driver.DriverConfig;
 import io.belay.fanout.BelayReader;
 import io.belay.fanout.FrameServer;
 import io.belay.fanout.ReaderException;
+import io.belay.transport.Await;
 import io.belay.transport.UdpPorts;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;

@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 import io.belay.client.BelayClient;
 import io.belay.client.Market;
 import io.belay.client.Outcome;
+import io.belay.transport.Await;
 import io.belay.wire.MarketId;
 import org.agrona.IoUtil;
 import org.agrona.concurrent.UnsafeBuffer;

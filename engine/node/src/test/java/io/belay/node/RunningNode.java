@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicReference;
 
+import io.belay.transport.Await;
 import org.agrona.CloseHelper;
 
 /**

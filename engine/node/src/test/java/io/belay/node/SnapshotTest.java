@@ -18,6 +18,7 @@ import io.belay.client.Market;
 import io.belay.client.Outcome;
 import io.belay.client.SnapshotOutcome;
 import io.belay.client.SnapshotResult;
+import io.belay.transport.Await;
 import io.belay.wire.Entry;
 import org.agrona.IoUtil;
 import org.agrona.concurrent.UnsafeBuffer;

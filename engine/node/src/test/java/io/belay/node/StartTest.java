@@ -20,6 +20,7 @@ import java.util.concurrent.TimeUnit;
 
 import io.aeron.Aeron;
 import io.belay.journal.JournalInUseException;
+import io.belay.transport.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

@@ -18,6 +18,7 @@ import java.util.regex.Pattern;
 import io.belay.client.BelayClient;
 import io.belay.client.Market;
 import io.belay.node.NodeCounters.NodeField;
+import io.belay.transport.Await;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

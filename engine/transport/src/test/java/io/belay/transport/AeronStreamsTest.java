@@ -1,6 +1,5 @@
 package io.belay.transport;
 
-import static io.belay.transport.DriverFixture.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertSame;
@@ -112,7 +111,7 @@ class AeronStreamsTest
         final int last = sent;
 
         pollFor(in, sent);
-        await("room", () -> send(out, last, 1000));
+        Await.until("room", () -> send(out, last, 1000));
     }
 
     /** A driver clears the log of a client that it has given up, whatever that client is doing with it. */
@@ -121,12 +120,12 @@ class AeronStreamsTest
     {
         final OutboundStream out = streams.outbound(IPC, 1);
         final InboundStream in = connected(out, IPC, 1);
-        await("room", () -> out.claim(8));
+        Await.until("room", () -> out.claim(8));
         final UnsafeBuffer log = new UnsafeBuffer(out.buffer(), out.offset(), 8);
         log.putLong(0, 42);
         out.commit();
         final List<Long> seen = new ArrayList<>();
-        await("the message", () -> in.poll((buffer, offset, length, sourceId) ->
+        Await.until("the message", () -> in.poll((buffer, offset, length, sourceId) ->
         {
             seen.add(buffer.getLong(offset));
             log.putLong(0, 0);
@@ -168,7 +167,7 @@ class AeronStreamsTest
         {
             assertThrows(AssertionError.class, () -> pollUntilItThrows(in, new AssertionError("an error, too")));
             final int[] lengths = {0};
-            await("declined message", () ->
+            Await.until("declined message", () ->
             {
                 in.poll((buffer, offset, length, sourceId) ->
                 {
@@ -191,7 +190,7 @@ class AeronStreamsTest
         final OutboundStream one = streams.outbound(IPC, 1);
         final OutboundStream two = streams.outbound(IPC, 1);
         final InboundStream in = connected(one, IPC, 1);
-        await("both sources", () ->
+        Await.until("both sources", () ->
         {
             in.poll(recorder, 1);
             return 2 == in.sourceCount() && hasRoom(two);
@@ -238,9 +237,9 @@ class AeronStreamsTest
         for (int i = 0; publication.position() < 20L * TERM_BYTES; i++)
         {
             // There is room: so the only refusal that is left is the end of a term.
-            await("room", () -> publication.availableWindow() > 2 * MTU_BYTES);
+            Await.until("room", () -> publication.availableWindow() > 2 * MTU_BYTES);
             assertTrue(send(out, i, 200), "refused at position " + publication.position());
-            await("room", () -> publication.availableWindow() > 2 * MTU_BYTES);
+            Await.until("room", () -> publication.availableWindow() > 2 * MTU_BYTES);
             assertTrue(out.claim(200), "refused at position " + publication.position());
             out.commit();
             pollFor(in, 2);
@@ -260,10 +259,10 @@ class AeronStreamsTest
             try (OutboundStream out = streams.outbound(channel, 1))
             {
                 assertEquals(77, out.sourceId());
-                await("sent", () -> send(out, value, 8));
-                await("received", () -> in.poll(recorder, 10) > 0);
+                Await.until("sent", () -> send(out, value, 8));
+                Await.until("received", () -> in.poll(recorder, 10) > 0);
             }
-            await("gone", () ->
+            Await.until("gone", () ->
             {
                 in.poll(recorder, 10);
                 return 0 == in.sourceCount();
@@ -299,9 +298,9 @@ class AeronStreamsTest
                 recorder.onSourceUnavailable(sourceId);
             }
         });
-        await("sent", () -> send(out, 1, 8));
+        Await.until("sent", () -> send(out, 1, 8));
 
-        assertThrows(IllegalStateException.class, () -> await("event", () -> in.poll(recorder, 1) > 0));
+        assertThrows(IllegalStateException.class, () -> Await.until("event", () -> in.poll(recorder, 1) > 0));
         pollFor(in, 1);
         assertEquals(List.of("+" + out.sourceId(), "1:8"), recorder.all);
     }
@@ -316,21 +315,21 @@ class AeronStreamsTest
         final String channel = Channels.wal("127.0.0.1:" + port, 4711, 8192, TERM_BYTES);
         final OutboundStream out = streams.outbound(channel, 5);
         final InboundStream spy = streams.inbound(Channels.spy(channel), 5, recorder);
-        await("both hear", () ->
+        Await.until("both hear", () ->
         {
             spy.poll(recorder, 1);
             standby.poll(standbyRecorder, 1);
             return 1 == spy.sourceCount() && 1 == standby.sourceCount();
         });
-        await("sent", () -> send(out, 1, 8));
+        Await.until("sent", () -> send(out, 1, 8));
         pollFor(spy, 1);
-        await("standby", () -> standby.poll(standbyRecorder, 1) > 0);
+        Await.until("standby", () -> standby.poll(standbyRecorder, 1) > 0);
 
         standby.close();
         for (int i = 2; i < 500; i++)
         {
             final int value = i;
-            await("sent " + i, () -> send(out, value, 1000));
+            Await.until("sent " + i, () -> send(out, value, 1000));
             pollFor(spy, 1);
             assertTrue(out.isConnected());
         }
@@ -346,11 +345,11 @@ class AeronStreamsTest
 
         fixture.driver.close();
 
-        await("loss", () -> !streams.isDriverAlive());
-        await("listener", () -> 1 == fixture.losses.size());
+        Await.until("loss", () -> !streams.isDriverAlive());
+        Await.until("listener", () -> 1 == fixture.losses.size());
         assertTrue(AeronStreams.isDriverLost(fixture.losses.get(0)), () -> "cause " + fixture.losses);
-        await("sender", () -> throwsTransportException(out));
-        await("reader", () ->
+        Await.until("sender", () -> throwsTransportException(out));
+        Await.until("reader", () ->
         {
             assertEquals(0, in.poll(recorder, 10));
             return 0 == in.sourceCount();
@@ -419,7 +418,7 @@ class AeronStreamsTest
     private InboundStream connected(final OutboundStream out, final String channel, final int streamId)
     {
         final InboundStream in = streams.inbound(channel, streamId, recorder);
-        await("connection", () ->
+        Await.until("connection", () ->
         {
             in.poll(recorder, 1);
             return in.sourceCount() > 0 && hasRoom(out);
@@ -431,12 +430,12 @@ class AeronStreamsTest
     private void pollFor(final InboundStream in, final int count)
     {
         final int[] received = {0};
-        await(count + " messages", () -> (received[0] += in.poll(recorder, count - received[0])) == count);
+        Await.until(count + " messages", () -> (received[0] += in.poll(recorder, count - received[0])) == count);
     }
 
     private static void pollUntilItThrows(final InboundStream in, final Throwable failure)
     {
-        await("exception", () -> in.poll(
+        Await.until("exception", () -> in.poll(
             (buffer, offset, length, sourceId) ->
             {
                 if (failure instanceof RuntimeException exception)

@@ -57,7 +57,7 @@ class DriverClientsTest
             final DriverClients clients = new DriverClients(fixture.streams.aeron());
             final long clientId = living(fixture);
             final long before = clients.heartbeatMs(clientId);
-            DriverFixture.await("the next", () -> clients.heartbeatMs(clientId) > before);
+            Await.until("the next", () -> clients.heartbeatMs(clientId) > before);
         }
     }
 
@@ -71,10 +71,10 @@ class DriverClientsTest
             assertNotEquals(DriverClients.NO_CLIENT, clients.heartbeatMs(dead.clientId()));
             final long startNs = System.nanoTime();
             clients.bury(dead.clientId());
-            DriverFixture.await(
+            Await.until(
                 "the client is gone", () -> DriverClients.NO_CLIENT == clients.heartbeatMs(dead.clientId()));
             assertTrue(System.nanoTime() - startNs < TimeUnit.SECONDS.toNanos(9), "that was the liveness timeout");
-            DriverFixture.await("so is its counter", () ->
+            Await.until("so is its counter", () ->
                 CountersReader.RECORD_ALLOCATED != fixture.streams.counters().getCounterState(counterId));
             assertTrue(fixture.streams.isDriverAlive());
             assertEquals(List.of(), fixture.losses);
@@ -90,7 +90,7 @@ class DriverClientsTest
             clients.bury(987_654_321L);
             final long clientId = living(fixture);
             final long before = clients.heartbeatMs(clientId);
-            DriverFixture.await("the next heartbeat", () -> clients.heartbeatMs(clientId) > before);
+            Await.until("the next heartbeat", () -> clients.heartbeatMs(clientId) > before);
             assertTrue(fixture.errors.isEmpty(), fixture.errors::toString);
         }
     }

@@ -4,7 +4,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 
 import io.aeron.Aeron;
 import io.aeron.driver.MediaDriver;
@@ -43,20 +42,6 @@ final class DriverFixture implements AutoCloseable
             new Aeron.Context().aeronDirectoryName(driver.aeronDirectoryName()).driverTimeoutMs(DRIVER_TIMEOUT_MS),
             errors::add,
             losses::add);
-    }
-
-    static void await(final String what, final BooleanSupplier condition)
-    {
-        final long deadlineNs = System.nanoTime() + AWAIT_NS;
-        final YieldingIdleStrategy idle = new YieldingIdleStrategy();
-        while (!condition.getAsBoolean())
-        {
-            if (System.nanoTime() - deadlineNs > 0)
-            {
-                throw new AssertionError("did not happen: " + what);
-            }
-            idle.idle();
-        }
     }
 
     @Override

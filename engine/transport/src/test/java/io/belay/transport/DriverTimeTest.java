@@ -146,7 +146,7 @@ class DriverTimeTest
             assertTrue(streams.isDriverAlive());
 
             lock.close();
-            DriverFixture.await("the loss", () -> !streams.isDriverAlive());
+            Await.until("the loss", () -> !streams.isDriverAlive());
             assertFalse(new DriverTime(context()).isDriverAlive(), "nobody may take it for the next one");
         }
     }
@@ -194,7 +194,7 @@ class DriverTimeTest
         for (int i = 0; i < 3; i++)
         {
             final long beforeMs = clients.heartbeatMs(streams.aeron().clientId());
-            DriverFixture.await("the next heartbeat", () ->
+            Await.until("the next heartbeat", () ->
                 !streams.isDriverAlive() || beforeMs != clients.heartbeatMs(streams.aeron().clientId()));
         }
     }

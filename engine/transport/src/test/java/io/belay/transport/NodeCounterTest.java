@@ -73,7 +73,7 @@ class NodeCounterTest
                 assertThrows(NodeNotFoundException.class, () -> NodeCounter.newest(NodeCounter.find(counters), null)).reason());
 
             old.close();
-            DriverFixture.await("counter gone", () -> 2 == NodeCounter.find(counters).size());
+            Await.until("counter gone", () -> 2 == NodeCounter.find(counters).size());
             assertEquals(
                 List.of("alpha", "beta"),
                 NodeCounter.find(counters).stream().map(NodeCounter::nodeName).sorted().toList());

@@ -107,14 +107,14 @@ class OpeningStreamTest
     {
         driver.close();
         assertThrows(DriverTimeoutException.class, () ->
-            DriverFixture.await("a look at the driver", () -> null == streams.outbound(Channels.ipc(), 1)));
+            Await.until("a look at the driver", () -> null == streams.outbound(Channels.ipc(), 1)));
         assertFalse(streams.isDriverAlive());
         assertEquals(1, refusals.size(), refusals::toString);
     }
 
     private void runDriverUntil(final BooleanSupplier condition)
     {
-        DriverFixture.await("what the driver does", () ->
+        Await.until("what the driver does", () ->
         {
             driver.sharedAgentInvoker().invoke();
             streams.aeron().conductorAgentInvoker().invoke();

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 import io.belay.bench.floor.Options;
+import io.belay.bench.load.InOrder;
 import io.belay.bench.load.LoadException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

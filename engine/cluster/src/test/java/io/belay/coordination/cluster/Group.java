@@ -24,6 +24,7 @@ import io.belay.journal.EpochChain;
 import io.belay.sbe.group.MessageHeaderEncoder;
 import io.belay.sbe.group.NodeRemovalEncoder;
 import io.belay.sbe.wal.Alone;
+import io.belay.transport.Await;
 import io.belay.transport.UdpPorts;
 import org.agrona.CloseHelper;
 import org.agrona.ErrorHandler;

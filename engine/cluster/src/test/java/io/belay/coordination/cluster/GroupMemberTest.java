@@ -35,6 +35,7 @@ import io.aeron.cluster.ClusterControl;
 import io.aeron.cluster.RecordingLog;
 import io.aeron.driver.MediaDriver;
 import io.belay.coordination.GroupArbiter;
+import io.belay.transport.Await;
 import io.belay.transport.PropertyLoan;
 import org.agrona.CloseHelper;
 import org.agrona.ErrorHandler;

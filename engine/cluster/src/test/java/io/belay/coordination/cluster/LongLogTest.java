@@ -25,6 +25,7 @@ import io.belay.sbe.group.RightAnswerDecoder;
 import io.belay.sbe.group.RightRequestEncoder;
 import io.belay.sbe.group.Wish;
 import io.belay.transport.AeronStreams;
+import io.belay.transport.Await;
 import io.belay.transport.Channels;
 import io.belay.transport.InboundStream;
 import io.belay.transport.OutboundStream;

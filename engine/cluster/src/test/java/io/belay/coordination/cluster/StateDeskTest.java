@@ -7,6 +7,7 @@ import java.util.concurrent.TimeUnit;
 import io.aeron.driver.MediaDriver;
 import io.belay.coordination.CurrentReads;
 import io.belay.transport.AeronStreams;
+import io.belay.transport.Await;
 import io.belay.transport.Channels;
 import io.belay.transport.InboundStream;
 import io.belay.transport.SourceListener;

@@ -1,15 +1,13 @@
-package io.belay.bench.peers;
+package io.belay.bench.load;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-import io.belay.bench.load.AnswerListener;
-import io.belay.bench.load.Target;
 import org.agrona.concurrent.YieldingIdleStrategy;
 
 /** Asks a target so many requests with so many in flight, and hears whether each is answered once and in order. */
-final class InOrder implements AnswerListener
+public final class InOrder implements AnswerListener
 {
     private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(100);
 
@@ -18,7 +16,7 @@ final class InOrder implements AnswerListener
     private long answered;
 
     /** What went wrong; empty when all was well. */
-    List<String> run(final Target target, final long count, final int inFlight)
+    public List<String> run(final Target target, final long count, final int inFlight)
     {
         final long until = sent + count;
         final long deadlineNs = System.nanoTime() + TIMEOUT_NS;
@@ -34,7 +32,7 @@ final class InOrder implements AnswerListener
             }
             if (System.nanoTime() - deadlineNs > 0)
             {
-                faults.add("after 40 s only " + answered + " of " + sent + " were answered");
+                faults.add("in time only " + answered + " of " + sent + " were answered");
             }
         }
 
