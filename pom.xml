@@ -52,8 +52,8 @@
     <belay.jvm.extra/>
     <!-- Turkish with Arabic digits: what others read must not follow the language of the machine. -->
     <belay.test.language>-Duser.language=tr -Duser.country=TR -Duser.extensions=u-nu-arab</belay.test.language>
-    <!-- Most tests are over before the optimizing compiler has earned what it costs. -->
-    <belay.test.compiler>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</belay.test.compiler>
+    <!-- Most tests are over before the optimizing compiler has earned what it costs, and most methods before the simple one. -->
+    <belay.test.compiler>-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=5 -XX:+UseSerialGC</belay.test.compiler>
     <!-- Processes that share the test classes of a module. More pay off where tests wait for a disk or another process. -->
     <belay.test.processes>2</belay.test.processes>
     <!-- The tests of the module node make it, and those of later modules start their processes sooner with it. -->

@@ -15,8 +15,8 @@ final class Workbench implements AutoCloseable
 {
     /** Small and quick to start. */
     static final List<String> JVM_FLAGS = List.of(
-        "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xms32m", "-Xmx192m", "-XX:-UsePerfData",
-        "-XX:-CreateCoredumpOnCrash");
+        "-XX:TieredStopAtLevel=1", "-XX:CompileThresholdScaling=5", "-XX:+UseSerialGC", "-Xms32m", "-Xmx192m",
+        "-XX:-UsePerfData", "-XX:-CreateCoredumpOnCrash");
 
     private final Settings settings;
     private final RunDirectories directories;

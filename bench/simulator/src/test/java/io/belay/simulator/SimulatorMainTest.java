@@ -59,7 +59,7 @@ class SimulatorMainTest
     @Test
     void shouldFailAgainByItsLastLineWhenAFaultIsPlanted()
     {
-        assertEquals(1, run(List.of("--count", "1000", "--fault", "ignore-the-token")));
+        assertEquals(1, run(List.of("--count", "1000", "--fault", "make-the-same-epoch-as-another-node")));
         final List<String> lines = out.toString(StandardCharsets.UTF_8).lines().toList();
         final String replay = lines.get(lines.size() - 1);
         assertTrue(replay.startsWith("Replay: belay-sim --seed "), replay);
