@@ -8,11 +8,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 import io.belay.bench.result.BenchFile;
 import io.belay.bench.result.BenchFile.Figure;
+import io.belay.bench.result.ChangeGoals;
+import io.belay.bench.result.FanoutGoals;
+import io.belay.bench.result.Goal;
 import io.belay.bench.result.Goals;
 import io.belay.bench.result.Measurement;
+import io.belay.bench.result.RecoveryGoals;
 
 /**
  * Several runs made one: the rounds of the second are numbered on from those of the first. Nothing is averaged, so
@@ -23,9 +29,12 @@ import io.belay.bench.result.Measurement;
  */
 record Merge(BenchFile file, List<String> remarks)
 {
+    /** In the command of a file that was merged from runs of several. */
+    private static final String AND = " + ";
+
     /**
      * @param runs by the path they were read from, at least one.
-     * @return the whole, its goals computed anew when one of the runs has goals.
+     * @return the whole, with the goals that its runs have, computed anew.
      * @throws IllegalArgumentException when two runs hold the same measurement.
      */
     static Merge of(final Map<String, BenchFile> runs)
@@ -60,7 +69,6 @@ record Merge(BenchFile file, List<String> remarks)
         }
 
         final BenchFile first = files.get(0);
-        final boolean hasGoals = files.stream().anyMatch((each) -> !each.goals().isEmpty());
 
         return new Merge(
             new BenchFile(
@@ -75,8 +83,35 @@ record Merge(BenchFile file, List<String> remarks)
                 settings,
                 measurements,
                 figures,
-                hasGoals ? new Goals(measurements, figures).rows() : List.of()),
+                files.stream().flatMap((each) -> goalsOf(each, measurements, figures).stream()).distinct().toList()),
             remarks(runs));
+    }
+
+    /** The tables that one run has, from what all have measured. Goals of a command that is unknown here stay as they are. */
+    private static List<Goal> goalsOf(final BenchFile run, final List<Measurement> measurements, final List<Figure> figures)
+    {
+        if (run.goals().isEmpty())
+        {
+            return List.of();
+        }
+
+        final List<Goal> goals = Stream.of(run.command().split(Pattern.quote(AND)))
+            .flatMap((command) -> table(command, measurements, figures).stream())
+            .toList();
+
+        return goals.isEmpty() ? run.goals() : goals;
+    }
+
+    private static List<Goal> table(final String command, final List<Measurement> measurements, final List<Figure> figures)
+    {
+        return switch (command)
+        {
+            case "compare" -> new Goals(measurements, figures).rows();
+            case "changes" -> new ChangeGoals(figures).rows();
+            case "recovery" -> new RecoveryGoals(measurements, figures).rows();
+            case "fanout" -> new FanoutGoals(measurements, figures).rows();
+            default -> List.of();
+        };
     }
 
     private static int lastRound(final BenchFile file)
@@ -91,7 +126,7 @@ record Merge(BenchFile file, List<String> remarks)
     {
         final List<String> commands = files.stream().map(BenchFile::command).distinct().toList();
 
-        return String.join(" + ", commands);
+        return String.join(AND, commands);
     }
 
     private static List<String> remarks(final Map<String, BenchFile> runs)

@@ -3,14 +3,21 @@ package io.belay.bench.report;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 import io.belay.bench.result.BenchFile;
+import io.belay.bench.result.BenchFile.Figure;
+import io.belay.bench.result.ChangeGoals;
 import io.belay.bench.result.Environment;
+import io.belay.bench.result.FanoutGoals;
 import io.belay.bench.result.Goal;
 import io.belay.bench.result.HistogramText;
 import io.belay.bench.result.Measurement;
+import io.belay.bench.result.RecoveryGoals;
 import org.HdrHistogram.Histogram;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -71,6 +78,34 @@ class MergeTest
         assertTrue(goal.value() <= Math.max(first.goals().get(0).value(), second.goals().get(0).value()));
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"changes", "recovery", "fanout", "of-a-later-version"})
+    void shouldKeepTheGoalsOfARunThatIsNoComparison(final String command)
+    {
+        final BenchFile run = restartOf(command, 1.5);
+
+        assertEquals(run.goals(), Merge.of(runs(run)).file().goals());
+    }
+
+    @Test
+    void shouldComputeTheGoalsOfRecoveryFromAllRuns()
+    {
+        final List<Goal> goals = Merge.of(runs(restartOf("recovery", 1), restartOf("recovery", 2))).file().goals();
+
+        assertEquals(List.of(1.5), goals.stream().filter((each) -> 2 == each.rounds()).map(Goal::value).toList());
+    }
+
+    @Test
+    void shouldHaveEachTableOnceWhenRunsOfSeveralCommandsAreMergedAgain()
+    {
+        final BenchFile recovery = restartOf("recovery", 1);
+        final BenchFile both = Merge.of(runs(first, recovery)).file();
+
+        assertEquals(
+            Stream.concat(first.goals().stream(), recovery.goals().stream()).map(Goal::name).toList(),
+            Merge.of(runs(both, second)).file().goals().stream().map(Goal::name).toList());
+    }
+
     @Test
     void shouldInventNoGoalsWhenNoRunHasAny()
     {
@@ -101,6 +136,22 @@ class MergeTest
     void shouldRemarkNothingWhenThereIsOneRun()
     {
         assertEquals(List.of(), Merge.of(runs(first)).remarks());
+    }
+
+    /** A run that has measured one restart, with the goals that its command writes. */
+    private BenchFile restartOf(final String command, final double seconds)
+    {
+        final List<Figure> figures = List.of(new Figure(RecoveryGoals.RESTART, 1, seconds, "s", "restart"));
+        final List<Goal> goals = switch (command)
+        {
+            case "changes" -> new ChangeGoals(figures).rows();
+            case "recovery" -> new RecoveryGoals(List.of(), figures).rows();
+            case "fanout" -> new FanoutGoals(List.of(), figures).rows();
+            default -> List.of(new Goal("unknown here", seconds, 0, "s", 1, 3, 2, true, "aim", null));
+        };
+
+        return new BenchFile(first.schema(), command, first.startedAt(), first.profile(), 1, false, first.environment(),
+            Map.of(), List.of(), figures, goals);
     }
 
     private static boolean isBelayAtOne(final Measurement measurement)
