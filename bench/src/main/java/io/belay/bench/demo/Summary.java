@@ -10,6 +10,7 @@ import java.util.Map;
 import io.belay.bench.latency.LatencyReport;
 import io.belay.bench.latency.Stage;
 import io.belay.bench.result.BenchJson;
+import io.belay.driver.DriverProfile;
 
 /**
  * The whole result of a demo as JSON.
@@ -98,7 +99,7 @@ final class Summary
             "arch", System.getProperty("os.arch"),
             "cpus", Runtime.getRuntime().availableProcessors(),
             "heapBytesMax", Runtime.getRuntime().maxMemory(),
-            "driverProfile", "dev",
+            "driverProfile", DriverProfile.ofMachine().profileName(),
             "journalFileSystem", fileSystem(out));
     }
 

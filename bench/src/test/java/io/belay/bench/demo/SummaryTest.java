@@ -14,6 +14,7 @@ import io.belay.bench.audit.Violations.Kind;
 import io.belay.bench.latency.LatencyLog;
 import io.belay.bench.latency.LatencyReport;
 import io.belay.bench.result.BenchJson;
+import io.belay.driver.DriverProfile;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -92,7 +93,8 @@ class SummaryTest
             "\"duplicated\": 0", "\"gaps\": 0", "\"payloadsEqual\": true", "\"stateHashEqual\": true",
             "\"latencyNs\": {", "\"p50\": 0", "\"p99.9\": 0", "\"stagesNs\": {", "\"clientToOwner\": {",
             "\"owner\": {", "\"ownJournal\": {", "\"standby\": {", "\"outcomeToClient\": {", "\"seed\": 42",
-            "\"environment\": {", "\"refusedAttempts\": 2", "\"stateHash\": {", "\"0000000000000005\""))
+            "\"environment\": {", "\"refusedAttempts\": 2", "\"stateHash\": {", "\"0000000000000005\"",
+            "\"driverProfile\": \"" + DriverProfile.ofMachine().profileName() + "\""))
         {
             assertTrue(json.contains(member), () -> member + " is not in " + json);
         }
