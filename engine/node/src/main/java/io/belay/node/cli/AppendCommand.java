@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 
 import io.belay.client.BelayClient;
+import io.belay.journal.tools.base.Format;
 import io.belay.node.Durations;
 import io.belay.wire.MarketId;
 import picocli.CommandLine.Command;
@@ -44,15 +45,6 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true)
 public final class AppendCommand implements Callable<Integer>
 {
-    /** How outcomes are printed. */
-    enum Format
-    {
-        /** For people. */
-        TEXT,
-        /** One JSON object a line. */
-        JSON
-    }
-
     @Option(names = "--market", required = true, paramLabel = "NAME", description = "Market to append to.")
     private String marketName;
 

@@ -12,6 +12,7 @@ import io.belay.client.BelayException;
 import io.belay.client.Change;
 import io.belay.client.Operator;
 import io.belay.driver.BelayDriver;
+import io.belay.journal.tools.base.Format;
 import io.belay.journal.tools.base.JsonText;
 import io.belay.node.Durations;
 import io.belay.node.NodeConfig;
@@ -32,15 +33,6 @@ import picocli.CommandLine.Spec;
 final class ChangeOptions
 {
     private static final long CONNECT_NS_MAX = TimeUnit.SECONDS.toNanos(5);
-
-    /** How the end is told. */
-    enum Format
-    {
-        /** For people. */
-        TEXT,
-        /** One JSON object. */
-        JSON
-    }
 
     @Option(names = "--aeron-dir", paramLabel = "DIR",
         description = "Directory of the media driver that the node uses (default: Aeron's own default).")

@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 
 import io.belay.journal.Permission;
+import io.belay.journal.tools.base.Format;
 import io.belay.node.ConfigException;
 import io.belay.node.Durations;
 import io.belay.node.NodeConfig;
@@ -78,15 +79,6 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true)
 public final class StatusCommand implements Callable<Integer>
 {
-    /** How it is printed. */
-    enum Format
-    {
-        /** For people. */
-        TEXT,
-        /** One JSON object. */
-        JSON
-    }
-
     @Parameters(arity = "1", paramLabel = "DIR|FILE",
         description = "The node's directory (belay.dir), or its property file.")
     private Path node;
