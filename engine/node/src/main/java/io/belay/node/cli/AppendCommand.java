@@ -11,8 +11,6 @@ import java.util.concurrent.Callable;
 
 import io.belay.client.BelayClient;
 import io.belay.journal.tools.base.Format;
-import io.belay.node.Durations;
-import io.belay.wire.MarketId;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -87,10 +85,10 @@ public final class AppendCommand implements Callable<Integer>
     @Override
     public Integer call() throws IOException
     {
-        checkMarketName();
+        ChangeOptions.checkMarketName(spec, marketName);
         final BelayClient.Context context = new BelayClient.Context()
             .clientName("belay-append")
-            .outcomeTimeoutNs(timeoutNs());
+            .outcomeTimeoutNs(ChangeOptions.timeoutNs(spec, timeout, "leaves no time for an outcome"));
         if (null != nodeName)
         {
             context.node(nodeName);
@@ -118,37 +116,6 @@ public final class AppendCommand implements Callable<Integer>
         {
             throw new ParameterException(spec.commandLine(), "--to: " + ex.getMessage(), ex);
         }
-    }
-
-    private void checkMarketName()
-    {
-        try
-        {
-            MarketId.of(marketName);
-        }
-        catch (final IllegalArgumentException ex)
-        {
-            throw new ParameterException(spec.commandLine(), "--market: " + ex.getMessage(), ex);
-        }
-    }
-
-    private long timeoutNs()
-    {
-        try
-        {
-            final long timeoutNs = Durations.parseNs(timeout);
-            if (timeoutNs > 0)
-            {
-                return timeoutNs;
-            }
-        }
-        catch (final NumberFormatException ex)
-        {
-            throw new ParameterException(spec.commandLine(),
-                "--timeout=" + timeout + " is not a number with a unit: " + Durations.UNITS, ex);
-        }
-
-        throw new ParameterException(spec.commandLine(), "--timeout=" + timeout + " leaves no time for an outcome");
     }
 
     private InputStream open() throws IOException

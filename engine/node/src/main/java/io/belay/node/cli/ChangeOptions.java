@@ -56,6 +56,12 @@ final class ChangeOptions
 
     long timeoutNs()
     {
+        return timeoutNs(spec, timeout, "leaves no time");
+    }
+
+    /** Reads the --timeout of any command; one of 0 is refused in the given words. */
+    static long timeoutNs(final CommandSpec spec, final String timeout, final String whyNotZero)
+    {
         try
         {
             final long timeoutNs = Durations.parseNs(timeout);
@@ -70,10 +76,15 @@ final class ChangeOptions
                 "--timeout=" + timeout + " is not a number with a unit: " + Durations.UNITS, ex);
         }
 
-        throw new ParameterException(spec.commandLine(), "--timeout=" + timeout + " leaves no time");
+        throw new ParameterException(spec.commandLine(), "--timeout=" + timeout + " " + whyNotZero);
     }
 
     void checkMarketName(final String marketName)
+    {
+        checkMarketName(spec, marketName);
+    }
+
+    static void checkMarketName(final CommandSpec spec, final String marketName)
     {
         try
         {
