@@ -132,7 +132,7 @@ final class MarketTable
         for (final Map.Entry<Integer, String> named : names.entrySet())
         {
             buffer.putInt(next, named.getKey(), LITTLE_ENDIAN);
-            next += Integer.BYTES + putText(buffer, next + Integer.BYTES, named.getValue());
+            next += Integer.BYTES + buffer.putStringUtf8(next + Integer.BYTES, named.getValue(), LITTLE_ENDIAN);
         }
     }
 
@@ -145,28 +145,11 @@ final class MarketTable
         int next = offset + Integer.BYTES;
         for (int i = 0; i < count; i++)
         {
-            names.put(buffer.getInt(next, LITTLE_ENDIAN), text(buffer, next + Integer.BYTES));
+            names.put(buffer.getInt(next, LITTLE_ENDIAN), buffer.getStringUtf8(next + Integer.BYTES, LITTLE_ENDIAN));
             next += 2 * Integer.BYTES + buffer.getInt(next + Integer.BYTES, LITTLE_ENDIAN);
         }
 
         return Map.copyOf(names);
-    }
-
-    private static int putText(final UnsafeBuffer buffer, final int offset, final String text)
-    {
-        final byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
-        buffer.putInt(offset, bytes.length, LITTLE_ENDIAN);
-        buffer.putBytes(offset + Integer.BYTES, bytes);
-
-        return Integer.BYTES + bytes.length;
-    }
-
-    private static String text(final UnsafeBuffer buffer, final int offset)
-    {
-        final byte[] bytes = new byte[buffer.getInt(offset, LITTLE_ENDIAN)];
-        buffer.getBytes(offset + Integer.BYTES, bytes);
-
-        return new String(bytes, StandardCharsets.UTF_8);
     }
 
     /** Before the agents start. */
@@ -174,7 +157,7 @@ final class MarketTable
     {
         final int offset = HEADER_LENGTH + rows * rowLength;
         buffer.putLong(offset + ID_OFFSET, marketId, LITTLE_ENDIAN);
-        putText(buffer, offset + NAME_LENGTH_OFFSET, marketName);
+        buffer.putStringUtf8(offset + NAME_LENGTH_OFFSET, marketName, LITTLE_ENDIAN);
         rows++;
         buffer.putIntRelease(ROWS_OFFSET, rows);
 
@@ -226,8 +209,8 @@ final class MarketTable
             }
 
             final int idOffset = offset + fields * Long.BYTES;
-            markets.add(new NodeStatus.Market(
-                text(buffer, idOffset + Long.BYTES), buffer.getLong(idOffset, LITTLE_ENDIAN), values, names));
+            final String name = buffer.getStringUtf8(idOffset + Long.BYTES, LITTLE_ENDIAN);
+            markets.add(new NodeStatus.Market(name, buffer.getLong(idOffset, LITTLE_ENDIAN), values, names));
         }
 
         markets.sort(Comparator.comparing(NodeStatus.Market::name));
