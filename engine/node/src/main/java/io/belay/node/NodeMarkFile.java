@@ -48,13 +48,11 @@ public final class NodeMarkFile implements AutoCloseable
     private static final int ERRORS_OFFSET = 4096;
     private static final int ERRORS_LENGTH = 1 << 20;
 
-    private final Path directory;
     private final MappedByteBuffer mapping;
     private final UnsafeBuffer buffer;
 
-    private NodeMarkFile(final Path directory, final MappedByteBuffer mapping)
+    private NodeMarkFile(final MappedByteBuffer mapping)
     {
-        this.directory = directory;
         this.mapping = mapping;
         mapping.order(LITTLE_ENDIAN);
         buffer = new UnsafeBuffer(mapping);
@@ -69,8 +67,7 @@ public final class NodeMarkFile implements AutoCloseable
         final long nowMs)
     {
         final Path unfinished = directory.resolve(FILE_NAME + ".new");
-        final NodeMarkFile mark =
-            new NodeMarkFile(directory, NewMapping.of(unfinished.toFile(), ERRORS_OFFSET + ERRORS_LENGTH));
+        final NodeMarkFile mark = new NodeMarkFile(NewMapping.of(unfinished.toFile(), ERRORS_OFFSET + ERRORS_LENGTH));
         final byte[] text = (nodeName + "\n" + aeronDirectory).getBytes(UTF_8);
         mark.buffer.putLong(PID_OFFSET, ProcessHandle.current().pid(), LITTLE_ENDIAN);
         mark.buffer.putLong(START_OFFSET, nowMs, LITTLE_ENDIAN);
@@ -109,8 +106,7 @@ public final class NodeMarkFile implements AutoCloseable
             throw new ConfigException("no node has run in " + directory + ": there is no " + FILE_NAME);
         }
 
-        final NodeMarkFile mark = new NodeMarkFile(
-            directory, IoUtil.mapExistingFile(file, FileChannel.MapMode.READ_ONLY, FILE_NAME));
+        final NodeMarkFile mark = new NodeMarkFile(IoUtil.mapExistingFile(file, FileChannel.MapMode.READ_ONLY, FILE_NAME));
         final int version = mark.mapping.capacity() < ERRORS_OFFSET ? 0 : mark.buffer.getIntVolatile(0);
         if (VERSION != version)
         {
@@ -158,14 +154,6 @@ public final class NodeMarkFile implements AutoCloseable
     public long pid()
     {
         return buffer.getLong(PID_OFFSET, LITTLE_ENDIAN);
-    }
-
-    /**
-     * @return whether that process lives: it holds the lock of the node's journal until it dies.
-     */
-    public boolean isAlive()
-    {
-        return pid() == NodeStatus.livePid(directory);
     }
 
     /**

@@ -593,7 +593,7 @@ public record NodeStatus(
      *
      * @return pid of the living process, 0 when it is not known yet, -1 when there is none.
      */
-    static long livePid(final Path directory)
+    private static long livePid(final Path directory)
     {
         try
         {

@@ -70,17 +70,20 @@ class NodeMarkFileTest
     void shouldTakeForTheNodeOnlyWhoHoldsItsJournal() throws Exception
     {
         // Whatever the clocks say of when its process began.
-        NodeMarkFile.create(directory, 1, "alpha", 11, "/dev/shm/a", 1_000_000_000_000L).close();
-        try (NodeMarkFile mark = NodeMarkFile.open(directory))
+        NodeMarkFile.create(directory, 1, "alpha", 11, directory.resolve("aeron").toString(), 1_000_000_000_000L).close();
+        assertFalse(isMarkOfALivingNode(), "another process has been given the pid of a node that died");
+        try (WriterLock lock = WriterLock.hold(directory))
         {
-            assertFalse(mark.isAlive(), "another process has been given the pid of a node that died");
-            try (WriterLock lock = WriterLock.hold(directory))
-            {
-                assertTrue(mark.isAlive(), lock::toString);
-                write(8, ProcessHandle.current().pid() + 1);
-                assertFalse(mark.isAlive(), "this is the mark of the one before");
-            }
+            assertTrue(isMarkOfALivingNode(), lock::toString);
+            write(8, ProcessHandle.current().pid() + 1);
+            assertFalse(isMarkOfALivingNode(), "this is the mark of the one before");
         }
+    }
+
+    /** Of no other mark does the status say for how long it is silent. */
+    private boolean isMarkOfALivingNode()
+    {
+        return NodeStatus.read(directory).silentMs() > 0;
     }
 
     private static void assertSilentForHalfAMinute(final NodeMarkFile mark)
