@@ -187,12 +187,8 @@ public record NodeConfig(
     {
         final Map<String, NodeAddress> nodes = nodes(settings);
         final String name = settings.text("belay.node", null);
+        requireNode(settings, nodes, "belay.node", name);
         final NodeAddress self = nodes.get(name);
-        if (null == self)
-        {
-            throw settings.wrong(
-                "belay.node", name, "is none of the nodes configured: " + String.join(", ", nodes.keySet()));
-        }
 
         final int termBytes = (int)settings.sizeBytes("belay.wal.term.length", "16m", 1 << 16, 1 << 30);
         if (!BitUtil.isPowerOfTwo(termBytes))
