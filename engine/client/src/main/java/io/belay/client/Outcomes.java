@@ -13,8 +13,8 @@ final class Outcomes
 
     private final Retries retries;
     private final Resends resends;
+    private final InFlight inFlight;
 
-    private InFlight inFlight;
     private int delivered;
     private long awaitedSequence;
     private Outcome awaited;
@@ -38,12 +38,6 @@ final class Outcomes
     Retries retries()
     {
         return retries;
-    }
-
-    /** The window is known. */
-    void begin(final InFlight appends)
-    {
-        inFlight = appends;
     }
 
     /**

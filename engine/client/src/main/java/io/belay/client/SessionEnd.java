@@ -43,11 +43,6 @@ final class SessionEnd
         }
     }
 
-    BelayException.Code code()
-    {
-        return code;
-    }
-
     String reason()
     {
         return reason;
