@@ -229,12 +229,6 @@ public final class CycleFile implements AutoCloseable
         return bytes.length();
     }
 
-    /** Length of the file in bytes, as it is now. */
-    long presentLength()
-    {
-        return bytes.presentLength();
-    }
-
     /**
      * @param endOffset where the valid bytes end.
      * @return digest of the bytes before it.

@@ -67,11 +67,6 @@ public final class CycleCatalog
         return List.of(cycles);
     }
 
-    int size()
-    {
-        return cycles.length;
-    }
-
     public long firstSequence()
     {
         final Cycle[] now = cycles;

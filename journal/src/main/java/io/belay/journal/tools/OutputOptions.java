@@ -32,11 +32,6 @@ final class OutputOptions
             "Default: ${DEFAULT-VALUE}.")
     private Payload payload = Payload.TEXT;
 
-    Format format()
-    {
-        return format;
-    }
-
     EntryPrinter newPrinter(final MarketNames names)
     {
         return new EntryPrinter(format, names, payload);

@@ -75,7 +75,7 @@ class CycleCatalogTest
 
     private void add(final long firstSequence, final long lastSequence, final CycleSummary.Market market)
     {
-        final int cycle = catalog.size() + 1;
+        final int cycle = catalog.all().size() + 1;
         final CycleSummary summary =
             new CycleSummary(101, cycle, firstSequence, lastSequence, 100, 1, null, List.of(market), List.of());
         catalog.add(new Cycle(Path.of("cycle-" + cycle), cycle, firstSequence, summary));

@@ -149,11 +149,6 @@ public final class DiffSide
         return name;
     }
 
-    JournalFiles files()
-    {
-        return files;
-    }
-
     Long2ObjectHashMap<MarketSpan> spans()
     {
         return spans;

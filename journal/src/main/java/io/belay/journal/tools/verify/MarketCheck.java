@@ -21,8 +21,6 @@ final class MarketCheck
     private long lastTxid;
     private long lastEpoch;
     private long lastHlc;
-    private long entries;
-    private long frames;
     private long superseded;
 
     /**
@@ -33,8 +31,6 @@ final class MarketCheck
      */
     String onEntry(final EntryView entry)
     {
-        entries++;
-
         return entry.isSuperseded() ? onSuperseded(entry) : entry.isHistoryBase() ? onBase(entry) : onLiveEntry(entry);
     }
 
@@ -67,7 +63,6 @@ final class MarketCheck
      */
     void onUnknownEntry(final EntryView entry)
     {
-        entries++;
         if (isBegun && entry.position() == lastPosition + 1)
         {
             lastPosition = entry.position();
@@ -83,7 +78,6 @@ final class MarketCheck
         }
 
         final String ceilingDefect = ceilingDefect(entry);
-        frames += entry.isFrame() ? 1 : 0;
         isBegun = true;
         lastPosition = entry.position();
         lastEpoch = entry.epoch();
@@ -208,21 +202,5 @@ final class MarketCheck
     long superseded()
     {
         return superseded;
-    }
-
-    /**
-     * @return how many entries of the market there are, dead ones included.
-     */
-    long entries()
-    {
-        return entries;
-    }
-
-    /**
-     * @return how many of them are frames.
-     */
-    long frames()
-    {
-        return frames;
     }
 }

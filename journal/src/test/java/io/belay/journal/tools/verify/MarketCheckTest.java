@@ -125,8 +125,6 @@ class MarketCheckTest
         entries.at(entries.position(), 1, FIRST_EPOCH, hlc);
         accept(entries.frame("b"));
         accept(entries.epochStart(2));
-        assertEquals(8, check.entries());
-        assertEquals(3, check.frames());
     }
 
     @Test
