@@ -66,7 +66,7 @@ public final class DumpCommand extends JournalCommand
         throws IOException, CommandException
     {
         filter = rangeOptions.filter(marketOptions.resolve(names, files));
-        checkOptions();
+        checkLimit(limit);
         dead = DeadEntries.find(files, filter.firstSequence());
         final int exitCode = print(files, output, notes);
 
@@ -92,14 +92,6 @@ public final class DumpCommand extends JournalCommand
 
             return conclude(notes, null == walk.finding() ?
                 Hole.judgeEnd(files, walk) : Hole.judge(files, walk.finding()));
-        }
-    }
-
-    private void checkOptions() throws CommandException
-    {
-        if (limit < 1)
-        {
-            throw new CommandException(ExitCode.USAGE, "--limit must be 1 or more, not " + limit);
         }
     }
 

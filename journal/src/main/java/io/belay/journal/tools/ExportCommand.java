@@ -142,11 +142,7 @@ public final class ExportCommand extends JournalCommand
         throws IOException, CommandException
     {
         final EntryFilter filter = rangeOptions.filter(marketOptions.resolve(names, files));
-        if (limit < 1)
-        {
-            throw new CommandException(ExitCode.USAGE, "--limit must be 1 or more, not " + limit);
-        }
-
+        checkLimit(limit);
         final ExportRow row = new ExportRow(format, names, payload, includeSuperseded);
         final String header = format.header(row.columns());
         if (null != header)

@@ -145,6 +145,14 @@ abstract class JournalCommand implements Callable<Integer>
         notes.println(spec.qualifiedName() + ": " + text);
     }
 
+    static void checkLimit(final long limit) throws CommandException
+    {
+        if (limit < 1)
+        {
+            throw new CommandException(ExitCode.USAGE, "--limit must be 1 or more, not " + limit);
+        }
+    }
+
     /** Tells what was found where reading ended. */
     final int conclude(final PrintWriter notes, final Hole hole)
     {

@@ -150,11 +150,7 @@ public final class ReplayCommand extends JournalCommand
         throws IOException, CommandException
     {
         filter = rangeOptions.filter(marketOptions.resolve(names, files));
-        if (limit < 1)
-        {
-            throw new CommandException(ExitCode.USAGE, "--limit must be 1 or more, not " + limit);
-        }
-
+        checkLimit(limit);
         if (benchmarkOptions.isAskedFor())
         {
             return benchmarkOptions.run(files, filter, format, output);
