@@ -81,6 +81,18 @@ public final class StopSignal implements AutoCloseable
         }
     }
 
+    /**
+     * What {@code System.exit} may be given. Once a signal ends the process that is 0: then the call waits for the end, where
+     * another code could overtake the signal's.
+     */
+    public static int unlessSignalled(final int exitCode)
+    {
+        try (StopSignal stop = new StopSignal())
+        {
+            return stop.isProcessEnding() ? 0 : exitCode;
+        }
+    }
+
     /** Returns if a signal has told the process to end. */
     public boolean isProcessEnding()
     {

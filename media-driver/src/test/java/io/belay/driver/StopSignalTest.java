@@ -1,5 +1,6 @@
 package io.belay.driver;
 
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -27,9 +28,17 @@ class StopSignalTest
             try (StopSignal stop = new StopSignal())
             {
                 System.out.println("waiting, " + stop.isProcessEnding());
+                stop.await();
+                System.out.println("would end with " + StopSignal.unlessSignalled(4));
                 new CountDownLatch(1).await();
             }
         }
+    }
+
+    @Test
+    void shouldLeaveTheExitCodeToTheCommandWithoutASignal()
+    {
+        assertEquals(4, StopSignal.unlessSignalled(4));
     }
 
     @ParameterizedTest
@@ -48,6 +57,7 @@ class StopSignalTest
         {
             assertEquals("waiting, false", process.inputReader().readLine());
             new ProcessBuilder("sh", "-c", "kill -" + signal + " " + process.pid()).start().waitFor();
+            assertEquals("would end with 0", process.inputReader().readLine());
             assertEquals(exitCode, process.waitFor());
         }
         finally

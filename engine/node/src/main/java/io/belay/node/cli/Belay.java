@@ -22,6 +22,7 @@ import io.belay.client.BelayException;
 import io.belay.coordination.cluster.GroupRefusedException;
 import io.belay.driver.DriverCommand;
 import io.belay.driver.DriverRefusedException;
+import io.belay.driver.StopSignal;
 import io.belay.fanout.ReaderException;
 import io.belay.journal.CorruptJournalException;
 import io.belay.journal.JournalException;
@@ -362,6 +363,6 @@ public final class Belay implements Callable<Integer>
             .setErr(new PrintWriter(System.err, true, StandardCharsets.UTF_8));
         final int code = commandLine.execute(args);
         commandLine.getOut().flush();
-        System.exit(StandardOutput.conclude(code, System.err));
+        System.exit(StopSignal.unlessSignalled(StandardOutput.conclude(code, System.err)));
     }
 }
