@@ -9,10 +9,10 @@ import io.belay.journal.tools.base.Format;
 import io.belay.journal.tools.base.HlcText;
 import io.belay.journal.tools.base.Line;
 import io.belay.journal.tools.read.EntryView;
-import io.belay.journal.tools.read.IrToken;
 import io.belay.wire.Entry;
 import io.belay.wire.MarketId;
 import io.belay.wire.MarketNames;
+import io.belay.wire.ir.IrToken;
 import org.agrona.DirectBuffer;
 
 /**

@@ -4,11 +4,11 @@ import java.util.List;
 import java.util.Set;
 
 import io.belay.journal.tools.base.Line;
-import io.belay.journal.tools.read.IrToken;
-import io.belay.journal.tools.read.IrToken.Signal;
-import io.belay.journal.tools.read.IrType;
 import io.belay.journal.tools.read.SchemaIr;
 import io.belay.wire.Entry;
+import io.belay.wire.ir.IrToken;
+import io.belay.wire.ir.IrToken.Signal;
+import io.belay.wire.ir.IrType;
 import org.agrona.DirectBuffer;
 
 /**

@@ -5,10 +5,10 @@ import java.util.HexFormat;
 import java.util.List;
 
 import io.belay.journal.tools.base.Line;
-import io.belay.journal.tools.read.IrToken;
-import io.belay.journal.tools.read.IrToken.Presence;
-import io.belay.journal.tools.read.IrToken.Signal;
-import io.belay.journal.tools.read.IrType;
+import io.belay.wire.ir.IrToken;
+import io.belay.wire.ir.IrToken.Presence;
+import io.belay.wire.ir.IrToken.Signal;
+import io.belay.wire.ir.IrType;
 import org.agrona.DirectBuffer;
 
 /**

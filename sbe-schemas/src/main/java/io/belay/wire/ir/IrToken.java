@@ -1,4 +1,4 @@
-package io.belay.journal.tools.read;
+package io.belay.wire.ir;
 
 import org.agrona.DirectBuffer;
 
@@ -17,6 +17,7 @@ import org.agrona.DirectBuffer;
  * @param name         of the field, message, composite or enumerator.
  * @param isText       whether the bytes are characters.
  * @param constant     value that is not in the message, little-endian; of no length when there is none.
+ * @param maxValue     declared highest value, little-endian; of no length when it is the type's own.
  * @param nullValue    declared value that stands for none, little-endian; of no length when it is the type's own.
  */
 public record IrToken(
@@ -32,6 +33,7 @@ public record IrToken(
     String name,
     boolean isText,
     DirectBuffer constant,
+    DirectBuffer maxValue,
     DirectBuffer nullValue)
 {
     /** What a token says. In the order of the codes in the file, which begin with 1. */

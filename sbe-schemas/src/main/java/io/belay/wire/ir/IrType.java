@@ -1,4 +1,4 @@
-package io.belay.journal.tools.read;
+package io.belay.wire.ir;
 
 import static java.nio.ByteOrder.BIG_ENDIAN;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
