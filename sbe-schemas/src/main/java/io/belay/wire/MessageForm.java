@@ -2,8 +2,6 @@ package io.belay.wire;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
-import java.util.Arrays;
-
 import org.agrona.DirectBuffer;
 
 /**
@@ -14,16 +12,11 @@ import org.agrona.DirectBuffer;
  *  | 8 bytes        |            | blocks; one group after another| one after another    |
  *  +----------------+------------+--------------------------------+----------------------+
  * </pre>
- * Complete once its catalogue is built, and never changed after that.
  */
 final class MessageForm
 {
-    /** Longest text, in bytes. */
-    static final long TEXT_LENGTH_MAX = 65_535;
-    /** Longest run of opaque bytes. */
-    static final long BYTES_LENGTH_MAX = 1L << 30;
+    static final int GROUP_COUNT_MAX = 65_534; // One more is SBE's "absent".
 
-    private static final int GROUP_COUNT_MAX = 65_534; // One more is SBE's "absent".
     private static final int GROUP_HEADER_LENGTH = 4;
     private static final int DATA_HEADER_LENGTH = 4;
 
@@ -34,29 +27,15 @@ final class MessageForm
 
     private final int schemaId;
     private final Block root;
-    private Block[] groups = new Block[0];
-    private long[] dataLengthMaxes = new long[0];
+    private final Block[] groups;
+    private final long[] dataLengthMaxes;
 
-    MessageForm(final int schemaId, final Block root)
+    MessageForm(final int schemaId, final Block root, final Block[] groups, final long[] dataLengthMaxes)
     {
         this.schemaId = schemaId;
         this.root = root;
-    }
-
-    MessageForm group(final Block block)
-    {
-        groups = Arrays.copyOf(groups, groups.length + 1);
-        groups[groups.length - 1] = block;
-
-        return this;
-    }
-
-    MessageForm data(final long lengthMax)
-    {
-        dataLengthMaxes = Arrays.copyOf(dataLengthMaxes, dataLengthMaxes.length + 1);
-        dataLengthMaxes[dataLengthMaxes.length - 1] = lengthMax;
-
-        return this;
+        this.groups = groups;
+        this.dataLengthMaxes = dataLengthMaxes;
     }
 
     int schemaId()
@@ -154,30 +133,15 @@ final class MessageForm
     static final class Block
     {
         private final int length;
-        private int[] offsets = new int[0];
-        private int[] valueCounts = new int[0];
+        private final int[] offsets;
+        private final int[] valueCounts;
 
-        Block(final int length)
+        /** With the offset of each enumerated field, which is one byte, and how many values it has, numbered from 0. */
+        Block(final int length, final int[] offsets, final int[] valueCounts)
         {
             this.length = length;
-        }
-
-        /**
-         * Adds an enumerated field of one byte.
-         *
-         * @param offset of the field in the block.
-         * @param values of its enum as generated: numbered from 0, and the absent one last.
-         * @return this.
-         */
-        Block enumerated(final int offset, final Enum<?>[] values)
-        {
-            final int size = offsets.length + 1;
-            offsets = Arrays.copyOf(offsets, size);
-            valueCounts = Arrays.copyOf(valueCounts, size);
-            offsets[size - 1] = offset;
-            valueCounts[size - 1] = values.length - 1;
-
-            return this;
+            this.offsets = offsets;
+            this.valueCounts = valueCounts;
         }
 
         private boolean hasValidValues(final DirectBuffer buffer, final int at)
