@@ -55,11 +55,6 @@ final class ImportRules
             "io.belay.bench.floor", "io.belay.bench.peers"),
         "uk.co.real_logic", List.of());
 
-    /** Modules whose packages use each other one way only. */
-    private static final List<String> WITHOUT_CIRCLES = List.of(
-        "wire", "wake", "transfer", "journal", "driver", "transport", "clock", "client", "replication", "node", "simulator",
-        "crash", "bench");
-
     /**
      * Types that programs of 0.1.0 have by their names, and the package whose work each does. They count there: the rest of
      * their old package is below that one.
@@ -147,10 +142,7 @@ final class ImportRules
             checkInner(source, named);
         }
 
-        if (WITHOUT_CIRCLES.contains(name))
-        {
-            circlesByRoom.computeIfAbsent(name, (key) -> new PackageCircles(HOMES_BY_TYPE)).add(source);
-        }
+        circlesByRoom.computeIfAbsent(name, (key) -> new PackageCircles(HOMES_BY_TYPE)).add(source);
     }
 
     private void checkLibrary(final SourceFile source, final String named)

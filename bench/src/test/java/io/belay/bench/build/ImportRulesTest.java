@@ -108,6 +108,15 @@ class ImportRulesTest
         assertEquals(3, ImportRules.violations(house).stream().filter((line) -> line.endsWith("a circle")).count());
     }
 
+    @Test
+    void shouldRefuseACircleInARoomThatHadOnePackage() throws IOException
+    {
+        write("engine/fanout", "fanout", "Reader", "import io.belay.fanout.remote.Sly;");
+        write("engine/fanout", "fanout.remote", "Sly", "import io.belay.fanout.Reader;");
+
+        assertEquals(2, ImportRules.violations(house).stream().filter((line) -> line.endsWith("a circle")).count());
+    }
+
     /** A released type that does the work of an inner room stands above its old package, which may not speak of that type. */
     @Test
     void shouldCountAReleasedTypeWhereItsWorkIsDone() throws IOException
