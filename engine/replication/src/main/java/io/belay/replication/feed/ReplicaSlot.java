@@ -70,6 +70,11 @@ public final class ReplicaSlot
 
     public void stated(final long journalId, final long position)
     {
+        if (State.OPENING != state)
+        {
+            throw cannotBecome(State.STATED);
+        }
+
         state = State.STATED;
         isForeign = false;
         this.journalId = journalId;
@@ -89,8 +94,19 @@ public final class ReplicaSlot
         return nowNs + refusalWaitNs;
     }
 
+    /** Acks count from now on, for the journal that has stated: so it must have, in this session. */
     public void matched()
     {
+        if (State.STATED != state && State.MATCHED != state)
+        {
+            throw cannotBecome(State.MATCHED);
+        }
+
         state = State.MATCHED;
+    }
+
+    private IllegalStateException cannotBecome(final State next)
+    {
+        return new IllegalStateException("node " + nodeId + " in session " + session + ": " + state + " cannot become " + next);
     }
 }
