@@ -74,6 +74,18 @@ public final class PendingAppends implements WrittenEntries
         rows[((int)position & mask) * ROW_LENGTH + place] = value;
     }
 
+    /** Any position has an index, but one that is not held has that of another entry, and would take its outcome. */
+    private int heldIndex(final long position)
+    {
+        if (position < firstPosition || position > lastPosition())
+        {
+            throw new IllegalStateException(
+                "position " + position + " is not among the " + size + " that are pending from " + firstPosition + " on");
+        }
+
+        return (int)position & mask;
+    }
+
     @Override
     public void add(final long position, final long epoch, final long txid, final long hlc, final long nowNs)
     {
@@ -108,7 +120,7 @@ public final class PendingAppends implements WrittenEntries
     /** Somebody awaits the entry that was added last. */
     void await(final ClientSession session, final long clientSequence, final long arrivalNs, final int length)
     {
-        sessions[(int)lastPosition() & mask] = session;
+        sessions[heldIndex(lastPosition())] = session;
         set(lastPosition(), CLIENT_SEQUENCE, clientSequence);
         set(lastPosition(), OWNER_TIME_NS, arrivalNs);
         bytes += length;
@@ -131,7 +143,7 @@ public final class PendingAppends implements WrittenEntries
     /** The outcome goes to whoever has asked last. */
     void repeat(final long position, final ClientSession session)
     {
-        sessions[(int)position & mask] = session;
+        sessions[heldIndex(position)] = session;
         repeated[(int)position & mask] = true;
     }
 
@@ -161,14 +173,14 @@ public final class PendingAppends implements WrittenEntries
 
     void removeFirst()
     {
-        sessions[(int)firstPosition & mask] = null;
+        sessions[heldIndex(firstPosition)] = null;
         firstPosition++;
         size--;
     }
 
     void removeLast()
     {
-        sessions[(int)lastPosition() & mask] = null;
+        sessions[heldIndex(lastPosition())] = null;
         bytes = get(lastPosition(), BYTES_BEFORE);
         size--;
     }
