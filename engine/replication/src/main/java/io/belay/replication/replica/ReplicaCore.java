@@ -146,8 +146,7 @@ public final class ReplicaCore
 
     private void follow(final ReplicaMarket market, final Opening opening)
     {
-        market.fenceEpoch = opening.epoch();
-        market.fenceInstance = opening.ownerInstance();
+        market.raiseFence(opening.epoch(), opening.ownerInstance());
         market.source = opening.source();
         market.session = opening.session();
         market.sessionEpoch = opening.epoch();

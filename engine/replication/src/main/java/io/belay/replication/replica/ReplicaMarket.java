@@ -77,6 +77,19 @@ public final class ReplicaMarket
         state = next;
     }
 
+    /** A fence that fell would let a deposed owner in again. */
+    void raiseFence(final long epoch, final long ownerInstance)
+    {
+        if (epoch < fenceEpoch)
+        {
+            throw new IllegalStateException("market " + name + ": the fence cannot fall from epoch " +
+                Epoch.toString(fenceEpoch) + " to " + Epoch.toString(epoch));
+        }
+
+        fenceEpoch = epoch;
+        fenceInstance = ownerInstance;
+    }
+
     /** Lets the other agents know the epochs: one was established, or given up. */
     public void tellEpochs()
     {
