@@ -33,7 +33,7 @@ final class Appends implements Session.Listener
     private int frameLengthMax;
     private int claimLengthMax;
     /** The highest that any market holds of this client: an earlier process with its id may have used them. */
-    private long usedSequence;
+    private long highestUsedSequence;
     private boolean isPolling;
 
     Appends(final BelayClient.Context context, final NanoClock clock, final Nodes nodes)
@@ -426,7 +426,7 @@ final class Appends implements Session.Listener
         }
 
         final long nowNs = clock.nanoTime();
-        usedSequence = Math.max(usedSequence, lastSequence);
+        highestUsedSequence = Math.max(highestUsedSequence, lastSequence);
         market.incarnation(RefusalCode.NONE == code ? incarnation : 0);
         if (owners.onMarketOpened(session, code, market, epoch, ownerName, nowNs))
         {
@@ -487,12 +487,12 @@ final class Appends implements Session.Listener
             return false;
         }
 
-        if (inFlight.nextSequence() <= usedSequence && 0 == inFlight.count())
+        if (inFlight.nextSequence() <= highestUsedSequence && 0 == inFlight.count())
         {
-            inFlight.skip(usedSequence);
+            inFlight.skip(highestUsedSequence);
         }
 
-        return inFlight.nextSequence() > usedSequence;
+        return inFlight.nextSequence() > highestUsedSequence;
     }
 
     /** The node to send to, or null when there is none now. */

@@ -98,9 +98,9 @@ final class InFlight
     }
 
     /** Sequences up to one were used before, by this client or an earlier process with its id; nothing is in flight. */
-    void skip(final long usedSequence)
+    void skip(final long highestUsedSequence)
     {
-        if (usedSequence >= nextSequence)
+        if (highestUsedSequence >= nextSequence)
         {
             if (nextSequence > firstOfRun)
             {
@@ -108,7 +108,7 @@ final class InFlight
                 ownRuns.addLong(nextSequence - 1);
             }
 
-            nextSequence = usedSequence + 1;
+            nextSequence = highestUsedSequence + 1;
             firstOfRun = nextSequence;
         }
 

@@ -71,7 +71,7 @@ public final class AppendAnswers
     /** The frame of an append was written last. */
     void await(final Append append)
     {
-        pending.await(append.session, append.clientSequence, append.arrivalNs, append.length);
+        pending.assignLast(append.session, append.clientSequence, append.arrivalNs, append.length);
         appendCount++;
         append.session.took(log.marketId());
     }

@@ -117,8 +117,7 @@ public final class PendingAppends implements WrittenEntries
         size++;
     }
 
-    /** Somebody awaits the entry that was added last. */
-    void await(final ClientSession session, final long clientSequence, final long arrivalNs, final int length)
+    void assignLast(final ClientSession session, final long clientSequence, final long arrivalNs, final int length)
     {
         sessions[heldIndex(lastPosition())] = session;
         set(lastPosition(), CLIENT_SEQUENCE, clientSequence);
