@@ -132,8 +132,11 @@ class ReaderJournalTest
             refuses(CommandRun.of(command(copy)), "in use by process " + reader.pid());
         }
 
-        final CommandRun node = CommandRun.of("node", cluster.file(ALPHA).toString(), "-Dbelay.dir=" + copy);
-        refuses(node, "is the copy of a reader");
+        try (Child node = Child.belay("node", cluster.file(ALPHA).toString(), "-Dbelay.dir=" + copy))
+        {
+            assertEquals(6, node.awaitExit(), node::output);
+            assertTrue(node.output().contains("is the copy of a reader"), node::output);
+        }
     }
 
     @Test
