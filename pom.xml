@@ -55,7 +55,7 @@
     <!-- Most tests are over before the optimizing compiler has earned what it costs, and most methods before the simple one. -->
     <belay.test.compiler>-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=5 -XX:+UseSerialGC</belay.test.compiler>
     <!-- Processes that share the test classes of a module. More pay off where tests wait for a disk or another process. -->
-    <belay.test.processes>2</belay.test.processes>
+    <belay.test.processes>1</belay.test.processes>
     <!-- The tests of the module node make it, and those of later modules start their processes sooner with it. -->
     <belay.test.archive>${maven.multiModuleProjectDirectory}/engine/node/target/classes-${java.runtime.version}.jsa</belay.test.archive>
   </properties>

@@ -13,7 +13,7 @@
 
   <properties>
     <!-- Many of these tests wait for a disk. -->
-    <belay.test.processes>4</belay.test.processes>
+    <belay.test.processes>3</belay.test.processes>
   </properties>
 
   <dependencies>

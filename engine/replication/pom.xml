@@ -10,6 +10,9 @@
   </parent>
   <artifactId>belay-replication</artifactId>
   <name>Belay :: engine :: replication</name>
+  <properties>
+    <belay.test.processes>2</belay.test.processes>
+  </properties>
 
   <dependencies>
     <dependency>

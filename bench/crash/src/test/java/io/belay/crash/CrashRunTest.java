@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Processes are killed and stopped, and operators come between. */
+/** Processes are killed and stopped. */
 class CrashRunTest
 {
     @TempDir
@@ -56,6 +56,6 @@ class CrashRunTest
     @Timeout(value = 60, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void shouldLoseNothingAcknowledgedWhateverHappens() throws Exception
     {
-        FaultRounds.assertNothingLost(directory, List.of("kill", "pause", "operator", "mistake"));
+        FaultRounds.assertNothingLost(directory, List.of("kill", "pause"));
     }
 }

@@ -22,7 +22,7 @@ public record CommandRun(int code, String out, String err)
     {
         final StringWriter out = new StringWriter();
         final StringWriter err = new StringWriter();
-        final int code = Belay.commandLine().setOut(new PrintWriter(out)).setErr(new PrintWriter(err)).execute(args);
+        final int code = Belay.commandLineFor(args).setOut(new PrintWriter(out)).setErr(new PrintWriter(err)).execute(args);
 
         return new CommandRun(code, out.toString(), err.toString());
     }

@@ -128,8 +128,10 @@ class PeersAssemblyTest
         BenchJson.write(new ChildSpec(
             system, 1, "yield", options, plans, List.of(), directory.resolve("out.json").toString()), spec);
 
-        return new ProcessBuilder(PeerCommand.of(ASSEMBLY.resolve("belay-peers.jar"), system, spec))
-            .redirectErrorStream(true).start();
+        final ProcessBuilder peer = new ProcessBuilder(PeerCommand.of(ASSEMBLY.resolve("belay-peers.jar"), system, spec));
+        peer.environment().put("JAVA_TOOL_OPTIONS", "-XX:TieredStopAtLevel=1"); // No figure is looked at.
+
+        return peer.redirectErrorStream(true).start();
     }
 
     private static String said(final Process process)

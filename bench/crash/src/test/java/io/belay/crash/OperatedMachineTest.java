@@ -1,0 +1,23 @@
+package io.belay.crash;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Operators give commands, right and wrong ones, to real processes, some of which are killed meanwhile. */
+class OperatedMachineTest
+{
+    @TempDir
+    private Path directory;
+
+    @Test
+    @Timeout(value = 60, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void shouldLoseNothingAcknowledgedWhateverOperatorsDo() throws Exception
+    {
+        FaultRounds.assertNothingLost(directory, List.of("operator", "mistake", "kill-owner", "kill-standby"));
+    }
+}
