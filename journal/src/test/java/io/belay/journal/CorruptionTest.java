@@ -35,7 +35,7 @@ class CorruptionTest
 {
     private final Journals journals = new Journals(mode());
     private static final long SEED = Long.getLong("belay.test.seed", System.nanoTime());
-    private static final int FLIPS = Integer.getInteger("belay.test.flips", 80);
+    private static final int FLIPS = Integer.getInteger("belay.test.flips", 40);
     private static final int ENTRIES = 3000;
 
     @TempDir

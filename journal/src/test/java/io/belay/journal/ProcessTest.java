@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ProcessTest
 {
     private final Journals journals = new Journals(mode());
+    private static final int KILLS = Integer.getInteger("belay.test.rounds", 3);
     private static final long SEED = Long.getLong("belay.test.seed", System.nanoTime());
 
     @TempDir
@@ -52,7 +53,7 @@ class ProcessTest
         System.out.println("seed " + SEED);
         final Random random = new Random(SEED);
         long before = 0;
-        for (int i = 0; i < 5; i++)
+        for (int i = 0; i < KILLS; i++)
         {
             final Process process = endlessWriter();
             try

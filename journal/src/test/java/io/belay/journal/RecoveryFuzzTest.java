@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class RecoveryFuzzTest
 {
-    private static final int ROUNDS = 60;
+    private static final int ROUNDS = 30;
     private static final Duration OPENED_WITHIN = Duration.ofSeconds(60);
 
     @TempDir

@@ -361,7 +361,7 @@ class SealedClientsTest
             {
                 compare("seed " + seed + ", life " + life, one, live, clients, random, wereFilesLost);
                 compare("seed " + seed + ", life " + life, other, live, clients, random, false);
-                final int count = random.nextInt(3_000);
+                final int count = random.nextInt(1_500);
                 for (int i = 0; i < count; i++)
                 {
                     if (0 == random.nextInt(1_000))

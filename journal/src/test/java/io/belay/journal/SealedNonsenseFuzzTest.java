@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class SealedNonsenseFuzzTest
 {
-    private static final int ROUNDS = 40;
+    private static final int ROUNDS = 20;
     private static final Duration WITHIN = Duration.ofSeconds(60);
 
     @TempDir

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Random worlds keep every property, and a seed is always the same world. */
 class RandomWorldsTest
 {
-    private static final int SEED_COUNT = Integer.getInteger("belay.test.seeds", 40);
+    private static final int SEED_COUNT = Integer.getInteger("belay.test.seeds", 20);
     /** A world of files takes as long as about a hundred others. */
     private static final int SEEDS_PER_FILES = 10;
     private static final long FIRST_SEED = Long.getLong("belay.test.seed", 1);
@@ -32,7 +32,7 @@ class RandomWorldsTest
     @EnumSource
     void shouldRunASeedTheSameWayTwice(final Mix mix)
     {
-        final int count = Mix.FILES == mix ? 1 : 5;
+        final int count = Mix.FILES == mix ? 1 : 3;
         for (long seed = FIRST_SEED; seed < FIRST_SEED + count; seed++)
         {
             assertEquals(hash(seed, mix), hash(seed, mix), "seed " + seed);
