@@ -218,6 +218,11 @@ public final class BelayDriver implements AutoCloseable
             final WokenThread wokenThread = isWoken(preflight.fitted()) ? WokenThread.of(context) : null;
             final MediaDriver mediaDriver = DriverLaunch.of(context);
             directory.makePrivate();
+            if (null != wokenThread)
+            {
+                wokenThread.open(); // A program that ends at once would not see, and so not delete, what comes later.
+            }
+
             final BelayDriver driver = new BelayDriver(
                 preflight.fitted(), preflight.findings(), mediaDriver, wokenThread, DriverLife.hold(directory.path()),
                 new DirectoryWatch(directory.path()));

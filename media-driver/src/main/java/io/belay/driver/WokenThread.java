@@ -31,7 +31,7 @@ public final class WokenThread implements IdleStrategy, AutoCloseable
     private final Path directory;
     private final IdleStrategy parks = new ParkAtOnce();
     private final Long2ObjectHashMap<Sleeper.Route> routes = new Long2ObjectHashMap<>();
-    private Sleeper sleeper;
+    private volatile Sleeper sleeper;
 
     /** Parks. */
     public WokenThread()
@@ -116,13 +116,19 @@ public final class WokenThread implements IdleStrategy, AutoCloseable
         };
     }
 
-    /** The directory is there by the time that the driver's thread runs. */
     private Sleeper sleeper()
+    {
+        return null == sleeper ? open() : sleeper;
+    }
+
+    /** Makes its files in the driver's directory, once that is there: for the driver's thread or its maker, whoever is first. */
+    synchronized Sleeper open()
     {
         if (null == sleeper)
         {
-            sleeper = Sleeper.ofAgent(directory);
-            sleeper.movesNetwork();
+            final Sleeper made = Sleeper.ofAgent(directory);
+            made.movesNetwork();
+            sleeper = made;
         }
 
         return sleeper;

@@ -173,7 +173,6 @@ class DriverDirectoryTest
             assertTrue(next.waitFor(30, TimeUnit.SECONDS), "it goes on for good");
             assertEquals(0, next.exitValue());
             assertFalse(Files.exists(left));
-            DriverDirectory.deleteLeft(); // As the next one does with what its driver made in the last moment.
             assertFalse(Files.exists(last));
         }
         finally
