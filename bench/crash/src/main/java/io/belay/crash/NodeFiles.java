@@ -3,6 +3,7 @@ package io.belay.crash;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -159,8 +160,9 @@ final class NodeFiles
     private Path store(final String name, final Map<String, String> lines) throws IOException
     {
         final Path file = pair.folder().resolve(name);
-        Files.write(file, lines.entrySet().stream().map((line) -> line.getKey() + "=" + line.getValue()).toList());
+        final Path next = file.resolveSibling(name + ".next"); // A node that is starting may read the old one just now.
+        Files.write(next, lines.entrySet().stream().map((line) -> line.getKey() + "=" + line.getValue()).toList());
 
-        return file;
+        return Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
     }
 }

@@ -1,9 +1,11 @@
 package io.belay.node;
 
 import java.io.IOException;
+import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Properties;
@@ -137,16 +139,18 @@ final class Cluster implements AutoCloseable
     Path file(final String node)
     {
         final Path file = directory.resolve(node + ".properties");
-        try (var writer = Files.newBufferedWriter(file))
+        final StringWriter text = new StringWriter();
+        try
         {
-            properties(node).store(writer, null);
+            properties(node).store(text, null);
+            final Path next = Files.writeString(directory.resolve(node + ".next"), text.toString());
+
+            return Files.move(next, file, StandardCopyOption.ATOMIC_MOVE); // A node that is starting may read it just now.
         }
         catch (final IOException ex)
         {
             throw new UncheckedIOException(ex);
         }
-
-        return file;
     }
 
     RunningNode start(final String node)
