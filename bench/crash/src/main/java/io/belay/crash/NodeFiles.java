@@ -90,7 +90,12 @@ final class NodeFiles
         return List.of(
             "-Dbelay.coordination.members=" + members,
             "-Dbelay.coordination.member=c1",
-            "-Dbelay.coordination.directory=" + pair.folder().resolve("coordinator"));
+            "-Dbelay.coordination.directory=" + coordinatorDirectory());
+    }
+
+    Path coordinatorDirectory()
+    {
+        return pair.folder().resolve("coordinator");
     }
 
     private Map<String, String> lines(final Machine machine, final boolean isExchanged)

@@ -42,7 +42,8 @@ final class ImportRules
         entry("simulator", new Room(
             "bench/simulator", "wire", "journal", "transfer", "transport", "clock", "client", "replication", "fanout",
             "coordination")),
-        entry("crash", new Room("bench/crash", "wire", "journal", "transport", "client", "node", "bench")),
+        entry("crash", new Room(
+            "bench/crash", "wire", "journal", "transport", "client", "coordination.cluster", "node", "bench")),
         entry("bench", new Room(
             "bench", "wire", "wake", "journal", "driver", "transport", "clock", "client", "replication", "fanout", "files",
             "kv", "coordination", "coordination.cluster", "node")));
