@@ -4,11 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 
 import io.aeron.Aeron;
 import io.aeron.ExclusivePublication;
 import io.aeron.Subscription;
+import io.belay.transport.Await;
 import io.belay.transport.UdpPorts;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
@@ -41,19 +41,11 @@ class WokenThreadTest
             try (Subscription subscription = aeron.addSubscription(channel, 10);
                 ExclusivePublication publication = aeron.addExclusivePublication(channel, 10))
             {
-                await(() -> publication.offer(message) > 0);
+                Await.until("room", () -> publication.offer(message) > 0);
                 final int[] length = {0};
-                await(() -> 0 < subscription.poll((buffer, offset, count, header) -> length[0] = count, 1));
+                Await.until("the message", () -> 0 < subscription.poll((buffer, offset, count, header) -> length[0] = count, 1));
                 assertEquals(message.capacity(), length[0]);
             }
-        }
-    }
-
-    private static void await(final BooleanSupplier condition)
-    {
-        while (!condition.getAsBoolean())
-        {
-            Thread.onSpinWait();
         }
     }
 }
