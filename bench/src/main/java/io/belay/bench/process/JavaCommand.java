@@ -90,7 +90,8 @@ public final class JavaCommand
             places.addAll(places(classPath));
 
             return isOld ? this :
-                with(List.of("-XX:SharedArchiveFile=" + archive), String.join(File.pathSeparator, places));
+                with(List.of("-XX:SharedArchiveFile=" + archive, "-XX:+UnlockDiagnosticVMOptions",
+                    "-XX:-BytecodeVerificationRemote"), String.join(File.pathSeparator, places));
         }
         catch (final IOException ignore)
         {

@@ -66,7 +66,8 @@ class JavaCommandTest
 
         Files.writeString(directory.resolve("a.jsa.path"), "a.jar:b.jar");
         assertEquals(
-            List.of("java", "-XX:SharedArchiveFile=" + archive, "-cp", "a.jar:b.jar:classes:c.jar", "io.belay.node.cli.Belay"),
+            List.of("java", "-XX:SharedArchiveFile=" + archive, "-XX:+UnlockDiagnosticVMOptions",
+                "-XX:-BytecodeVerificationRemote", "-cp", "a.jar:b.jar:classes:c.jar", "io.belay.node.cli.Belay"),
             java.from(archive).with(List.of()));
 
         Files.writeString(directory.resolve("a.jsa.path"), directory.resolve("a.jsa.path").toString());

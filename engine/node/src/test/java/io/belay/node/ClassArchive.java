@@ -45,10 +45,13 @@ final class ClassArchive
     {
     }
 
-    /** What a JVM with a class path is told to use it. */
+    /** What a JVM with a class path is told to use it. Classes that the test's own process verifies are not verified again. */
     static List<String> flags(final String classPath)
     {
-        return classPath.startsWith(JARS) && Made.IS_THERE ? List.of("-XX:SharedArchiveFile=" + ARCHIVE) : List.of();
+        final String verification = "-XX:" + (CLASS_PATH.equals(classPath) ? '-' : '+') + "BytecodeVerificationRemote";
+
+        return classPath.startsWith(JARS) && Made.IS_THERE ?
+            List.of("-XX:SharedArchiveFile=" + ARCHIVE, "-XX:+UnlockDiagnosticVMOptions", verification) : List.of();
     }
 
     /** When it is first asked for. The two processes that make it ask, too, and hear that it is not there. */
