@@ -1,6 +1,5 @@
 package io.belay.node.cli;
 
-import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -20,7 +19,10 @@ final class ByteLines
     private final InputStream in;
     private final int lengthMax;
     private final int keptMax;
+    private final byte[] block = new byte[BLOCK_LENGTH];
     private final ByteArrayOutputStream line = new ByteArrayOutputStream();
+    private int blockOffset;
+    private int blockLength;
     private boolean isBegun;
     private boolean isTooLong;
 
@@ -30,7 +32,7 @@ final class ByteLines
      */
     ByteLines(final InputStream in, final int lengthMax)
     {
-        this.in = new BufferedInputStream(in, BLOCK_LENGTH); // Takes as much as is there: who types a line sees it go.
+        this.in = in;
         this.lengthMax = lengthMax;
         this.keptMax = lengthMax + UTF_8_MARK.length + 1; // What may be cut off comes in addition.
     }
@@ -70,19 +72,38 @@ final class ByteLines
     /** Answers whether the line ends with a line feed, and not with the stream. */
     private boolean readToEnd() throws IOException
     {
-        int next = in.read();
-        while (next >= 0 && '\n' != next)
+        while (blockOffset < blockLength || fill())
         {
-            isTooLong |= line.size() == keptMax;
-            if (!isTooLong)
+            final int start = blockOffset;
+            while (blockOffset < blockLength)
             {
-                line.write(next);
+                if ('\n' == block[blockOffset++])
+                {
+                    keep(start, blockOffset - 1);
+
+                    return true;
+                }
             }
 
-            next = in.read();
+            keep(start, blockOffset);
         }
 
-        return next >= 0;
+        return false;
+    }
+
+    private boolean fill() throws IOException
+    {
+        blockOffset = 0;
+        blockLength = Math.max(0, in.read(block)); // As much as is there: who types a line sees it go.
+
+        return blockLength > 0;
+    }
+
+    private void keep(final int start, final int end)
+    {
+        final int length = Math.min(end - start, keptMax - line.size());
+        line.write(block, start, length);
+        isTooLong |= length < end - start;
     }
 
     private static int markLength(final byte[] bytes) throws IOException
