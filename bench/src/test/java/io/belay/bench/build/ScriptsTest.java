@@ -8,6 +8,7 @@ import org.junit.jupiter.api.io.TempDir;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import java.util.List;
@@ -362,6 +363,18 @@ class ScriptsTest
     }
 
     @Test
+    void shouldRunWholeBenchmarksInCi() throws IOException, InterruptedException
+    {
+        system.with("JAVA_HOME", system.javaHome("jdk", "17.0.15").toString()).program("mvn", "");
+        final Path ci = Files.createDirectories(system.project().resolve(".ci")).resolve("run");
+        Files.copy(Repository.root().resolve(".ci/run"), ci, StandardCopyOption.COPY_ATTRIBUTES,
+            StandardCopyOption.REPLACE_EXISTING);
+
+        assertEquals(0, system.run(ci.toString()).exitCode());
+        assertTrue(lastCall().endsWith(" verify -Dtest.benchmarks=true"), lastCall());
+    }
+
+    @Test
     void shouldAskForMoreOfWhatIsRandomWhenItSoaks() throws IOException, InterruptedException
     {
         system.with("JAVA_HOME", system.javaHome("jdk", "17.0.15").toString()).program("mvn", "");
@@ -369,6 +382,7 @@ class ScriptsTest
 
         assertEquals(0, system.run(test, "--soak", "-Dbelay.test.rounds=7").exitCode());
         assertTrue(lastCall().contains(" verify ") && lastCall().contains(" -Dbelay.test.cuts="), lastCall());
+        assertTrue(lastCall().contains(" -Dtest.benchmarks=true "), lastCall());
         assertTrue(lastCall().endsWith(" -Dbelay.test.rounds=7"), "what Maven is told last counts: " + lastCall());
 
         final FakeSystem.Outcome help = system.run(test, "--help");

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
+import io.belay.bench.load.WholeBenchmark;
 import io.belay.bench.result.BenchFile;
 import io.belay.bench.result.BenchJson;
 import io.belay.bench.result.ChangeGoals;
@@ -55,6 +56,7 @@ class ChangesCommandTest
     }
 
     @Test
+    @WholeBenchmark
     void shouldLoseNothingAndShowThePauses() throws Exception
     {
         final BenchFile found = run("--handovers", "3", "--promotions", "2", "--failovers", "0", "--rate", "1000");
@@ -69,6 +71,7 @@ class ChangesCommandTest
     }
 
     @Test
+    @WholeBenchmark
     void shouldFailOverWithoutAnybodysHelpAndLoseNothing() throws Exception
     {
         final BenchFile found = run(

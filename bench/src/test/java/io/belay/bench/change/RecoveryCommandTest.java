@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
+import io.belay.bench.load.WholeBenchmark;
 import io.belay.bench.result.BenchFile;
 import io.belay.bench.result.BenchJson;
 import io.belay.bench.result.Goal;
@@ -43,6 +44,7 @@ class RecoveryCommandTest
     }
 
     @Test
+    @WholeBenchmark
     void shouldMeasureEveryGoalAndLeaveNoJournal() throws Exception
     {
         final Path json = directory.resolve("recovery.json");

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
+import io.belay.bench.load.WholeBenchmark;
 import io.belay.bench.result.BenchFile;
 import io.belay.bench.result.BenchJson;
 import io.belay.bench.result.Goal;
@@ -53,6 +54,7 @@ class FanoutCommandTest
     }
 
     @Test
+    @WholeBenchmark
     void shouldMeasureEveryGoalAndLeaveNoJournal() throws Exception
     {
         final Path json = directory.resolve("fanout.json");

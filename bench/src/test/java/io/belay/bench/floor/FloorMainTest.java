@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 import io.belay.bench.load.ChildResult;
 import io.belay.bench.load.ChildSpec;
 import io.belay.bench.load.LoadPlan;
+import io.belay.bench.load.WholeBenchmark;
 import io.belay.bench.process.ChildProcess;
 import io.belay.bench.process.JavaCommand;
 import io.belay.bench.result.BenchJson;
@@ -70,6 +71,7 @@ class FloorMainTest
 
     @ParameterizedTest
     @ValueSource(strings = {"disk", "nio-pair", "aeron-udp", "aeron-ipc", "aeron-archive"})
+    @WholeBenchmark
     void shouldAnswerAllAndWriteWhatItMeasured(final String system) throws Exception
     {
         final String said = run(system, options(system), plans());

@@ -14,11 +14,13 @@ import java.util.stream.Stream;
 import io.belay.bench.floor.Options;
 import io.belay.bench.load.InOrder;
 import io.belay.bench.load.LoadException;
+import io.belay.bench.load.WholeBenchmark;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(300)
+@WholeBenchmark
 class BookKeeperPeerTest
 {
     @TempDir

@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 import io.belay.bench.load.ChildResult;
 import io.belay.bench.load.ChildSpec;
 import io.belay.bench.load.LoadException;
+import io.belay.bench.load.WholeBenchmark;
 import io.belay.bench.result.BenchJson;
 import io.belay.bench.result.ChangeGoals;
 import org.junit.jupiter.api.BeforeEach;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Leaders that are killed, as real processes. */
 @Timeout(300)
+@WholeBenchmark
 class ClusterFailoverTest
 {
     @TempDir

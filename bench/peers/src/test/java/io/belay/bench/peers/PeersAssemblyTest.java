@@ -17,6 +17,7 @@ import io.belay.bench.floor.PeerCommand;
 import io.belay.bench.load.ChildResult;
 import io.belay.bench.load.ChildSpec;
 import io.belay.bench.load.LoadPlan;
+import io.belay.bench.load.WholeBenchmark;
 import io.belay.bench.result.BenchJson;
 import io.belay.bench.result.Measurement;
 import org.junit.jupiter.api.Test;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the peers as they are handed over, each in its own process. Runs after they were put together. */
 @Timeout(300)
+@WholeBenchmark
 class PeersAssemblyTest
 {
     private static final Path ASSEMBLY = Path.of("target/peers").toAbsolutePath();
