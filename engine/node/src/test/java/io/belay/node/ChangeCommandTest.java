@@ -164,7 +164,8 @@ class ChangeCommandTest
         assertTrue(there.out().startsWith("hand BTC-USD over to beta: DONE, owner beta, standby alpha, W=2"), there::out);
         assertEquals(0, run("handover", "--node", ALPHA, "--market", "ETH-USD", "--to", BETA).code());
         Await.until("alpha stands by for both", () -> alpha.status().markets().stream().allMatch((market) ->
-            "FOLLOWING".equals(market.state()) && BETA.equals(market.owner())), () -> alpha.status().markets());
+            "FOLLOWING".equals(market.state()) && BETA.equals(market.owner()) && ALPHA.equals(market.standby()) &&
+            market.isWell() && 2 == market.w()), () -> alpha.status().markets());
 
         final CommandRun back = run("rebalance", "--node", ALPHA, "--format", "json");
         assertEquals(0, back.code(), back::toString);
