@@ -103,29 +103,9 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <executions>
           <execution>
+            <!-- Some tests start the product, which exists only after the phase package. -->
             <id>default-test</id>
-            <configuration>
-              <excludes>
-                <exclude>**/AssemblyTest*</exclude>
-                <exclude>**/PackageTest*</exclude>
-                <exclude>**/ReadmeClientTest*</exclude>
-              </excludes>
-            </configuration>
-          </execution>
-          <execution>
-            <!-- The product exists only after the phase package. -->
-            <id>assembled</id>
             <phase>integration-test</phase>
-            <goals>
-              <goal>test</goal>
-            </goals>
-            <configuration>
-              <includes>
-                <include>**/AssemblyTest*</include>
-                <include>**/PackageTest*</include>
-                <include>**/ReadmeClientTest*</include>
-              </includes>
-            </configuration>
           </execution>
         </executions>
       </plugin>
