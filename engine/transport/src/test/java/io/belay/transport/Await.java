@@ -13,7 +13,7 @@ public final class Await
     private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(100);
     /** Looking takes the processor from those who are awaited: so the pause grows to a tenth of the time that has passed. */
     private static final long PAUSE_NS_MIN = TimeUnit.MILLISECONDS.toNanos(1);
-    private static final long PAUSE_NS_MAX = TimeUnit.MILLISECONDS.toNanos(10);
+    private static final long PAUSE_NS_MAX = TimeUnit.MILLISECONDS.toNanos(20);
 
     private Await()
     {

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Whichever node of a market is lost, the other one goes on, and both are one again when it is back. */
 @Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-class ArbiterTest extends ArbitratedPair
+class TakeoverTest extends ArbitratedPair
 {
     @Test
     void shouldGoOnAtNeitherNodeWhileNobodyDecides()
