@@ -13,7 +13,7 @@
 
   <properties>
     <!-- Most of these tests wait for other processes. -->
-    <belay.test.processes>4</belay.test.processes>
+    <belay.test.processes>6</belay.test.processes>
   </properties>
 
   <dependencies>
