@@ -74,6 +74,7 @@
               <outputDirectory>${project.build.directory}</outputDirectory>
               <includes>
                 <include>**/InOrder.class</include>
+                <include>**/Specs.class</include>
                 <include>**/WholeBenchmark.class</include>
               </includes>
             </configuration>

@@ -1,18 +1,22 @@
 package io.belay.bench.change;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 
 import io.belay.bench.audit.Violations;
 import io.belay.bench.audit.Violations.Kind;
-import io.belay.bench.compare.ProcessContender;
+import io.belay.bench.floor.DiskRoom;
 import io.belay.bench.floor.PeerCommand;
 import io.belay.bench.load.ChildResult;
+import io.belay.bench.load.ChildSpec;
 import io.belay.bench.load.LoadException;
 import io.belay.bench.process.JavaCommand;
 import io.belay.bench.process.RunException;
+import io.belay.bench.process.RunProcesses;
 import io.belay.bench.result.ChangeGoals;
 import io.belay.bench.run.Duration;
 import io.belay.bench.run.Findings;
@@ -34,6 +38,8 @@ final class FailoverPart
     /** A failover takes some seconds, with the return of the node. */
     private static final int SHOWN_EVERY = 10;
     private static final long CLUSTER_FAILOVER_MS_MAX = 90_000;
+    private static final int CLUSTER_BYTES = 256;
+    private static final long CLUSTER_ROOM_BYTES = 4L << 30;
     /** The setting in which Aeron Cluster says why it has fewer failovers than were asked for. */
     private static final String ENDED_EARLY = "ended early";
     private static final double NS_PER_MS = 1e6;
@@ -170,7 +176,7 @@ final class FailoverPart
             found.pauses(), found.longestNs() / NS_PER_MS, found.tooLong(), found.caused()));
     }
 
-    void measureCluster(final Findings found) throws IOException, InterruptedException
+    void measureCluster(final Findings found) throws InterruptedException
     {
         if (0 == count)
         {
@@ -178,9 +184,9 @@ final class FailoverPart
         }
 
         final ChangeFigures figures = new ChangeFigures(found);
-        try
+        try (Site site = new Site(found.directory().resolve("aeron-cluster"), false))
         {
-            final ChildResult result = cluster().run(1, found.directory().resolve("aeron-cluster"));
+            final ChildResult result = failClusterOver(site.processes());
             final Histogram gaps = ChangeFigures.newTimes();
             result.figures().forEach((each) -> gaps.recordValue((long)(each.value() * NS_PER_MS)));
             figures.times(ChangeGoals.CLUSTER,
@@ -198,12 +204,14 @@ final class FailoverPart
     }
 
     /** It loses its leader as a market loses its owner, with the flags of Belay's own processes: a figure for each failover. */
-    private ProcessContender cluster()
+    private ChildResult failClusterOver(final RunProcesses processes) throws RunException, InterruptedException
     {
         final JavaCommand java = JavaCommand.ofThisProcess().with(List.of(), PeerCommand.jar().toString());
+        final ChildSpec spec = processes.spec(ChangeGoals.CLUSTER, 1, "adaptive", CLUSTER_BYTES,
+            Map.of("failovers", Integer.toString(count), "rate", Integer.toString(RATE)));
+        DiskRoom.require(Path.of(spec.data()), CLUSTER_ROOM_BYTES);
 
-        return new ProcessContender(ChangeGoals.CLUSTER, ChangeGoals.CLUSTER, true,
-            Map.of("failovers", Integer.toString(count), "rate", Integer.toString(RATE)), List.of(),
-            count * CLUSTER_FAILOVER_MS_MAX, (file) -> java.with(List.of(file.toString())));
+        return processes.result(processes.talk(ChangeGoals.CLUSTER, java.with(List.of()), spec), ChildResult.class,
+            TimeUnit.MILLISECONDS.toNanos((count + 1) * CLUSTER_FAILOVER_MS_MAX));
     }
 }

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 
 import io.belay.bench.load.LoadPlan;
+import io.belay.bench.process.LoadedSystem;
 import io.belay.bench.process.QuietDisk;
 import io.belay.bench.process.RunException;
 import io.belay.bench.result.Measurement;
@@ -89,7 +90,9 @@ abstract class BelayBench implements Callable<Integer>
             new QuietDisk().await(Files.createDirectories(found.directory()));
             try (Site site = new Site(found.directory().resolve("round-" + round), keep))
             {
-                found.add(new BelaySystem(site, settings).load(SYSTEM, round, plans));
+                final LoadedSystem belay = new BelaySystem(site, settings).load(SYSTEM, round, plans, null);
+                found.measure(belay, plans);
+                belay.end().figures().forEach(found::add);
             }
         }
 

@@ -2,10 +2,13 @@ package io.belay.bench.compare;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.Random;
 import java.util.concurrent.Callable;
 
+import io.belay.bench.floor.PeerCommand;
 import io.belay.bench.load.LoadException;
 import io.belay.bench.result.Goal;
 import io.belay.bench.result.Goals;
@@ -24,7 +27,7 @@ import picocli.CommandLine.Option;
     mixinStandardHelpOptions = true,
     sortOptions = false,
     description = "Measures Belay beside the floor of this machine (disk, network, shared memory), Aeron's echo, a bare " +
-        "pair of Java processes, Aeron Cluster and BookKeeper: in rounds, each in another order, on one disk.",
+        "pair of Java processes, Aeron Cluster and BookKeeper: all up at once on one disk, and loaded in turn.",
     footerHeading = "%nExit codes:%n",
     footer = {
         "  0 every `must` was met, 1 one was missed or could not be measured, 2 usage,",
@@ -67,7 +70,7 @@ public final class CompareCommand implements Callable<Integer>
     @Mixin
     private SystemOptions system;
 
-    @Option(names = "--seed", paramLabel = "N", description = "Of the order in each round. Default: chosen, and printed.")
+    @Option(names = "--seed", paramLabel = "N", description = "Of the order in the first round. Default: chosen, and printed.")
     private Long seed;
 
     @Mixin
@@ -86,8 +89,16 @@ public final class CompareCommand implements Callable<Integer>
         final List<Contender> contenders = contenders();
         found.screen().line(String.format(Locale.ROOT, "%d systems, %d rounds, seed %d, in %s",
             contenders.size(), count, chosenSeed, found.directory()));
-        final Comparison comparison = new Comparison(contenders, found, chosenSeed);
-        comparison.run(count);
+        final Comparison comparison = new Comparison(found);
+        for (final Contender each : contenders.stream().filter(Contenders::isRestless).toList())
+        {
+            comparison.run(List.of(each), 1, count);
+        }
+
+        contenders.removeIf(Contenders::isRestless);
+        Collections.shuffle(contenders, new Random(chosenSeed));
+        comparison.run(contenders, 1, count);
+        found.revise(FloorSum::added);
         final List<Goal> goals = new Goals(found.measurements(), found.figures()).rows();
 
         return comparison.end(found.file(system.profile(), count, isQuick, goals), output);
@@ -109,6 +120,12 @@ public final class CompareCommand implements Callable<Integer>
             }
         }
 
-        return only.isEmpty() ? all : all.stream().filter((each) -> only.contains(each.name())).toList();
+        all.removeIf((each) -> !only.isEmpty() && !only.contains(each.name()));
+        if (all.stream().anyMatch(Contenders::isPeer))
+        {
+            PeerCommand.jar(); // Refuses before anything is measured.
+        }
+
+        return all;
     }
 }

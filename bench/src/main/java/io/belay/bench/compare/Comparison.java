@@ -6,70 +6,142 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Random;
 
 import io.belay.bench.load.ChildResult;
+import io.belay.bench.load.LoadException;
 import io.belay.bench.load.LoadPlan;
+import io.belay.bench.process.LoadedSystem;
 import io.belay.bench.process.QuietDisk;
 import io.belay.bench.process.RunException;
 import io.belay.bench.result.BenchFile;
 import io.belay.bench.result.Goal;
 import io.belay.bench.run.BenchOutput;
 import io.belay.bench.run.Findings;
+import io.belay.bench.system.Site;
 import io.belay.node.cli.ExitCodes;
-import org.agrona.IoUtil;
+import org.agrona.CloseHelper;
 
 /**
- * Measures all contenders round by round, each round in another order, so that a drift of the machine meets all alike.
+ * Has contenders up at the same time, and gives them each load in turn, in the reverse order each round. So the two sides of a
+ * ratio are measured within seconds, and a drift of the machine meets both alike.
  * <p>
- * One that fails is named and left out of that round; the others go on.
+ * One that fails is named and ended; the others go on.
  */
 final class Comparison
 {
-    private final List<Contender> contenders;
     private final Findings found;
-    private final Random random;
-    private final QuietDisk quietDisk = new QuietDisk();
     private final List<String> failures = new ArrayList<>();
 
-    Comparison(final List<Contender> contenders, final Findings found, final long seed)
+    /** A contender that is up. */
+    private record Entrant(Contender contender, Site site, LoadedSystem system)
     {
-        this.contenders = contenders;
+    }
+
+    /** What may fail without ending the run. */
+    @FunctionalInterface
+    interface Step
+    {
+        void run() throws RunException, IOException, InterruptedException;
+    }
+
+    Comparison(final Findings found)
+    {
         this.found = found;
-        random = new Random(seed);
     }
 
-    /** In the end the findings have the sums of the floors, and marks where the machine was not itself. */
-    void run(final int rounds) throws IOException, InterruptedException
+    /** Starts the contenders and warms them up, measures these rounds, and ends them. */
+    void run(final List<Contender> contenders, final int firstRound, final int lastRound)
+        throws IOException, InterruptedException
     {
-        for (int round = 1; round <= rounds; round++)
-        {
-            final List<Contender> order = new ArrayList<>(contenders);
-            Collections.shuffle(order, random);
-            for (final Contender each : order)
-            {
-                run(each, round);
-            }
-        }
-
-        found.revise(FloorSum::added);
-    }
-
-    private void run(final Contender contender, final int round) throws IOException, InterruptedException
-    {
-        final Path own = Files.createDirectories(found.directory().resolve("round-" + round)).resolve(contender.name());
-        quietDisk.await(found.directory());
+        final List<Site> sites = new ArrayList<>();
+        final List<Entrant> entrants = new ArrayList<>();
         try
         {
-            final ChildResult result = contender.run(round, own);
-            found.add(result);
-            found.describe(contender.name(), result.settings(), LoadPlan.warmUp(contender.plans()));
-            IoUtil.delete(own.toFile(), true);
+            for (final Contender each : contenders)
+            {
+                attempt(firstRound, () -> entrants.add(start(each, firstRound, sites)));
+                sites.stream().filter((site) -> entrants.stream().noneMatch((up) -> site == up.site)).forEach(Site::close);
+            }
+
+            new QuietDisk().await(Files.createDirectories(found.directory()));
+            final List<LoadPlan> loads = contenders.stream().flatMap((each) -> each.plans().stream())
+                .filter((plan) -> plan.windowNs() > 0).map((plan) -> plan.over(1)).distinct().toList();
+            for (int round = firstRound; round <= lastRound; round++)
+            {
+                for (final LoadPlan load : loads)
+                {
+                    measureInTurn(entrants, load, round);
+                }
+
+                Collections.reverse(entrants);
+            }
+
+            for (final Entrant each : entrants)
+            {
+                attempt(lastRound, () -> end(each));
+            }
         }
-        catch (final RunException ex)
+        finally
+        {
+            CloseHelper.closeAll(sites);
+        }
+    }
+
+    private Entrant start(final Contender contender, final int round, final List<Site> sites)
+        throws RunException, IOException, InterruptedException
+    {
+        final Site site = new Site(directory(contender.name(), round), false);
+        sites.add(site);
+        final LoadedSystem system = contender.starter().start(site, round);
+        found.measure(system, contender.plans().stream().filter((plan) -> 0 == plan.windowNs()).toList());
+
+        return new Entrant(contender, site, system);
+    }
+
+    private void measureInTurn(final List<Entrant> entrants, final LoadPlan load, final int round)
+        throws IOException, InterruptedException
+    {
+        for (final Entrant each : List.copyOf(entrants))
+        {
+            final LoadPlan plan =
+                each.contender.plans().stream().filter((own) -> own.over(1).equals(load)).findFirst().orElse(null);
+            if (null != plan && !attempt(round, () -> found.add(each.system.run(plan).inRound(round))))
+            {
+                entrants.remove(each);
+                each.site.close();
+            }
+        }
+    }
+
+    private void end(final Entrant entrant) throws RunException, InterruptedException
+    {
+        final ChildResult result = entrant.system.end();
+        result.figures().forEach(found::add);
+        found.describe(entrant.contender.name(), result.settings(), LoadPlan.warmUp(entrant.contender.plans()));
+        entrant.site.discard();
+    }
+
+    /** Where a system keeps its files. They stay when it has failed. */
+    Path directory(final String name, final int round)
+    {
+        return found.directory().resolve("round-" + round).resolve(name);
+    }
+
+    /** Answers whether the step has succeeded, and names it if not. */
+    boolean attempt(final int round, final Step step) throws IOException, InterruptedException
+    {
+        try
+        {
+            step.run();
+
+            return true;
+        }
+        catch (final RunException | LoadException ex)
         {
             failures.add("round " + round + ": " + ex.getMessage());
             found.screen().line("round " + round + ": " + ex.getMessage());
+
+            return false;
         }
     }
 

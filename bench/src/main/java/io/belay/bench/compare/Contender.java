@@ -1,33 +1,26 @@
 package io.belay.bench.compare;
 
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 
-import io.belay.bench.load.ChildResult;
 import io.belay.bench.load.LoadPlan;
+import io.belay.bench.process.LoadedSystem;
 import io.belay.bench.process.RunException;
+import io.belay.bench.system.Site;
 
 /**
- * A system that is measured once a round.
+ * A system that is compared with others.
+ *
+ * @param name    in the results.
+ * @param plans   that it is loaded with. Those without a window warm it up, once.
+ * @param starter of its processes.
  */
-interface Contender
+record Contender(String name, List<LoadPlan> plans, Starter starter)
 {
-    /** Name in the results. */
-    String name();
-
-    /** What it is loaded with, the warm-up first. */
-    List<LoadPlan> plans();
-
-    /**
-     * Starts the system, loads it, ends it and leaves nothing behind.
-     *
-     * @param round     of the run, from 1.
-     * @param directory of its own, on the disk that is measured.
-     * @return what was found.
-     * @throws RunException         when it does not come up or breaks, with words.
-     * @throws IOException          when a file refuses.
-     * @throws InterruptedException when this thread is told to stop.
-     */
-    ChildResult run(int round, Path directory) throws RunException, IOException, InterruptedException;
+    /** Starts the system on an empty site, with which it ends. */
+    @FunctionalInterface
+    interface Starter
+    {
+        LoadedSystem start(Site site, int round) throws RunException, IOException, InterruptedException;
+    }
 }

@@ -4,12 +4,21 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
+import io.belay.bench.floor.DiskRoom;
 import io.belay.bench.floor.FloorMain;
 import io.belay.bench.floor.PeerCommand;
+import io.belay.bench.load.ChildSpec;
 import io.belay.bench.load.LoadPlan;
 import io.belay.bench.process.JavaCommand;
+import io.belay.bench.process.Loader;
+import io.belay.bench.process.RunException;
+import io.belay.bench.result.FanoutGoals;
+import io.belay.bench.result.Goals;
 import io.belay.bench.system.BelaySettings;
+import io.belay.bench.system.BelaySystem;
+import io.belay.bench.system.Site;
 import io.belay.driver.DriverProfile;
 
 /**
@@ -24,20 +33,17 @@ record Contenders(BelaySettings settings, List<Integer> sizes, List<Integer> inF
 {
     static final String BELAY = "belay";
     static final String BELAY_MARKETS = "belay-1000-markets";
-    static final String FLOOR_DISK = "floor-disk";
-    static final String FLOOR_UDP = "floor-udp";
-    static final String FLOOR_IPC = "floor-ipc";
-    static final String AERON_ECHO = "aeron-echo";
-    static final String NIO_PAIR = "nio-pair";
     static final String CLUSTER = "aeron-cluster-";
     static final String BOOKKEEPER = "bookkeeper";
 
-    private static final int MARKETS = 1000;
+    private static final int MARKETS = Goals.MANY_MARKETS;
     private static final int LOAD_IN_FLIGHT = 64;
     private static final int RATE_IN_FLIGHT = 256;
     private static final double OPEN_RATE = 5000;
     private static final double LIGHT_RATE = 1000;
     private static final long SECOND_NS = 1_000_000_000L;
+    /** On the disk, for a system that keeps all that it is sent. */
+    private static final long ROOM_BYTES = 6L << 30;
     private static final long SETTLE_NS = SECOND_NS / 2;
     /** Of systems with several processes: on few cores their compilers take that long, and share the cores with them. */
     private static final long WARMUP_NS = 10 * SECOND_NS;
@@ -48,29 +54,46 @@ record Contenders(BelaySettings settings, List<Integer> sizes, List<Integer> inF
         final List<LoadPlan> one = List.of(warmup(SECOND_NS, sizes.get(0)), closed(1, sizes.get(0)), openLoop());
 
         return List.of(
-            floor(FLOOR_DISK, FloorMain.DISK, true, Map.of(),
-                List.of(closed(1, sizes.get(0)), openLoop())),
-            floor(FLOOR_UDP, FloorMain.AERON_UDP, false, echoOptions(), one),
-            floor(FLOOR_IPC, FloorMain.AERON_IPC, false, echoOptions(), one));
+            new Contender(FloorMain.DISK, List.of(closed(1, sizes.get(0)), openLoop()), (site, round) ->
+                new DiskFloor(bare(site, FloorMain.DISK, round, "-1"), bare(site, FloorMain.DISK, round, "-2"))),
+            besideDriver(FloorMain.UDP, pollingProfile(), "yield", one),
+            besideDriver(FloorMain.IPC, pollingProfile(), "yield", one));
     }
 
     /** All of them, in the order of the report. */
     List<Contender> all(final List<Integer> clusterLevels)
     {
         final List<Contender> all = new ArrayList<>(floors());
-        all.add(new BelayContender(BELAY, settings, belayPlans(), false));
-        all.add(new BelayContender(BELAY_MARKETS, settings.withMarkets(MARKETS), List.of(
-            LoadPlan.closed(RATE_IN_FLIGHT, sizes.get(0), WARMUP_NS, 0).over(MARKETS),
-            closed(RATE_IN_FLIGHT, sizes.get(0)).over(MARKETS)), true));
-        all.add(floor(AERON_ECHO, FloorMain.AERON_UDP, false, echoOptions(), loops(sizes.get(0), 2 * SECOND_NS)));
-        all.add(floor(NIO_PAIR, FloorMain.NIO_PAIR, true, Map.of(), pairPlans()));
-        for (final int level : clusterLevels)
-        {
-            all.add(peer(CLUSTER + level));
-        }
+        all.add(new Contender(BELAY, belayPlans(), (site, round) ->
+            new BelaySystem(site, settings).load(BELAY, round, belayPlans(), null)));
+        all.add(manyMarkets());
+        all.add(besideDriver(FloorMain.ECHO, pollingProfile(), "yield", loops(sizes.get(0), 2 * SECOND_NS)));
+        all.add(new Contender(FloorMain.NIO_PAIR, pairPlans(), (site, round) -> bare(site, FloorMain.NIO_PAIR, round, "")));
+        clusterLevels.forEach((level) -> all.add(peer(CLUSTER + level)));
         all.add(peer(BOOKKEEPER));
 
         return all;
+    }
+
+    /** Whether a contender polls while it rests, and so is not up beside others. */
+    static boolean isRestless(final Contender contender)
+    {
+        return Set.of(FloorMain.UDP, FloorMain.IPC, FloorMain.ECHO).contains(contender.name());
+    }
+
+    static boolean isPeer(final Contender contender)
+    {
+        return contender.name().startsWith(CLUSTER) || BOOKKEEPER.equals(contender.name());
+    }
+
+    private Contender manyMarkets()
+    {
+        final List<LoadPlan> plans = List.of(
+            LoadPlan.closed(RATE_IN_FLIGHT, sizes.get(0), WARMUP_NS, 0).over(MARKETS),
+            closed(RATE_IN_FLIGHT, sizes.get(0)).over(MARKETS));
+
+        return new Contender(BELAY_MARKETS, plans, (site, round) ->
+            new BelaySystem(site, settings.withMarkets(MARKETS)).load(BELAY_MARKETS, round, plans, null));
     }
 
     private List<LoadPlan> belayPlans()
@@ -124,31 +147,46 @@ record Contenders(BelaySettings settings, List<Integer> sizes, List<Integer> inF
         return LoadPlan.closed(count, bytes, SETTLE_NS, windowNs);
     }
 
-    private Map<String, String> echoOptions()
+    /** The processes of an echo poll, and wake nobody. */
+    private String pollingProfile()
     {
-        // The echo's processes poll, and wake nobody.
-        return Map.of("profile", DriverProfile.FRUGAL.profileName().equals(settings.profile()) ?
-            DriverProfile.DEV.profileName() : settings.profile());
+        return DriverProfile.FRUGAL.profileName().equals(settings.profile()) ?
+            DriverProfile.DEV.profileName() : settings.profile();
     }
 
-    static Contender floor(
-        final String name,
-        final String system,
-        final boolean isOnDisk,
-        final Map<String, String> options,
-        final List<LoadPlan> plans)
+    /** A floor with Belay's media driver. */
+    static Contender besideDriver(final String name, final String profile, final String idle, final List<LoadPlan> plans)
     {
-        final JavaCommand java = JavaCommand.ofThisProcess();
+        return new Contender(name, plans, (site, round) ->
+        {
+            site.prepare(profile, List.of(), List.of());
+            final ChildSpec spec = site.processes().spec(name, round, idle, plans.get(0).bytes(), Map.of("profile", profile));
+            DiskRoom.require(Path.of(spec.data()), FanoutGoals.ARCHIVE.equals(name) ? ROOM_BYTES : 0);
 
-        return new ProcessContender(name, system, isOnDisk, options, plans, 0,
-            (file) -> java.running(FloorMain.class, List.of(file.toString())));
+            return new Loader(site.processes(), name, floorCommand(), spec);
+        });
+    }
+
+    /** A floor without a driver. The pair blocks while it waits. */
+    private Loader bare(final Site site, final String name, final int round, final String suffix) throws RunException
+    {
+        return new Loader(site.processes(), name + suffix, floorCommand(),
+            site.processes().spec(name, round, FloorMain.NIO_PAIR.equals(name) ? "wait" : "yield", sizes.get(0), Map.of()));
+    }
+
+    private static List<String> floorCommand()
+    {
+        return JavaCommand.ofThisProcess().running(FloorMain.class, List.of());
     }
 
     private Contender peer(final String name)
     {
-        final Path jar = PeerCommand.jar();
+        return new Contender(name, loops(sizes.get(0), WARMUP_NS), (site, round) ->
+        {
+            final ChildSpec spec = site.processes().spec(name, round, "yield", sizes.get(0), Map.of());
+            DiskRoom.require(Path.of(spec.data()), ROOM_BYTES);
 
-        return new ProcessContender(
-            name, name, true, Map.of(), loops(sizes.get(0), WARMUP_NS), 0, (file) -> PeerCommand.of(jar, name, file));
+            return new Loader(site.processes(), name, PeerCommand.of(PeerCommand.jar(), name), spec);
+        });
     }
 }

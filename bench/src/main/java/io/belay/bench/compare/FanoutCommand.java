@@ -1,11 +1,11 @@
 package io.belay.bench.compare;
 
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Callable;
 
-import io.belay.bench.floor.FloorMain;
 import io.belay.bench.load.LoadException;
 import io.belay.bench.load.LoadPlan;
 import io.belay.bench.process.RunDirectories;
@@ -68,12 +68,18 @@ public final class FanoutCommand implements Callable<Integer>
         }
 
         RunDirectories.requireEmpty(found.directory());
-        final FanoutContender belay =
-            new FanoutContender(system.settings("wait", 1), warmup.ns(), duration.ns(), found.screen()::line);
-        final Contender archive = Contenders.floor(
-            FanoutGoals.ARCHIVE, FloorMain.AERON_ARCHIVE, true, waiting(), belay.single());
-        final Comparison comparison = new Comparison(List.of(echo(), belay, archive), found, 0);
-        comparison.run(rounds);
+        final Comparison comparison = new Comparison(found);
+        for (int round = 1; round <= rounds; round++)
+        {
+            final FanoutRound belay = new FanoutRound(found, round, warmup.ns(), duration.ns());
+            final List<Contender> others = new ArrayList<>(List.of(echo(), waiting(FanoutGoals.ARCHIVE, belay.single())));
+            Collections.rotate(others, round);
+            comparison.run(others.subList(0, 1), round, round);
+            belay.run(comparison, system.settings("wait", 1));
+            comparison.run(others.subList(1, 2), round, round);
+        }
+
+        found.revise(FloorSum::added);
         final List<Goal> goals = new FanoutGoals(found.measurements(), found.figures()).rows();
 
         return comparison.end(found.file(system.profile(), rounds, false, goals), output);
@@ -82,17 +88,12 @@ public final class FanoutCommand implements Callable<Integer>
     /** One message is on its way at a time, so that both sides always wait as a reader does; half of a round trip is one way. */
     private Contender echo()
     {
-        return Contenders.floor(
-            FanoutGoals.ECHO,
-            FloorMain.AERON_IPC,
-            false,
-            waiting(),
-            List.of(LoadPlan.closed(1, FanoutContender.BYTES, warmup.ns() / 4, duration.ns())));
+        return waiting(FanoutGoals.ECHO, List.of(LoadPlan.closed(1, FanoutRound.BYTES, warmup.ns() / 4, duration.ns())));
     }
 
     /** Each waits as Belay's own processes do. */
-    private Map<String, String> waiting()
+    private Contender waiting(final String name, final List<LoadPlan> plans)
     {
-        return Map.of("profile", system.profile(), "idle", "wait");
+        return Contenders.besideDriver(name, system.profile(), "wait", plans);
     }
 }

@@ -52,9 +52,13 @@ public final class FloorCommand implements Callable<Integer>
     private int measure(final Findings found) throws IOException, InterruptedException
     {
         final BelaySettings settings = new BelaySettings(profile, "yield", 1, List.of());
-        final Comparison comparison =
-            new Comparison(new Contenders(settings, List.of(bytes), List.of(1), WINDOW_NS).floors(), found, 0);
-        comparison.run(rounds);
+        final Comparison comparison = new Comparison(found);
+        for (final Contender floor : new Contenders(settings, List.of(bytes), List.of(1), WINDOW_NS).floors())
+        {
+            comparison.run(List.of(floor), 1, rounds);
+        }
+
+        found.revise(FloorSum::added);
         found.measurements().stream().filter((each) -> FloorSum.NAME.equals(each.system())).forEach(found.screen()::measurement);
         output.write(found.file(profile, rounds, false, List.of()));
 

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
+import io.belay.bench.floor.FloorMain;
 import io.belay.bench.result.Load;
 import io.belay.bench.result.Measurement;
 import io.belay.bench.result.PerRound;
@@ -15,8 +16,7 @@ final class FloorSum
 {
     static final String NAME = "floor-sum";
 
-    private static final Set<String> PARTS =
-        Set.of(Contenders.FLOOR_DISK, Contenders.FLOOR_UDP, Contenders.FLOOR_IPC);
+    private static final Set<String> PARTS = Set.of(FloorMain.DISK, FloorMain.UDP, FloorMain.IPC);
     /** A floor so much above the median of the rounds' floors is out of the ordinary. */
     private static final double TAIL_TOLERANCE = 1.5;
     private static final double FOREIGN_CPU_MAX = 0.05;

@@ -6,13 +6,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-import io.belay.bench.load.LoadProcess;
+import io.belay.bench.process.ChildMain;
 import io.belay.bench.process.ChildProcess;
-import io.belay.bench.process.NodeFile;
+import io.belay.bench.process.JavaCommand;
 import io.belay.bench.process.RunDirectories;
 import io.belay.bench.process.RunException;
 import io.belay.bench.process.RunProcesses;
-import io.belay.bench.result.BenchJson;
 import io.belay.node.cli.ExitCodes;
 import org.HdrHistogram.Histogram;
 
@@ -21,12 +20,11 @@ import org.HdrHistogram.Histogram;
  */
 public final class Readers implements AutoCloseable
 {
-    private static final long END_MS_MAX = TimeUnit.MINUTES.toMillis(10);
+    private static final long TIMEOUT_NS = TimeUnit.MINUTES.toNanos(10);
 
     private final RunProcesses processes;
     private final Path committedFile;
     private final Path readFile;
-    private final Path out;
     private final FrameTimes committed;
     private final FrameTimes read;
     private final ChildProcess child;
@@ -52,20 +50,16 @@ public final class Readers implements AutoCloseable
         final String market,
         final int live,
         final int stopped,
-        final long lastTxid) throws RunException, IOException, InterruptedException
+        final long lastTxid) throws RunException
     {
         this.processes = processes;
         committedFile = directories.shared().resolve("committed-times");
         readFile = directories.shared().resolve("read-times");
-        out = directories.out().resolve("read-result.json");
         committed = FrameTimes.create(committedFile);
         read = FrameTimes.create(readFile);
-        final Path file = directories.out().resolve("read.json");
-        BenchJson.write(new ReadSpec(directories.aeron().toString(), NodeFile.OWNER, market, live, stopped, lastTxid,
-            readFile.toString(), out.toString()), file);
-        child = processes.start(
-            "readers", List.of("bench-read", file.toString()), LoadProcess.READY, RunProcesses.IGNORE);
-        processes.awaitReady(child);
+        child = processes.talk("readers", JavaCommand.ofThisProcess().running(ReadMain.class, List.of()),
+            new ReadSpec(directories.aeron().toString(), market, live, stopped, lastTxid, readFile.toString()));
+        processes.hear(child, ChildMain.READY, TIMEOUT_NS);
     }
 
     /**
@@ -82,14 +76,6 @@ public final class Readers implements AutoCloseable
         return readFile;
     }
 
-    /**
-     * @return id of their process.
-     */
-    public long pid()
-    {
-        return child.pid();
-    }
-
     /** Lets them connect. Any thread. */
     public void begin()
     {
@@ -101,10 +87,9 @@ public final class Readers implements AutoCloseable
      *
      * @return what they found.
      * @throws RunException         when one has failed, or got nothing.
-     * @throws IOException          when the result cannot be read.
      * @throws InterruptedException when this thread is told to stop.
      */
-    public Found end() throws RunException, IOException, InterruptedException
+    public Found end() throws RunException, InterruptedException
     {
         read.end();
 
@@ -112,10 +97,9 @@ public final class Readers implements AutoCloseable
     }
 
     /** Waits until they have ended by themselves. */
-    public ReadResult result() throws RunException, IOException, InterruptedException
+    public ReadResult result() throws RunException, InterruptedException
     {
-        processes.awaitDone(child, END_MS_MAX);
-        final ReadResult result = BenchJson.read(out, ReadResult.class);
+        final ReadResult result = processes.result(child, ReadResult.class, TIMEOUT_NS);
         if (0 == result.frames())
         {
             throw new RunException(ExitCodes.CORRUPTION, "a reader got no frame");

@@ -10,8 +10,7 @@ import io.aeron.logbuffer.BufferClaim;
 import io.aeron.logbuffer.ControlledFragmentHandler;
 import io.aeron.logbuffer.Header;
 import io.belay.bench.load.Idles;
-import io.belay.bench.load.LoadProcess;
-import io.belay.bench.process.ParentGuard;
+import io.belay.bench.process.ChildMain;
 import io.belay.wake.Sleeper;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.IdleStrategy;
@@ -40,15 +39,15 @@ public final class AeronPong implements ControlledFragmentHandler
     }
 
     /**
-     * @param args directory of the driver, {@code udp} or {@code ipc}, term length in bytes, idle strategy,
-     *             endpoint to answer to.
+     * @param args directory of the driver, {@code udp} or {@code ipc}, term length in bytes, {@code wait} or another
+     *             idle strategy, endpoint to answer to.
      */
     public static void main(final String[] args) throws InterruptedException
     {
-        ChildMain.run((parent) -> listen(args, parent));
+        ChildMain.run((parent) -> listen(args));
     }
 
-    private static void listen(final String[] args, final ParentGuard parent) throws InterruptedException
+    private static void listen(final String[] args) throws InterruptedException
     {
         final EchoChannels channels = new EchoChannels("udp".equals(args[1]), Integer.parseInt(args[2]));
         try (EchoWaiting waiting = EchoWaiting.NAME.equals(args[3]) ?
@@ -59,8 +58,7 @@ public final class AeronPong implements ControlledFragmentHandler
             ExclusivePublication publication =
                 aeron.addExclusivePublication(channels.to(args[4]), EchoChannels.PONG_STREAM_ID))
         {
-            LoadProcess.say(LoadProcess.READY + " " + channels.endpoint(subscription), System.out);
-            parent.watch();
+            System.out.println(ChildMain.READY + channels.endpoint(subscription));
             final AeronPong pong = new AeronPong(publication, waiting);
             final IdleStrategy idle = null == waiting ? Idles.of(args[3]) : waiting.idle();
             while (!subscription.isClosed())

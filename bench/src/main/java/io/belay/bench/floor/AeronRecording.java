@@ -1,5 +1,6 @@
 package io.belay.bench.floor;
 
+import java.io.File;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -9,6 +10,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 import io.aeron.Aeron;
+import io.aeron.AeronVersion;
 import io.aeron.CommonContext;
 import io.aeron.ExclusivePublication;
 import io.aeron.Publication;
@@ -20,10 +22,11 @@ import io.aeron.exceptions.AeronEvent;
 import io.aeron.logbuffer.BufferClaim;
 import io.belay.bench.fanout.FrameTimes;
 import io.belay.bench.load.AnswerListener;
+import io.belay.bench.load.ChildSpec;
 import io.belay.bench.load.LoadException;
 import io.belay.bench.load.LoadPlan;
-import io.belay.bench.load.LoadProcess;
 import io.belay.bench.load.Target;
+import io.belay.bench.process.ChildMain;
 import io.belay.bench.process.ChildProcess;
 import io.belay.bench.result.BenchFile.Figure;
 import io.belay.bench.result.FanoutGoals;
@@ -38,24 +41,21 @@ import org.agrona.collections.LongArrayQueue;
  * <p>
  * The archive runs on the load's thread: that knows at once what is on disk, and nobody has to wake it.
  */
-public final class AeronRecording implements Target
+final class AeronRecording implements Target
 {
     static final int STREAM_ID = 1001;
 
     private static final int SYNC_LEVEL = 1;
     private static final int SEGMENT_BYTES = 64 << 20;
-    private static final long ROOM_BYTES = 6L << 30;
     private static final long TIMEOUT_NS = TimeUnit.MINUTES.toNanos(2);
 
     private final Map<String, String> settings = new LinkedHashMap<>();
     private final BufferClaim claim = new BufferClaim();
     /** Where each message ends that has no answer yet. */
     private final LongArrayQueue ends = new LongArrayQueue(Long.MIN_VALUE);
-    private final int round;
+    private final ChildSpec spec;
     private final int messageBytes;
     private final AnswerListener listener;
-    private final FloorDriver driver;
-    private final ScratchDirectory data;
 
     private Archive archive;
     private EchoWaiting waiting;
@@ -69,28 +69,12 @@ public final class AeronRecording implements Target
     private long answered;
     private Throwable failure;
 
-    /**
-     * Starts the driver, the archive and the process of a reader.
-     *
-     * @param round        of the run, from 1.
-     * @param options      {@code dir} on the disk, {@code room.bytes} that must be free there; {@code profile} of the driver,
-     *                     {@code memory.dir}; {@code idle} is {@code wait}: the reader waits as Belay's do.
-     * @param messageBytes of each message.
-     * @param listener     of the answers.
-     * @throws LoadException if it does not come up, with the reason.
-     */
-    public AeronRecording(
-        final int round, final Options options, final int messageBytes, final AnswerListener listener)
+    /** Starts the archive and the process of a reader, which waits as Belay's do, beside a driver of the {@code profile}. */
+    AeronRecording(final ChildSpec spec, final AnswerListener listener)
     {
-        this.round = round;
-        this.messageBytes = messageBytes;
+        this.spec = spec;
         this.listener = listener;
-        driver = new FloorDriver(options);
-        options.choice("idle", EchoWaiting.NAME);
-        final Path directory = options.path("dir");
-        final long roomBytes = options.number("room.bytes", ROOM_BYTES, 0, Long.MAX_VALUE);
-        options.requireAllKnown();
-        data = ScratchDirectory.create(directory, "aeron-archive-", roomBytes);
+        messageBytes = spec.bytesUpTo(EchoChannels.MTU_BYTES / 2);
         try
         {
             start();
@@ -101,20 +85,19 @@ public final class AeronRecording implements Target
             throw new LoadException("Aeron Archive did not come up: " + ex.getMessage(), ex);
         }
 
-        settings.put("archive", "Aeron " + AeronRoundTrip.aeronVersion() + ", file sync level " + SYNC_LEVEL +
+        settings.put("archive", "Aeron " + AeronVersion.VERSION + ", file sync level " + SYNC_LEVEL +
             ", on the thread that publishes");
         settings.put("message", messageBytes + " bytes, claimed and written in place, through shared memory");
         settings.put("reader", "PersistentSubscription in a process of its own; takes a message when that is on disk");
-        settings.put("media driver", driver.toString());
+        settings.put("media driver", "belay driver, profile " + spec.options().get("profile") + ", a process of its own");
     }
 
     private void start()
     {
-        driver.start();
-        final String directory = driver.directory().toString();
+        final String directory = spec.aeron().toString();
         archive = Archive.launch(new Archive.Context()
             .aeronDirectoryName(directory)
-            .archiveDir(data.path().toFile())
+            .archiveDir(new File(spec.data()))
             .controlChannelEnabled(false)
             .archiveClientContext(client())
             .replicationChannel("aeron:udp?endpoint=" + EchoChannels.ANY_PORT)
@@ -124,7 +107,7 @@ public final class AeronRecording implements Target
             .fileSyncLevel(SYNC_LEVEL)
             .catalogFileSyncLevel(SYNC_LEVEL)
             .errorHandler(this::onError));
-        waiting = new EchoWaiting(Sleeper.ofCaller(driver.directory()));
+        waiting = new EchoWaiting(Sleeper.ofCaller(spec.aeron()));
         aeron = Aeron.connect(new Aeron.Context().aeronDirectoryName(directory));
         try (AeronArchive client = AeronArchive.connect(client().aeron(aeron).agentInvoker(archive.invoker())))
         {
@@ -141,8 +124,8 @@ public final class AeronRecording implements Target
         }
         while (Aeron.NULL_VALUE == counterId);
 
-        recordedTimes = FrameTimes.create(driver.file("recorded-times"));
-        readTimes = FrameTimes.create(driver.file("read-times"));
+        recordedTimes = FrameTimes.create(Path.of(spec.shared(), "recorded-times"));
+        readTimes = FrameTimes.create(Path.of(spec.shared(), "read-times"));
         reader = startReader(0);
     }
 
@@ -157,12 +140,12 @@ public final class AeronRecording implements Target
     private ChildProcess startReader(final long lastId)
     {
         final ChildProcess child = ChildProcess.talk("reader", RecordingReader.class, List.of(
-            driver.directory().toString(),
-            driver.file("read-times").toString(),
+            spec.aeron().toString(),
+            Path.of(spec.shared(), "read-times").toString(),
             Long.toString(RecordingPos.getRecordingId(aeron.countersReader(), counterId)),
             Integer.toString(counterId),
             Long.toString(lastId)));
-        child.await(LoadProcess.READY, TIMEOUT_NS);
+        child.await(ChildMain.READY, TIMEOUT_NS);
 
         return child;
     }
@@ -271,7 +254,7 @@ public final class AeronRecording implements Target
     public List<Figure> figures()
     {
         readTimes.end();
-        reader.await(RecordingReader.TOOK, TIMEOUT_NS);
+        reader.await(ChildMain.DONE, TIMEOUT_NS);
         final Histogram trips = recordedTimes.until(readTimes);
         if (0 == trips.getTotalCount())
         {
@@ -279,7 +262,7 @@ public final class AeronRecording implements Target
         }
 
         return List.of(
-            new Figure(FanoutGoals.ARCHIVE_TRIP, round, trips.getValueAtPercentile(50), "ns", String.format(Locale.ROOT,
+            new Figure(FanoutGoals.ARCHIVE_TRIP, spec.round(), trips.getValueAtPercentile(50), "ns", String.format(Locale.ROOT,
                 "p50 from on disk to a persistent subscription of Aeron Archive; p99 %,d", trips.getValueAtPercentile(99))),
             late(Math.min(answered, FanoutGoals.LATE_FRAMES)));
     }
@@ -294,9 +277,9 @@ public final class AeronRecording implements Target
                 serve(deadlineNs);
             }
 
-            final long tookNs = Long.parseLong(late.await(RecordingReader.TOOK, TIMEOUT_NS));
+            final long tookNs = Long.parseLong(late.await(ChildMain.DONE, TIMEOUT_NS));
 
-            return new Figure(FanoutGoals.ARCHIVE_LATE, round, count * 1e9 / tookNs, "/s", String.format(Locale.ROOT,
+            return new Figure(FanoutGoals.ARCHIVE_LATE, spec.round(), count * 1e9 / tookNs, "/s", String.format(Locale.ROOT,
                 "the first %,d messages, read by a new persistent subscription of Aeron Archive", count));
         }
     }
@@ -304,6 +287,6 @@ public final class AeronRecording implements Target
     @Override
     public void close()
     {
-        CloseHelper.closeAll(reader, aeron, archive, waiting, readTimes, recordedTimes, driver, data);
+        CloseHelper.closeAll(reader, aeron, archive, waiting, readTimes, recordedTimes);
     }
 }

@@ -1,12 +1,12 @@
 package io.belay.bench.floor;
 
+import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 import io.aeron.Aeron;
-import io.aeron.AeronVersion;
 import io.aeron.ExclusivePublication;
 import io.aeron.Publication;
 import io.aeron.Subscription;
@@ -14,9 +14,10 @@ import io.aeron.logbuffer.BufferClaim;
 import io.aeron.logbuffer.FragmentHandler;
 import io.aeron.logbuffer.Header;
 import io.belay.bench.load.AnswerListener;
+import io.belay.bench.load.ChildSpec;
 import io.belay.bench.load.LoadException;
-import io.belay.bench.load.LoadProcess;
 import io.belay.bench.load.Target;
+import io.belay.bench.process.ChildMain;
 import io.belay.bench.process.ChildProcess;
 import io.belay.bench.process.Until;
 import io.belay.wake.Sleeper;
@@ -27,7 +28,7 @@ import org.agrona.DirectBuffer;
  * What the transport alone gives: each message goes to another process and comes back, with no disk. The media driver
  * is Belay's, in a process of its own, with Belay's profile, lengths and idle strategies.
  */
-public final class AeronRoundTrip implements Target, FragmentHandler
+final class AeronRoundTrip implements Target, FragmentHandler
 {
     private static final int TERM_BYTES = 16 << 20;
     private static final int FRAGMENT_LIMIT = 256;
@@ -40,7 +41,6 @@ public final class AeronRoundTrip implements Target, FragmentHandler
     private final AnswerListener listener;
     private final EchoChannels channels;
     private final String idle;
-    private final FloorDriver driver;
 
     private EchoWaiting waiting;
     private Aeron aeron;
@@ -49,57 +49,34 @@ public final class AeronRoundTrip implements Target, FragmentHandler
     private ExclusivePublication publication;
 
     /**
-     * @return version of Aeron in this process.
-     */
-    public static String aeronVersion()
-    {
-        return AeronVersion.VERSION;
-    }
-
-    /**
-     * Starts the driver and the far process, and connects.
+     * Starts the far process, and connects.
      *
-     * @param isUdp        over loopback; else through shared memory.
-     * @param options      {@code term.bytes}; {@code idle} of the far process, see {@link io.belay.bench.load.Idles}: with
-     *                     {@code wait}, through shared memory only, both sides wait as Belay does;
-     *                     {@code profile} of the driver, {@code memory.dir}.
-     * @param messageBytes of each message.
-     * @param listener     of the answers.
-     * @throws LoadException if it does not come up, with the reason.
+     * @param isUdp    over loopback; else through shared memory.
+     * @param spec     with the options {@code profile} of the driver and {@code term.bytes}. Where its load waits, which it may
+     *                 through shared memory, both sides wait as Belay does.
+     * @param listener of the answers.
      */
-    public AeronRoundTrip(
-        final boolean isUdp, final Options options, final int messageBytes, final AnswerListener listener)
-        throws InterruptedException
+    AeronRoundTrip(final boolean isUdp, final ChildSpec spec, final AnswerListener listener) throws InterruptedException
     {
-        this.messageBytes = messageBytes;
         this.listener = listener;
-        channels = new EchoChannels(isUdp, (int)options.number("term.bytes", TERM_BYTES, 1 << 16, 1 << 30));
-        idle = isUdp ? options.choice("idle", "adaptive", "yield", "spin") :
-            options.choice("idle", "adaptive", "yield", "spin", EchoWaiting.NAME);
-        driver = new FloorDriver(options);
-        options.requireAllKnown();
-        if (messageBytes < Long.BYTES || messageBytes > EchoChannels.MTU_BYTES - HEADER_BYTES)
-        {
-            throw new LoadException("a message of " + messageBytes + " bytes is not from 8 to " +
-                (EchoChannels.MTU_BYTES - HEADER_BYTES) + ", which fits into one datagram");
-        }
-
+        messageBytes = spec.bytesUpTo(EchoChannels.MTU_BYTES - HEADER_BYTES);
+        channels = new EchoChannels(isUdp, (int)spec.number("term.bytes", TERM_BYTES));
+        idle = EchoWaiting.NAME.equals(spec.idle()) ? EchoWaiting.NAME : "adaptive";
         settings.put("medium", channels.isUdp() ? "udp loopback" : "ipc");
         settings.put("message", messageBytes + " bytes, claimed and written in place, both ways");
         settings.put("mtu", EchoChannels.MTU_BYTES + " bytes");
         settings.put("term", channels.termBytes() + " bytes");
         settings.put("idle strategy of pong", idle);
-        settings.put("media driver", driver.toString());
-        start();
+        settings.put("media driver", "belay driver, profile " + spec.options().get("profile") + ", a process of its own");
+        start(spec.aeron());
     }
 
-    private void start() throws InterruptedException
+    private void start(final Path driver) throws InterruptedException
     {
         try
         {
-            driver.start();
-            final String directory = driver.directory().toString();
-            waiting = EchoWaiting.NAME.equals(idle) ? new EchoWaiting(Sleeper.ofCaller(driver.directory())) : null;
+            final String directory = driver.toString();
+            waiting = EchoWaiting.NAME.equals(idle) ? new EchoWaiting(Sleeper.ofCaller(driver)) : null;
             aeron = Aeron.connect(new Aeron.Context().aeronDirectoryName(directory));
             subscription = aeron.addSubscription(
                 channels.at(EchoChannels.ANY_PORT), EchoChannels.PONG_STREAM_ID, EchoWaiting.listener(waiting), null);
@@ -109,7 +86,7 @@ public final class AeronRoundTrip implements Target, FragmentHandler
                 Integer.toString(channels.termBytes()),
                 idle,
                 channels.endpoint(subscription)));
-            final String endpoint = pong.await(LoadProcess.READY, CONNECT_TIMEOUT_NS);
+            final String endpoint = pong.await(ChildMain.READY, CONNECT_TIMEOUT_NS);
             publication = aeron.addExclusivePublication(channels.to(endpoint), EchoChannels.PING_STREAM_ID);
             if (null != waiting)
             {
@@ -195,6 +172,6 @@ public final class AeronRoundTrip implements Target, FragmentHandler
     @Override
     public void close()
     {
-        CloseHelper.closeAll(pong, publication, subscription, aeron, waiting, driver);
+        CloseHelper.closeAll(pong, publication, subscription, aeron, waiting);
     }
 }

@@ -15,9 +15,10 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 import io.belay.bench.load.AnswerListener;
+import io.belay.bench.load.ChildSpec;
 import io.belay.bench.load.LoadException;
-import io.belay.bench.load.LoadProcess;
 import io.belay.bench.load.Target;
+import io.belay.bench.process.ChildMain;
 import io.belay.bench.process.ChildProcess;
 import org.agrona.CloseHelper;
 
@@ -26,7 +27,7 @@ import org.agrona.CloseHelper;
  * thread each. What has gathered is sent in one write, written to the own file, synced while the far side does the
  * same, and answered by one cumulative number. No format, no checksum, no epochs, no readers.
  */
-public final class NioPair implements Target
+final class NioPair implements Target
 {
     /** Of one batch at most, and of each side's buffer. */
     static final int BATCH_BYTES = 1 << 20;
@@ -48,33 +49,19 @@ public final class NioPair implements Target
     private long standbyDurable;
     private long answered;
 
-    /**
-     * Prepares both files, starts the far process and connects.
-     *
-     * @param options     {@code dir} on the disk, {@code file.bytes} of each file.
-     * @param recordBytes of each record.
-     * @param listener    of the answers.
-     * @throws LoadException if it does not come up, with the reason.
-     */
-    public NioPair(final Options options, final int recordBytes, final AnswerListener listener)
+    /** Prepares both files, starts the far process and connects. The option {@code file.bytes} is the length of each file. */
+    NioPair(final ChildSpec spec, final AnswerListener listener)
     {
-        this.recordBytes = recordBytes;
         this.listener = listener;
-        final Path directory = options.path("dir");
-        final long fileBytes = options.number("file.bytes", FILE_BYTES, BATCH_BYTES, 1L << 40);
-        options.requireAllKnown();
-        if (recordBytes < Long.BYTES || recordBytes > BATCH_BYTES)
-        {
-            throw new LoadException("a record of " + recordBytes + " bytes is not from 8 to " + BATCH_BYTES);
-        }
-
+        recordBytes = spec.bytesUpTo(BATCH_BYTES);
+        final long fileBytes = spec.number("file.bytes", FILE_BYTES);
         settings.put("record", recordBytes + " bytes");
         settings.put("files", "one a side, " + (fileBytes >> 20) + " MiB, zero-filled in 4 KiB writes and synced before");
         settings.put("sync", "FileChannel.force(false) once a batch, both sides at the same time");
         settings.put("batch", "what has gathered, " + (BATCH_BYTES >> 10) + " KiB at most");
         settings.put("network", "SocketChannel on loopback, TCP_NODELAY, direct buffers");
         settings.put("waiting", "standby blocks in read, owner until it has answered");
-        start(directory, fileBytes);
+        start(Path.of(spec.data()), fileBytes);
     }
 
     private void start(final Path directory, final long fileBytes)
@@ -87,7 +74,7 @@ public final class NioPair implements Target
                 Long.toString(fileBytes),
                 Integer.toString(recordBytes)));
             file = PreparedFile.create(directory.resolve("pair-owner.dat"), fileBytes);
-            final int port = Integer.parseInt(standby.await(LoadProcess.READY, READY_TIMEOUT_NS));
+            final int port = Integer.parseInt(standby.await(ChildMain.READY, READY_TIMEOUT_NS));
             socket = SocketChannel.open(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
             socket.setOption(StandardSocketOptions.TCP_NODELAY, true);
             socket.configureBlocking(false);

@@ -10,8 +10,7 @@ import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
 
 import io.belay.bench.load.LoadException;
-import io.belay.bench.load.LoadProcess;
-import io.belay.bench.process.ParentGuard;
+import io.belay.bench.process.ChildMain;
 
 /**
  * The far process of the bare pair: writes what has arrived in one go, syncs it, and answers with how many records are
@@ -40,17 +39,16 @@ public final class NioStandby
      */
     public static void main(final String[] args) throws InterruptedException
     {
-        ChildMain.run((parent) -> listen(args, parent));
+        ChildMain.run((parent) -> listen(args));
     }
 
-    private static void listen(final String[] args, final ParentGuard parent) throws IOException
+    private static void listen(final String[] args) throws IOException
     {
         try (PreparedFile file = PreparedFile.create(Path.of(args[0]), Long.parseLong(args[1]));
             ServerSocketChannel server = ServerSocketChannel.open())
         {
             server.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-            LoadProcess.say(LoadProcess.READY + " " + ((InetSocketAddress)server.getLocalAddress()).getPort(), System.out);
-            parent.watch();
+            System.out.println(ChildMain.READY + ((InetSocketAddress)server.getLocalAddress()).getPort());
             try (SocketChannel socket = server.accept())
             {
                 socket.setOption(StandardSocketOptions.TCP_NODELAY, true);
@@ -72,7 +70,7 @@ public final class NioStandby
         }
     }
 
-    private void keep(final int records) throws IOException
+    private void keep(final int records)
     {
         final int length = records * recordBytes;
         final int end = arrived.position();

@@ -65,17 +65,15 @@ public final class PeerCommand
     /**
      * @param jar    that was assembled.
      * @param system to run, as the {@link io.belay.bench.load.ChildSpec} names it.
-     * @param spec   file with that.
      * @return the command, with the flags that the system's own experts use.
      */
-    public static List<String> of(final Path jar, final String system, final Path spec)
+    public static List<String> of(final Path jar, final String system)
     {
         final List<String> command = new ArrayList<>();
         command.add(JavaCommand.JAVA);
         command.addAll(system.startsWith("aeron-cluster") ? CLUSTER_FLAGS : BOOKKEEPER_FLAGS);
         command.add("-jar");
         command.add(jar.toString());
-        command.add(spec.toString());
 
         return command;
     }

@@ -80,7 +80,7 @@ final class PreparedFile implements AutoCloseable
             channel.force(true);
             parent.force(true);
         }
-        catch (final IOException ex)
+        catch (final IOException | LoadException ex)
         {
             close();
             throw ex;
@@ -92,7 +92,7 @@ final class PreparedFile implements AutoCloseable
      *
      * @param records with what is to be written between position and limit, no longer than the file.
      */
-    void append(final ByteBuffer records) throws IOException
+    void append(final ByteBuffer records)
     {
         final int length = records.remaining();
         if (position + length > lengthBytes)
@@ -105,17 +105,30 @@ final class PreparedFile implements AutoCloseable
     }
 
     /** Returns when all that was written is durable: one {@code fdatasync}. */
-    void sync() throws IOException
+    void sync()
     {
-        channel.force(false);
+        try
+        {
+            channel.force(false);
+        }
+        catch (final IOException ex)
+        {
+            throw new LoadException("cannot sync " + path + ": " + ex, ex);
+        }
     }
 
-    private void write(final ByteBuffer source, final long from) throws IOException
+    private void write(final ByteBuffer source, final long from)
     {
-        long offset = from;
-        while (source.hasRemaining())
+        try
         {
-            offset += channel.write(source, offset);
+            for (long offset = from; source.hasRemaining(); )
+            {
+                offset += channel.write(source, offset);
+            }
+        }
+        catch (final IOException ex)
+        {
+            throw new LoadException("cannot write " + path + ": " + ex, ex);
         }
     }
 

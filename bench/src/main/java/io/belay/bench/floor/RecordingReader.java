@@ -10,8 +10,7 @@ import io.aeron.logbuffer.ControlledFragmentHandler;
 import io.aeron.logbuffer.Header;
 import io.belay.bench.fanout.FrameTimes;
 import io.belay.bench.load.LoadException;
-import io.belay.bench.load.LoadProcess;
-import io.belay.bench.process.ParentGuard;
+import io.belay.bench.process.ChildMain;
 import io.belay.bench.process.Until;
 import io.belay.wake.Sleeper;
 import org.agrona.DirectBuffer;
@@ -19,13 +18,10 @@ import org.agrona.concurrent.status.CountersReader;
 
 /**
  * The process that reads what Aeron Archive records. A live stream brings a message before it is on disk: the reader leaves it
- * there until then, for so much is promised to Belay's readers.
+ * there until then, for so much is promised to Belay's readers. It ends with the nanoseconds since its first message.
  */
 public final class RecordingReader implements ControlledFragmentHandler
 {
-    /** Begins the line that says in how many nanoseconds it has read all, from the first message on. */
-    static final String TOOK = "TOOK";
-
     private static final int REPLAY_STREAM_ID = 1002;
     private static final int BATCH = 256;
     private static final long WAIT_NS = 50_000_000;
@@ -54,12 +50,11 @@ public final class RecordingReader implements ControlledFragmentHandler
      */
     public static void main(final String[] args) throws InterruptedException
     {
-        ChildMain.run((parent) -> read(args, parent));
+        ChildMain.run((parent) -> read(args));
     }
 
-    private static void read(final String[] args, final ParentGuard parent) throws InterruptedException
+    private static void read(final String[] args) throws InterruptedException
     {
-        parent.watch();
         final long lastId = Long.parseLong(args[4]);
         try (FrameTimes times = FrameTimes.open(Path.of(args[1]));
             EchoWaiting waiting = new EchoWaiting(Sleeper.ofAgent(Path.of(args[0])));
@@ -68,7 +63,7 @@ public final class RecordingReader implements ControlledFragmentHandler
                 .subscriberErrorHandler(RethrowingErrorHandler.INSTANCE)
                 .availableImageHandler(EchoWaiting.listener(waiting))))
         {
-            LoadProcess.say(LoadProcess.READY, System.out);
+            System.out.println(ChildMain.READY);
             Until.holds(LOOK_MS, times::hasBegun);
             try (PersistentSubscription messages = PersistentSubscription.create(new PersistentSubscription.Context()
                 .aeron(aeron)
@@ -83,7 +78,7 @@ public final class RecordingReader implements ControlledFragmentHandler
                 final RecordingReader reader =
                     new RecordingReader(times, aeron.countersReader(), Integer.parseInt(args[3]), lastId);
                 reader.follow(messages, waiting);
-                LoadProcess.say(TOOK + " " + (System.nanoTime() - reader.firstNs), System.out);
+                System.out.println(ChildMain.DONE + (System.nanoTime() - reader.firstNs));
             }
         }
     }

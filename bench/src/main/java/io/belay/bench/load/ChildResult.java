@@ -4,16 +4,13 @@ import java.util.List;
 import java.util.Map;
 
 import io.belay.bench.result.BenchFile;
-import io.belay.bench.result.Measurement;
 
 /**
- * What a process that loaded one system found.
+ * What a process that loaded one system knows at its end.
  *
- * @param settings     of the system, as it was run, for people who want to know.
- * @param measurements one a plan with a window.
- * @param figures      that are not times of requests.
+ * @param settings of the system, as it was run, for people who want to know.
+ * @param figures  that are not times of requests.
  */
-public record ChildResult(
-    Map<String, String> settings, List<Measurement> measurements, List<BenchFile.Figure> figures)
+public record ChildResult(Map<String, String> settings, List<BenchFile.Figure> figures)
 {
 }

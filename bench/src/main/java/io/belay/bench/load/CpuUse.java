@@ -12,8 +12,8 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * How much of the machine others took between two moments: other processes than the named ones, this one with all that
- * it started, and the kernel's own threads; and the hypervisor. Linux only; elsewhere nothing is known.
+ * How much of the machine others took between two moments: the hypervisor, and processes that are neither the kernel's nor
+ * of this run. Systems that rest meanwhile are of the run. Linux only; elsewhere nothing is known.
  */
 final class CpuUse
 {
@@ -35,11 +35,12 @@ final class CpuUse
     }
 
     /** What was counted since the machine's start; all 0 when it is not known. */
-    private record Ticks(long total, long busy, long own, long load)
+    private record Ticks(long total, long busy, long run, long own, long load)
     {
     }
 
     private final Set<Long> own = new TreeSet<>();
+    private final Set<Long> run = new TreeSet<>();
     private final Path proc;
     private Ticks before;
 
@@ -58,6 +59,8 @@ final class CpuUse
     void begin()
     {
         ProcessHandle.current().descendants().forEach((process) -> own.add(process.pid()));
+        run.addAll(own);
+        ProcessHandle.current().parent().stream().flatMap(ProcessHandle::descendants).forEach((each) -> run.add(each.pid()));
         before = read();
     }
 
@@ -74,7 +77,7 @@ final class CpuUse
         final int cores = Runtime.getRuntime().availableProcessors();
 
         return new Shares(
-            Math.max(0, (now.busy - before.busy) - (now.own - before.own)) / ticks,
+            Math.max(0, (now.busy - before.busy) - (now.run - before.run)) / ticks,
             cores * (now.own - before.own) / ticks,
             cores * (now.load - before.load) / ticks);
     }
@@ -85,30 +88,33 @@ final class CpuUse
         {
             final long[] all = Stream.of(Files.readAllLines(proc.resolve("stat")).get(0).split(" +", -1))
                 .skip(1).limit(8).mapToLong(Long::parseLong).toArray();
+            long runTicks = 0;
             long ownTicks = 0;
             for (final Path process : processes)
             {
-                ownTicks += ticksIfOwn(process);
+                final long ticks = ticksIfIn(run, process);
+                runTicks += ticks;
+                ownTicks += 0 == ticks ? 0 : ticksIfIn(own, process);
             }
 
             // Interrupts are counted to whoever they interrupt; what is idle or waits for a disk is not busy.
-            return new Ticks(LongStream.of(all).sum(), all[0] + all[1] + all[2] + all[7], ownTicks,
-                ticksIfOwn(proc.resolve(Long.toString(ProcessHandle.current().pid()))));
+            return new Ticks(LongStream.of(all).sum(), all[0] + all[1] + all[2] + all[7], runTicks, ownTicks,
+                ticksIfIn(own, proc.resolve(Long.toString(ProcessHandle.current().pid()))));
         }
         catch (final IOException | RuntimeException ex)
         {
-            return new Ticks(0, 0, 0, 0);
+            return new Ticks(0, 0, 0, 0, 0);
         }
     }
 
-    private long ticksIfOwn(final Path process)
+    private static long ticksIfIn(final Set<Long> pids, final Path process)
     {
         try
         {
             final String line = Files.readString(process.resolve("stat"), StandardCharsets.ISO_8859_1);
             final String[] words = line.substring(line.lastIndexOf(')') + 2).split(" ", -1);
             final boolean isOwn = KERNEL_THREADS == Long.parseLong(words[PARENT]) ||
-                own.contains(Long.parseLong(process.getFileName().toString()));
+                pids.contains(Long.parseLong(process.getFileName().toString()));
 
             return isOwn ? Long.parseLong(words[USER_TICKS]) + Long.parseLong(words[SYSTEM_TICKS]) : 0;
         }

@@ -140,6 +140,12 @@ public record LoadPlan(
         return new LoadPlan(kind, inFlight, rate, burst, orders, speed, bytes, count, warmupNs, windowNs);
     }
 
+    /** How long it takes, with its warm-up. */
+    public long lengthNs()
+    {
+        return warmupNs + windowNs;
+    }
+
     /**
      * @return the load in a few words.
      */

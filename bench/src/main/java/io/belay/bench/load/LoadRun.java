@@ -201,7 +201,7 @@ public final class LoadRun implements AnswerListener
             return 0;
         }
 
-        final long endNs = plan.warmupNs() + plan.windowNs();
+        final long endNs = plan.lengthNs();
         long next = sent - firstId;
         while (due.dueNs(next) < endNs && next - (sent - firstId) < Integer.MAX_VALUE)
         {
@@ -220,7 +220,7 @@ public final class LoadRun implements AnswerListener
         }
 
         final long giveUpNs = clock.nanoTime() + DRAIN_NS_MAX;
-        final long endNs = plan.warmupNs() + plan.windowNs();
+        final long endNs = plan.lengthNs();
         while (due.dueNs(sent - firstId) < endNs)
         {
             final boolean isSent = sent - ended < plan.inFlight() && send(startNs + due.dueNs(sent - firstId));

@@ -2,6 +2,7 @@ package io.belay.bench.process;
 
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.PrintWriter;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -31,8 +32,9 @@ public final class ChildProcess implements AutoCloseable
     /** They name a node of this machine, and win over the files of a run. */
     private static final Set<String> SAVED_DEFAULTS = Set.of("BELAY_AERON_DIR", "BELAY_DIR", "BELAY_NODE");
 
-    private static final String END = "\0";
+    static final String END = "\0";
     private static final int LAST_LINES = 5;
+    private static final int LAST_LINE_LENGTH_MAX = 1000;
 
     private final String name;
     private final Process process;
@@ -159,7 +161,7 @@ public final class ChildProcess implements AutoCloseable
     {
         synchronized (lastLines)
         {
-            lastLines.add(line);
+            lastLines.add(line.substring(0, Math.min(line.length(), LAST_LINE_LENGTH_MAX)));
             if (lastLines.size() > LAST_LINES)
             {
                 lastLines.remove();
@@ -211,21 +213,10 @@ public final class ChildProcess implements AutoCloseable
         }
     }
 
-    /**
-     * @param line that it hears, if it has a {@link ParentGuard}.
-     * @throws LoadException when it does not listen any more.
-     */
+    /** Says a line, which a process with a {@link ParentGuard} hears. One that has ended does not, as {@link #await} tells. */
     public void tell(final String line)
     {
-        try
-        {
-            process.getOutputStream().write((line + '\n').getBytes(StandardCharsets.UTF_8));
-            process.getOutputStream().flush();
-        }
-        catch (final IOException ex)
-        {
-            throw new LoadException(name + " does not listen any more" + saidLast(), ex);
-        }
+        new PrintWriter(process.getOutputStream(), true, StandardCharsets.UTF_8).println(line);
     }
 
     private String saidLast()
@@ -315,18 +306,6 @@ public final class ChildProcess implements AutoCloseable
         {
             return String.join(System.lineSeparator(), lastLines);
         }
-    }
-
-    /**
-     * @return why it has not done what it was asked for: in its own words, or how it ended.
-     */
-    public String failure()
-    {
-        final String words = lastWords();
-        final int reason = words.indexOf(FAILED);
-
-        return reason >= 0 ? words.substring(reason + FAILED.length()).lines().findFirst().orElse("") :
-            isAlive() ? "it did not end in time" : "it ended with exit code " + exitCode();
     }
 
     /** Tells it to end; {@link #close()} makes sure. */

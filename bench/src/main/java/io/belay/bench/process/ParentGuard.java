@@ -1,9 +1,18 @@
 package io.belay.bench.process;
 
 import java.io.BufferedReader;
-import java.io.IOException;
 import java.io.InputStreamReader;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+
+import org.agrona.IoUtil;
 
 /**
  * Ends this process when the one that started it has ended, {@code kill -9} included: standard input is a pipe from
@@ -13,78 +22,49 @@ public final class ParentGuard
 {
     private static final int EXIT_ORPHANED = 143;
     private static final long EXIT_TIMEOUT_MS = 5_000;
+    private static final int DELETE_ATTEMPTS = 100;
 
-    private final BufferedReader input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
-    private final Runnable lastAct;
-
-    /** With nothing to do before the end. */
-    public ParentGuard()
-    {
-        this(() -> {});
-    }
-
-    ParentGuard(final Runnable lastAct)
-    {
-        this.lastAct = lastAct;
-    }
+    private final BlockingQueue<String> lines = new LinkedBlockingQueue<>();
 
     /**
-     * Waits for the parent to say something; ends this process when there is no parent any more.
+     * Watches from now on, on a thread of its own.
      *
-     * @return a line.
+     * @param directories that nobody else would delete when the parent has died.
      */
-    public String line()
+    public ParentGuard(final List<Path> directories)
     {
-        String line = null;
-        try
-        {
-            line = input.readLine();
-        }
-        catch (final IOException ignore)
-        {
-            // No parent any more, in other words.
-        }
-
-        if (null == line)
-        {
-            end();
-        }
-
-        return line;
-    }
-
-    /**
-     * Watches from now on, on a thread of its own. What the parent says after that is not heard.
-     */
-    public void watch()
-    {
-        final Thread thread = new Thread(
-            () ->
-            {
-                while (true)
-                {
-                    line();
-                }
-            },
-            "parent-guard");
+        final Thread thread = new Thread(() -> watch(directories), "parent-guard");
         thread.setDaemon(true);
         thread.start();
     }
 
-    private void end()
+    /** The next line that the parent says; null when none has come in time. */
+    String line(final long timeoutMs) throws InterruptedException
     {
-        lastAct.run();
-        final Thread exit = new Thread(() -> System.exit(EXIT_ORPHANED), "orphan-exit");
-        exit.start();
+        return lines.poll(timeoutMs, TimeUnit.MILLISECONDS);
+    }
+
+    private void watch(final List<Path> directories)
+    {
         try
         {
-            exit.join(EXIT_TIMEOUT_MS);
+            new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)).lines().forEach(lines::add);
         }
-        catch (final InterruptedException ex)
+        catch (final UncheckedIOException ignore)
         {
-            Thread.currentThread().interrupt();
+            // No parent any more, in other words.
         }
 
-        Runtime.getRuntime().halt(EXIT_ORPHANED);
+        for (final Path directory : directories)
+        {
+            for (int i = 0; i < DELETE_ATTEMPTS && Files.exists(directory); i++) // This process may still make files there.
+            {
+                IoUtil.delete(directory.toFile(), true);
+            }
+        }
+
+        CompletableFuture.delayedExecutor(EXIT_TIMEOUT_MS, TimeUnit.MILLISECONDS)
+            .execute(() -> Runtime.getRuntime().halt(EXIT_ORPHANED));
+        System.exit(EXIT_ORPHANED);
     }
 }

@@ -97,6 +97,12 @@ public final class RunDirectories
         return shared.resolve("aeron");
     }
 
+    /** Where a system that Belay is compared with keeps its files. */
+    public Path data()
+    {
+        return out.resolve("data");
+    }
+
     /**
      * @param name of a node.
      * @return its directory.

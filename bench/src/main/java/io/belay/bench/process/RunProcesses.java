@@ -4,10 +4,15 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 
+import io.belay.bench.load.ChildSpec;
+import io.belay.bench.load.LoadException;
+import io.belay.bench.result.BenchJson;
 import io.belay.driver.DriverProfile;
 import io.belay.node.cli.ExitCodes;
+import org.agrona.IoUtil;
 
 /**
  * The processes of one run. They end when this is closed, and also when this process dies of anything.
@@ -44,30 +49,15 @@ public final class RunProcesses implements AutoCloseable
      */
     public ChildProcess startDriver(final String profile) throws RunException
     {
-        // The driver outlives the others, so it deletes what they share when nobody else can.
-        return start(
-            "driver",
-            List.of("--delete", directories.shared().toString()),
-            driverArguments(profile, directories.aeron()),
-            "READY driver",
-            IGNORE);
-    }
-
-    /**
-     * @param profile   of a driver.
-     * @param directory that it makes.
-     * @return how it is started.
-     */
-    public static List<String> driverArguments(final String profile, final Path directory)
-    {
         final List<String> arguments =
-            new ArrayList<>(List.of("driver", "--profile", profile, "--dir", directory.toString()));
+            new ArrayList<>(List.of("driver", "--profile", profile, "--dir", directories.aeron().toString()));
         if (!DriverProfile.of(profile).isLenient())
         {
             arguments.add("--force");
         }
 
-        return arguments;
+        // The driver outlives the others, so it deletes what they share when nobody else can.
+        return start("driver", List.of("--delete", directories.shared().toString()), arguments, "READY driver", IGNORE);
     }
 
     /**
@@ -113,17 +103,7 @@ public final class RunProcesses implements AutoCloseable
         return startOther(name, java.with(arguments), readyPrefix, listener);
     }
 
-    /**
-     * Starts any program, which must end when its standard input does.
-     *
-     * @param name        of the process, for people.
-     * @param command     to run.
-     * @param readyPrefix what the line begins with that says that it runs.
-     * @param listener    of each line that it prints, on a thread of its own.
-     * @return the process.
-     * @throws RunException when it cannot be started.
-     */
-    public synchronized ChildProcess startOther(
+    private synchronized ChildProcess startOther(
         final String name, final List<String> command, final String readyPrefix, final Consumer<String> listener)
         throws RunException
     {
@@ -144,6 +124,49 @@ public final class RunProcesses implements AutoCloseable
         {
             throw new RunException(ExitCodes.PRECONDITION, "cannot start " + name + ": " + ex.getMessage(), ex);
         }
+    }
+
+    /** What a process is told that loads a system of this run. */
+    public synchronized ChildSpec spec(
+        final String system, final int round, final String idle, final int bytes, final Map<String, String> options)
+    {
+        IoUtil.ensureDirectoryExists(directories.data().toFile(), "data");
+
+        return new ChildSpec(system, round, idle, bytes, directories.data().toString(), directories.shared().toString(),
+            options, children.stream().filter(ChildProcess::isAlive).map(ChildProcess::pid).toList());
+    }
+
+    /** Starts a {@link ChildMain}, with an object as its argument. */
+    public ChildProcess talk(final String name, final List<String> command, final Object argument) throws RunException
+    {
+        final List<String> whole = new ArrayList<>(command);
+        whole.add(BenchJson.line(argument));
+
+        return startOther(name, whole, ChildProcess.END, null);
+    }
+
+    /** As {@link ChildProcess#await}, for a process whose failure ends the run. */
+    public String hear(final ChildProcess child, final String prefix, final long timeoutNs) throws RunException
+    {
+        try
+        {
+            return child.await(prefix, timeoutNs);
+        }
+        catch (final LoadException ex)
+        {
+            throw new RunException(
+                ExitCodes.NOT_DURABLE, ex.getMessage() + "; all that it said is in " + directories.log(child.name()), ex);
+        }
+    }
+
+    /** Waits until a {@link ChildMain} has ended, and answers what it has found. */
+    public <T> T result(final ChildProcess child, final Class<T> type, final long timeoutNs)
+        throws RunException, InterruptedException
+    {
+        final String line = hear(child, ChildMain.DONE, timeoutNs);
+        awaitDone(child, READY_TIMEOUT_MS);
+
+        return BenchJson.ofLine(line, type);
     }
 
     /**

@@ -58,7 +58,7 @@ record Merge(BenchFile file, List<String> remarks)
                         " holds a measurement that another file holds too: " +
                         each.system() + ", " + each.load().text() + ", of " + each.startedAt());
                 }
-                measurements.add(each.as(each.system(), each.round() + rounds));
+                measurements.add(each.inRound(each.round() + rounds));
             }
             for (final Figure each : file.figures())
             {

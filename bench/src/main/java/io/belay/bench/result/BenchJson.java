@@ -55,9 +55,26 @@ public final class BenchJson
      */
     public static String text(final Object value)
     {
-        return NOT_ASCII.matcher(PLAIN.toJson(value)).replaceAll(
+        return ascii(PLAIN.toJson(value)) + "\n";
+    }
+
+    /** A value, or null, as one process tells it another: in one line of ASCII. */
+    public static String line(final Object value)
+    {
+        return ascii(GSON.toJson(value)).replaceAll("\n *", "");
+    }
+
+    /** What a {@link #line} was made of. */
+    public static <T> T ofLine(final String line, final Class<T> type)
+    {
+        return GSON.fromJson(line, type);
+    }
+
+    private static String ascii(final String json)
+    {
+        return NOT_ASCII.matcher(json).replaceAll(
             (found) -> found.group().chars().mapToObj((each) -> String.format(Locale.ROOT, "\\\\u%04x", each))
-                .collect(Collectors.joining())) + "\n";
+                .collect(Collectors.joining()));
     }
 
     /**
@@ -73,31 +90,6 @@ public final class BenchJson
             GSON.toJson(value, writer);
             writer.flush();
         });
-    }
-
-    /**
-     * @param file to read.
-     * @param type of what it holds.
-     * @param <T>  the same.
-     * @return what it holds.
-     * @throws IOException when it cannot be read, or does not hold that.
-     */
-    public static <T> T read(final Path file, final Class<T> type) throws IOException
-    {
-        try (Reader reader = Files.newBufferedReader(file, StandardCharsets.UTF_8))
-        {
-            final T value = GSON.fromJson(reader, type);
-            if (null == value)
-            {
-                throw new IOException(file + " is empty");
-            }
-
-            return value;
-        }
-        catch (final JsonParseException ex)
-        {
-            throw new IOException(file + " is damaged or no " + type.getSimpleName() + ": " + ex.getMessage(), ex);
-        }
     }
 
     /**

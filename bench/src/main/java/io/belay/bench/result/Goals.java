@@ -23,6 +23,9 @@ public final class Goals
     /** Systems and figures of Aeron Cluster have names that begin so. */
     public static final String CLUSTER_PREFIX = "aeron-cluster-";
 
+    /** So many markets, or more, have nodes whose idle time is measured. */
+    public static final int MANY_MARKETS = 1000;
+
     private static final String BELAY = "belay";
     private static final String PAIR = "nio-pair";
     private static final String CLUSTER = CLUSTER_PREFIX + 1;

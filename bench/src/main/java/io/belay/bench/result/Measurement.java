@@ -62,22 +62,18 @@ public record Measurement(
      */
     public Measurement markedDisturbed(final boolean isDisturbed)
     {
-        return as(system, round, isDisturbed);
+        return as(round, isDisturbed);
     }
 
-    /**
-     * @param name   of the system in place of the present one.
-     * @param number of the round in place of the present one.
-     * @return the same measurement under that name, in that round.
-     */
-    public Measurement as(final String name, final int number)
+    /** The same measurement in another round. */
+    public Measurement inRound(final int number)
     {
-        return as(name, number, disturbed);
+        return as(number, disturbed);
     }
 
-    private Measurement as(final String name, final int number, final boolean isDisturbed)
+    private Measurement as(final int number, final boolean isDisturbed)
     {
-        return new Measurement(name, load, number, startedAt, windowNs, count, failed, rate, valid, invalidReason,
+        return new Measurement(system, load, number, startedAt, windowNs, count, failed, rate, valid, invalidReason,
             isDisturbed, foreignCpu, cpu, loadCpu, p50Ns, p90Ns, p99Ns, p999Ns, maxNs, histogram, intervals, stages,
             hiccups);
     }

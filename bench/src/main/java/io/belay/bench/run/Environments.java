@@ -11,7 +11,7 @@ import java.util.StringTokenizer;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-import io.belay.bench.floor.AeronRoundTrip;
+import io.belay.bench.floor.FloorMain;
 import io.belay.bench.result.Environment;
 
 /**
@@ -46,7 +46,7 @@ public final class Environments
             disk(directory),
             profile,
             gitRevision(),
-            AeronRoundTrip.aeronVersion());
+            FloorMain.aeronVersion());
     }
 
     private static long memoryBytes()

@@ -1,15 +1,18 @@
 package io.belay.bench.run;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 
-import io.belay.bench.load.ChildResult;
 import io.belay.bench.load.LoadPlan;
+import io.belay.bench.process.LoadedSystem;
+import io.belay.bench.process.RunException;
 import io.belay.bench.result.BenchFile;
 import io.belay.bench.result.BenchFile.Figure;
 import io.belay.bench.result.Goal;
@@ -59,10 +62,14 @@ public final class Findings
         settings.put(system, how);
     }
 
-    public void add(final ChildResult result)
+    /** Runs loads one after the other, and adds what they have measured. */
+    public void measure(final LoadedSystem system, final List<LoadPlan> plans)
+        throws RunException, IOException, InterruptedException
     {
-        result.measurements().forEach(this::add);
-        figures.addAll(result.figures());
+        for (final LoadPlan plan : plans)
+        {
+            Optional.ofNullable(system.run(plan)).ifPresent(this::add);
+        }
     }
 
     public void add(final Measurement measurement)

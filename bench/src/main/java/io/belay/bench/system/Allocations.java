@@ -18,14 +18,13 @@ import io.belay.node.NodeStatus;
  * What the threads of two nodes allocate during a load, for each append. The nodes tell, ten times a second. What comes
  * before and after the load, such as a client's coming and going, is no part of it, nor is the change to another file. What
  * grows once, such as room for more appends in flight, is seen in one look of many: the median is what goes on.
- * Of one thread, but for {@link #begin()}.
  */
 final class Allocations
 {
     private final int round;
     private final Path owner;
     private final Path standby;
-    private volatile boolean hasBegun;
+    private boolean isMeasured;
     private Seen last;
     private boolean hasRolled;
     private final List<Seen> stretches = new ArrayList<>();
@@ -42,16 +41,17 @@ final class Allocations
         this.standby = standby;
     }
 
-    /** The warm-up is over. Any thread. */
-    void begin()
+    /** A load begins, which may be a warm-up. */
+    void begin(final boolean isCounted)
     {
-        hasBegun = true;
+        isMeasured = isCounted;
+        last = null;
     }
 
     /** Counts what came since the last look; what a new file took may be told in the stretch behind it. */
     void look() throws IOException
     {
-        if (!hasBegun)
+        if (!isMeasured)
         {
             return;
         }

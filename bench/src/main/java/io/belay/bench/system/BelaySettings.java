@@ -36,6 +36,7 @@ public record BelaySettings(String profile, String clientIdle, int markets, List
     {
         final Map<String, String> map = new TreeMap<>();
         map.put("profile", profile);
+        map.put("markets", Integer.toString(markets));
         map.put("client idle strategy", clientIdle);
         for (final String line : nodeLines)
         {

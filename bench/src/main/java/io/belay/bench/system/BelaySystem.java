@@ -1,28 +1,30 @@
 package io.belay.bench.system;
 
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.ToIntFunction;
 import java.util.stream.IntStream;
 
 import io.belay.bench.fanout.ReadResult;
 import io.belay.bench.fanout.Readers;
 import io.belay.bench.load.ChildResult;
-import io.belay.bench.load.ChildSpec;
 import io.belay.bench.load.LoadPlan;
-import io.belay.bench.load.LoadProcess;
 import io.belay.bench.process.ChildProcess;
+import io.belay.bench.process.JavaCommand;
+import io.belay.bench.process.LoadedSystem;
+import io.belay.bench.process.Loader;
 import io.belay.bench.process.NodeFile;
 import io.belay.bench.process.RunDirectories;
 import io.belay.bench.process.RunException;
 import io.belay.bench.process.RunProcesses;
 import io.belay.bench.result.BenchFile;
-import io.belay.bench.result.BenchJson;
+import io.belay.bench.result.Goals;
+import io.belay.bench.result.Measurement;
 import io.belay.node.NodeStatus;
 import io.belay.node.cli.ExitCodes;
 
@@ -34,7 +36,7 @@ public final class BelaySystem
     /** Many, for each of 16 readers costs the owner a connection when it first wakes it, at any time. */
     private static final int LOOKS_A_WINDOW = 20;
     /** A look takes milliseconds of the processors that are measured. */
-    private static final long LOOK_INTERVAL_MS_MIN = 100;
+    private static final long LOOK_INTERVAL_NS_MIN = 100_000_000;
 
     private final Site site;
     private final RunProcesses processes;
@@ -59,73 +61,79 @@ public final class BelaySystem
         standby = site.node(NodeFile.STANDBY);
     }
 
-    /** Loads it from a process of its own, to the end; the results have the name and the round. */
-    public ChildResult load(final String name, final int round, final List<LoadPlan> plans)
-        throws RunException, IOException, InterruptedException
-    {
-        return load(name, round, plans, null);
-    }
-
     /**
-     * Loads it as {@link #load(String, int, List)} does, beside readers. They begin with the plan that is measured.
+     * Starts a process that loads it.
      *
      * @param name    of the system in the results.
      * @param round   of the run, from 1.
-     * @param plans   of the load.
-     * @param readers that begin then, and hear when frames were committed; null for none.
-     * @return what was found.
-     * @throws RunException         when a process ends that must not.
-     * @throws IOException          when a file cannot be written or read.
-     * @throws InterruptedException when this thread is told to stop.
+     * @param plans   that it will be given.
+     * @param readers that begin with the plan that is measured, and hear when frames were committed; null for none.
      */
-    public ChildResult load(final String name, final int round, final List<LoadPlan> plans, final Readers readers)
-        throws RunException, IOException, InterruptedException
+    public LoadedSystem load(final String name, final int round, final List<LoadPlan> plans, final Readers readers)
+        throws RunException
     {
-        final Path out = directories.out().resolve("load-result.json");
-        final Path file = directories.out().resolve("load.json");
-        final Map<String, String> options = new TreeMap<>(settings.describe());
-        options.put(BelayTarget.OPTION_AERON_DIRECTORY, directories.aeron().toString());
-        options.put(BelayTarget.OPTION_NODE, NodeFile.OWNER);
+        final Map<String, String> options = new TreeMap<>();
         options.put(BelayTarget.OPTION_MARKETS, Integer.toString(settings.markets()));
-        final List<Long> pids = new ArrayList<>(List.of(driver.pid(), owner.pid(), standby.pid()));
+        options.put(BelayTarget.OPTION_IN_FLIGHT, Integer.toString(most(plans, LoadPlan::inFlight)));
         if (null != readers)
         {
             options.put(BelayTarget.OPTION_COMMITTED, readers.committedFile().toString());
             options.put(BelayTarget.OPTION_READ, readers.readFile().toString());
-            pids.add(readers.pid());
         }
 
-        BenchJson.write(
-            new ChildSpec(name, round, settings.clientIdle(), options, plans, pids, out.toString()), file);
-        final Allocations allocations = new Allocations(
-            round, directories.node(NodeFile.OWNER), directories.node(NodeFile.STANDBY));
-        final ChildProcess child = processes.start(
-            "load", List.of("bench-load", file.toString()), LoadProcess.READY, (line) ->
+        return new WatchedLoad(
+            new Loader(processes, "load", JavaCommand.ofThisProcess().running(BelayTarget.class, List.of()),
+                processes.spec(name, round, settings.clientIdle(), most(plans, LoadPlan::bytes), options)),
+            round);
+    }
+
+    private static int most(final List<LoadPlan> plans, final ToIntFunction<LoadPlan> value)
+    {
+        return plans.stream().mapToInt(value).max().orElse(1);
+    }
+
+    /** While a load runs, sees that the nodes live and what they allocate. */
+    private final class WatchedLoad implements LoadedSystem
+    {
+        private final Loader loader;
+        private final int round;
+        private final Allocations allocations;
+
+        WatchedLoad(final Loader loader, final int round)
+        {
+            this.loader = loader;
+            this.round = round;
+            allocations = new Allocations(round, directories.node(NodeFile.OWNER), directories.node(NodeFile.STANDBY));
+        }
+
+        @Override
+        public Measurement run(final LoadPlan plan) throws RunException, IOException, InterruptedException
+        {
+            final long lookNs = Math.max(LOOK_INTERVAL_NS_MIN, plan.windowNs() / LOOKS_A_WINDOW);
+            loader.begin(plan);
+            allocations.begin(plan.windowNs() > 0);
+            for (final long startNs = System.nanoTime(); System.nanoTime() - startNs + lookNs <= plan.lengthNs(); )
             {
-                if (line.startsWith(LoadProcess.PLAN))
-                {
-                    allocations.begin(); // The first plan only warms up.
-                }
-            });
-        final long lookMs = Math.max(
-            LOOK_INTERVAL_MS_MIN, TimeUnit.NANOSECONDS.toMillis(plans.get(plans.size() - 1).windowNs()) / LOOKS_A_WINDOW);
-        while (!child.awaitEnd(lookMs))
-        {
-            processes.requireAlive(driver, owner, standby);
-            allocations.look();
+                TimeUnit.NANOSECONDS.sleep(lookNs);
+                processes.requireAlive(driver, owner, standby);
+                allocations.look();
+            }
+
+            return loader.await(plan);
         }
 
-        if (0 != child.exitCode())
+        @Override
+        public ChildResult end() throws RunException, InterruptedException
         {
-            processes.requireAlive(driver, owner, standby);
-            throw processes.ended(child);
+            final List<BenchFile.Figure> figures = new ArrayList<>(loader.end().figures());
+            figures.addAll(allocations.figures());
+            if (settings.markets() >= Goals.MANY_MARKETS)
+            {
+                figures.addAll(IdleNodes.measure(round, List.of(owner.pid(), standby.pid())));
+            }
+
+            return new ChildResult(settings.describe(), figures);
         }
-
-        final ChildResult result = BenchJson.read(out, ChildResult.class);
-        final List<BenchFile.Figure> figures = new ArrayList<>(result.figures());
-        figures.addAll(allocations.figures());
-
-        return new ChildResult(result.settings(), result.measurements(), figures);
     }
 
     /**
@@ -134,11 +142,8 @@ public final class BelaySystem
      * @param live    how many take each frame as soon as it is committed.
      * @param stopped how many more take some frames, and then poll no more.
      * @return the readers; closed by the caller.
-     * @throws RunException         when they do not come up.
-     * @throws IOException          when a file cannot be written.
-     * @throws InterruptedException when this thread is told to stop.
      */
-    public Readers follow(final int live, final int stopped) throws RunException, IOException, InterruptedException
+    public Readers follow(final int live, final int stopped) throws RunException
     {
         return new Readers(processes, directories, marketName(0), live, stopped, 0);
     }
@@ -169,15 +174,6 @@ public final class BelaySystem
 
             return result.frames() * 1e9 / result.timeNs();
         }
-    }
-
-    /**
-     * @return what its nodes take while nobody appends, over a few seconds.
-     * @throws InterruptedException when this thread is told to stop.
-     */
-    public IdleNodes idle() throws InterruptedException
-    {
-        return IdleNodes.measure(List.of(owner.pid(), standby.pid()));
     }
 
     static String marketName(final int index)

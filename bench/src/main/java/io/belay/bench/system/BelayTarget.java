@@ -3,10 +3,8 @@ package io.belay.bench.system;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 
 import io.belay.bench.fanout.FrameTimes;
-import io.belay.bench.floor.Options;
 import io.belay.bench.latency.StageTimes;
 import io.belay.bench.load.AllocationMeter;
 import io.belay.bench.load.AnswerListener;
@@ -15,6 +13,7 @@ import io.belay.bench.load.Idles;
 import io.belay.bench.load.LoadException;
 import io.belay.bench.load.LoadPlan;
 import io.belay.bench.load.Target;
+import io.belay.bench.process.LoadProcess;
 import io.belay.bench.process.NodeFile;
 import io.belay.bench.result.BenchFile;
 import io.belay.bench.result.StageFigures;
@@ -30,11 +29,11 @@ import org.agrona.concurrent.UnsafeBuffer;
 /**
  * Belay's client: a request is an append, its answer a DURABLE outcome. Anything else is a failure.
  */
-final class BelayTarget implements Target, OutcomeHandler
+public final class BelayTarget implements Target, OutcomeHandler
 {
-    static final String OPTION_AERON_DIRECTORY = "aeronDirectory";
-    static final String OPTION_NODE = "node";
     static final String OPTION_MARKETS = "markets";
+    /** The client keeps at most so many in flight. */
+    static final String OPTION_IN_FLIGHT = "inFlight";
     /** File for the times at which the owner committed the frames of a window. */
     static final String OPTION_COMMITTED = "committedTimes";
     /** File of the readers, who connect before a measured load: at the rate of a warm-up they would fall behind. */
@@ -47,7 +46,6 @@ final class BelayTarget implements Target, OutcomeHandler
     private final AnswerListener answers;
     private final StageTimes stages = new StageTimes();
     private final UnsafeBuffer payload;
-    private final Map<String, String> settings;
     private final int round;
     private final BelayClient client;
     private final Market[] markets;
@@ -62,44 +60,32 @@ final class BelayTarget implements Target, OutcomeHandler
     private int bytes;
     private int marketCount;
 
-    BelayTarget(final ChildSpec spec, final AnswerListener answers)
+    private BelayTarget(final ChildSpec spec, final AnswerListener answers)
     {
         this.answers = answers;
         this.round = spec.round();
-        payload = new UnsafeBuffer(new byte[spec.plans().stream().mapToInt(LoadPlan::bytes).max().orElse(1)]);
-        settings = Map.copyOf(spec.options());
-        final Options options = new Options(settings);
+        payload = new UnsafeBuffer(new byte[spec.bytes()]);
         final BelayClient.Context context = new BelayClient.Context()
-            .aeronDirectoryName(options.path(OPTION_AERON_DIRECTORY).toString())
-            .node(options.text(OPTION_NODE, NodeFile.OWNER))
+            .aeronDirectoryName(spec.aeron().toString())
+            .node(NodeFile.OWNER)
             .clientName("belay-bench")
-            .window(window(spec))
+            .window(Math.min(WINDOW_MAX, BitUtil.findNextPositivePowerOfTwo((int)spec.number(OPTION_IN_FLIGHT, 1))))
             .outcomeTimeoutNs(LIVE_TIMEOUT_NS)
             .connectTimeoutNs(LIVE_TIMEOUT_NS)
             .outcomeHandler(this);
         final IdleStrategy idle = Idles.of(spec.idle());
         client = BelayClient.connect(null == idle ? context : context.idleStrategy(idle));
-        markets = new Market[(int)options.number(OPTION_MARKETS, 1, 1, Integer.MAX_VALUE)];
-        final String file = options.text(OPTION_COMMITTED, "");
-        committed = file.isEmpty() ? null : FrameTimes.open(Path.of(file));
-        read = file.isEmpty() ? null : FrameTimes.open(options.path(OPTION_READ));
-        try
-        {
-            goLive();
-        }
-        catch (final RuntimeException ex)
-        {
-            client.close();
-            throw ex;
-        }
+        markets = new Market[(int)spec.number(OPTION_MARKETS, 1)];
+        final boolean isRead = spec.options().containsKey(OPTION_READ);
+        committed = isRead ? FrameTimes.open(Path.of(spec.options().get(OPTION_COMMITTED))) : null;
+        read = isRead ? FrameTimes.open(Path.of(spec.options().get(OPTION_READ))) : null;
+        goLive();
     }
 
-    /** The client keeps at most so many in flight as a plan asks for: an open loop as many as the node takes. */
-    private static int window(final ChildSpec spec)
+    /** The process that loads Belay. */
+    public static void main(final String[] args) throws InterruptedException
     {
-        final int most = spec.plans().stream().mapToInt(LoadPlan::inFlight).max().orElse(1);
-
-        return Math.min(WINDOW_MAX, BitUtil.findNextPositivePowerOfTwo(most));
+        LoadProcess.run(args, BelayTarget::new);
     }
 
     private void goLive()
@@ -216,12 +202,6 @@ final class BelayTarget implements Target, OutcomeHandler
     public List<StageFigures> stages()
     {
         return stages.figures(isClosedLoop);
-    }
-
-    @Override
-    public Map<String, String> settings()
-    {
-        return settings;
     }
 
     @Override

@@ -8,21 +8,25 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
+import io.belay.bench.result.BenchFile.Figure;
+import io.belay.bench.result.Goals;
+
 /**
- * What idle nodes take.
- *
- * @param cpu   share of one core, of the node that took most.
- * @param bytes resident in memory, of the node that took most; negative where the kernel does not tell.
+ * What idle nodes take: of each figure the most.
  */
-public record IdleNodes(double cpu, long bytes)
+final class IdleNodes
 {
     private static final long LOOK_MS = 500;
     private static final long SETTLE_MS_MAX = 10_000;
     private static final double QUIET_CPU = 0.1;
     private static final long WINDOW_MS = 3_000;
 
+    private IdleNodes()
+    {
+    }
+
     /** Waits until what was begun has ended, such as the next file and a summary, then looks for some seconds. */
-    static IdleNodes measure(final List<Long> pids) throws InterruptedException
+    static List<Figure> measure(final int round, final List<Long> pids) throws InterruptedException
     {
         int quiet = 0;
         for (long waitedMs = 0; quiet < 3 && waitedMs < SETTLE_MS_MAX; waitedMs += LOOK_MS)
@@ -30,9 +34,10 @@ public record IdleNodes(double cpu, long bytes)
             quiet = cpu(pids, LOOK_MS) < QUIET_CPU ? quiet + 1 : 0;
         }
 
-        final double cpu = cpu(pids, WINDOW_MS);
-
-        return new IdleNodes(cpu, pids.stream().mapToLong(IdleNodes::residentBytes).max().orElse(-1));
+        return List.of(
+            new Figure(Goals.IDLE_CPU, round, cpu(pids, WINDOW_MS), "share", "an idle node, of one core"),
+            new Figure(Goals.IDLE_MEMORY, round, pids.stream().mapToLong(IdleNodes::residentBytes).max().orElse(-1), "B",
+                "an idle node, resident"));
     }
 
     /** Share of a core of the process that takes most, over some time. */

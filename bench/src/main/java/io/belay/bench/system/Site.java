@@ -15,6 +15,7 @@ import io.belay.bench.process.RunDirectories;
 import io.belay.bench.process.RunException;
 import io.belay.bench.process.RunProcesses;
 import io.belay.node.NodeStatus;
+import org.agrona.IoUtil;
 
 /**
  * The media driver and the nodes of one measurement, each a process. All is ended and deleted when this is closed, and also
@@ -123,10 +124,18 @@ public final class Site implements AutoCloseable
         isKept = isWanted;
     }
 
+    /** Closes it, and deletes its logs too. */
+    public void discard()
+    {
+        close();
+        IoUtil.delete(directories.out().toFile(), true);
+    }
+
     private void clean()
     {
         processes.close();
         directories.deleteShared();
+        IoUtil.delete(directories.data().toFile(), true);
         if (!isKept)
         {
             files.keySet().forEach(directories::deleteNode);

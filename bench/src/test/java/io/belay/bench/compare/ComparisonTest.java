@@ -2,7 +2,6 @@ package io.belay.bench.compare;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -13,10 +12,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 
 import io.belay.bench.load.ChildResult;
 import io.belay.bench.load.LoadPlan;
+import io.belay.bench.process.LoadedSystem;
 import io.belay.bench.process.RunException;
 import io.belay.bench.result.HistogramText;
 import io.belay.bench.result.Load;
@@ -28,10 +27,14 @@ import org.junit.jupiter.api.extension.AnnotatedElementContext;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.io.TempDirFactory;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ComparisonTest
 {
-    private static final List<String> NAMES = List.of("a", "b", "c", "d", "e", "f");
+    private static final List<LoadPlan> PLANS = List.of(
+        LoadPlan.closed(64, 256, 10_000_000_000L, 0), LoadPlan.closed(1, 256, 500_000_000, 1_000_000_000),
+        LoadPlan.openWarmup(256, 3_000_000_000L), LoadPlan.open(5000, 256, 500_000_000, 1_000_000_000));
 
     @TempDir(factory = Memory.class)
     private Path directory;
@@ -53,16 +56,36 @@ class ComparisonTest
         }
     }
 
-    private Comparison comparison(final long seed)
+    /** Runs a, b and c, of which b has one of the loads only, and that over many markets. */
+    private Comparison run(final int rounds) throws Exception
     {
-        final List<Contender> contenders = new ArrayList<>();
-        NAMES.forEach((name) -> contenders.add(new Fake(name)));
         found = new Findings("compare", directory, new BenchScreen(new PrintWriter(screen), false));
+        final Comparison comparison = new Comparison(found);
+        comparison.run(List.of(fake("a", PLANS), fake("b", List.of(PLANS.get(1).over(1000))), fake("c", PLANS)), 1, rounds);
 
-        return new Comparison(contenders, found, seed);
+        return comparison;
     }
 
-    private final class Fake implements Contender
+    private Contender fake(final String name, final List<LoadPlan> plans)
+    {
+        return new Contender(name, plans, (site, round) ->
+        {
+            note("start " + name);
+
+            return new Fake(name);
+        });
+    }
+
+    private void note(final String step) throws RunException
+    {
+        order.add(step);
+        if (failing.equals(step))
+        {
+            throw new RunException(6, step + ": no room on the disk");
+        }
+    }
+
+    private final class Fake implements LoadedSystem
     {
         private final String name;
 
@@ -72,90 +95,58 @@ class ComparisonTest
         }
 
         @Override
-        public String name()
+        public Measurement run(final LoadPlan plan) throws RunException
         {
-            return name;
+            note((0 == plan.windowNs() ? "warm" : plan.kind()) + " " + name);
+
+            return 0 == plan.windowNs() ? null : Measurement.of(
+                name, new Load("closed", 1, 0, 1, 256, plan.markets(), ""), 1, "", 1_000_000_000, HistogramText.empty());
         }
 
         @Override
-        public List<LoadPlan> plans()
+        public ChildResult end() throws RunException
         {
-            return List.of(
-                LoadPlan.closed(64, 256, 10_000_000_000L, 0), LoadPlan.closed(1, 256, 500_000_000, 1_000_000_000),
-                LoadPlan.openWarmup(256, 3_000_000_000L), LoadPlan.open(5000, 256, 500_000_000, 1_000_000_000));
-        }
+            note("end " + name);
 
-        @Override
-        public ChildResult run(final int round, final Path own) throws RunException
-        {
-            order.add(round + name);
-            if (failing.equals(round + name))
-            {
-                throw new RunException(6, name + " has no room on the disk");
-            }
-
-            return new ChildResult(
-                Map.of("colour", name),
-                List.of(Measurement.of(
-                    name, new Load("closed", 1, 0, 1, 256, 1, ""), round, "", 1_000_000_000, HistogramText.empty())),
-                List.of());
+            return new ChildResult(Map.of("colour", name), List.of());
         }
     }
 
-    @Test
-    void shouldGoOnWithTheOthersWhenOneFails() throws Exception
+    @ParameterizedTest
+    @CsvSource({"start c, 1, 6", "warm c, 1, 6", "OPEN c, 1, 7", "end c, 2, 10"})
+    void shouldGoOnWithTheOthersWhenOneFailsAndKeepItsLogs(final String step, final int round, final int count) throws Exception
     {
-        failing = "1c";
-        final Comparison comparison = comparison(5);
-        comparison.run(2);
+        failing = step;
 
-        assertEquals(List.of("round 1: c has no room on the disk"), comparison.failures());
-        assertEquals(11, found.measurements().size());
-        assertTrue(screen.toString().contains("c has no room on the disk"), screen.toString());
+        final Comparison comparison = run(2);
+
+        assertEquals(List.of("round " + round + ": " + step + ": no room on the disk"), comparison.failures());
+        assertEquals(count, found.measurements().size());
+        assertTrue(screen.toString().contains("no room on the disk"), screen.toString());
+        assertTrue(Files.exists(comparison.directory("c", 1)));
+        assertFalse(Files.exists(comparison.directory("a", 1)));
     }
 
     @Test
-    void shouldMeasureEachOnceARoundInAnotherOrderEachTime() throws Exception
+    void shouldGiveAllEachLoadInTurnAndReverseTheOrderEachRound() throws Exception
     {
-        comparison(7).run(3);
+        run(2);
 
-        assertEquals(18, order.size());
-        final List<String> first = order.subList(0, 6);
-        assertEquals(Set.of("1a", "1b", "1c", "1d", "1e", "1f"), Set.copyOf(first));
-        assertNotEquals(
-            first.stream().map((each) -> each.substring(1)).toList(),
-            order.subList(6, 12).stream().map((each) -> each.substring(1)).toList());
-    }
-
-    @Test
-    void shouldRepeatTheOrderOfASeed() throws Exception
-    {
-        comparison(9).run(2);
-        final List<String> once = List.copyOf(order);
-        order.clear();
-        comparison(9).run(2);
-
-        assertEquals(once, order);
+        assertEquals("start a, warm a, warm a, start b, start c, warm c, warm c, " +
+            "CLOSED a, CLOSED b, CLOSED c, OPEN a, OPEN c, " +
+            "CLOSED c, CLOSED b, CLOSED a, OPEN c, OPEN a, end a, end b, end c", String.join(", ", order));
+        assertEquals(List.of(1, 1, 1, 1, 1, 2, 2, 2, 2, 2), found.measurements().stream().map(Measurement::round).toList());
+        assertEquals(1000, found.measurements().get(1).load().markets());
     }
 
     @Test
     void shouldNameTheWarmUpAmongTheSettings() throws Exception
     {
-        final Comparison comparison = comparison(1);
-        comparison.run(1);
+        run(1);
 
         assertEquals(
-            Map.of("colour", "b", "warm-up", "10s of 64 in flight, 256 bytes; 3s of open loop, 50,000/s, 256 bytes; " +
+            Map.of("colour", "c", "warm-up", "10s of 64 in flight, 256 bytes; 3s of open loop, 50,000/s, 256 bytes; " +
                 "500ms of each load that counts"),
-            found.file("dev", 1, false, List.of()).settings().get("b"));
-    }
-
-    @Test
-    void shouldLeaveNothingOfAContenderBehind() throws Exception
-    {
-        final Comparison comparison = comparison(1);
-        comparison.run(1);
-
-        assertFalse(Files.exists(directory.resolve("round-1").resolve("b")));
+            found.file("dev", 1, false, List.of()).settings().get("c"));
     }
 }

@@ -4,15 +4,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 
+import io.belay.bench.load.ChildSpec;
 import io.belay.bench.load.InOrder;
 import io.belay.bench.load.LoadException;
+import io.belay.bench.load.Specs;
+import io.belay.driver.BelayDriver;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,6 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(300)
+@SuppressWarnings("try")
 class AeronRoundTripTest
 {
     private static final String TERM_BYTES = Integer.toString(1 << 16);
@@ -31,34 +32,18 @@ class AeronRoundTripTest
     @Test
     void shouldRefuseAMessageThatNeedsMoreThanOneDatagram()
     {
-        final String message = assertThrows(LoadException.class, () -> open(true, 8161).close()).getMessage();
+        final String message = assertThrows(
+            LoadException.class, () -> new AeronRoundTrip(true, spec("yield", "dev", 8161), load).close()).getMessage();
 
         assertTrue(message.contains("8160"), message);
-    }
-
-    @Test
-    void shouldRefuseADriverProfileThatDoesNotExist()
-    {
-        final Options options = new Options(Map.of("profile", "fast"));
-
-        assertThrows(LoadException.class, () -> new AeronRoundTrip(true, options, 256, load).close());
-    }
-
-    @Test
-    void shouldRefuseToSleepForDatagrams()
-    {
-        final Options options = new Options(Map.of("idle", "wait"));
-
-        assertThrows(LoadException.class, () -> new AeronRoundTrip(true, options, 256, load).close());
     }
 
     /** As {@code belay bench fanout} runs it: each side sleeps until the other one wakes it. */
     @Test
     void shouldBringBackEachMessageWhenBothSidesSleep() throws InterruptedException
     {
-        final Options options = new Options(
-            Map.of("memory.dir", directory.toString(), "term.bytes", TERM_BYTES, "idle", "wait", "profile", "frugal"));
-        try (AeronRoundTrip echo = new AeronRoundTrip(false, options, 256, load))
+        final ChildSpec spec = spec("wait", "frugal", 256);
+        try (BelayDriver driver = SpecDriver.launch(spec); AeronRoundTrip echo = new AeronRoundTrip(false, spec, load))
         {
             assertEquals(List.of(), load.run(echo, 1_000, 1));
             assertEquals(List.of(), load.run(echo, 10_000, 64));
@@ -67,28 +52,20 @@ class AeronRoundTripTest
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void shouldBringBackEachMessageOnceAndInOrder(final boolean isUdp) throws IOException, InterruptedException
+    void shouldBringBackEachMessageOnceAndInOrder(final boolean isUdp) throws InterruptedException
     {
-        try (AeronRoundTrip echo = open(isUdp, 256))
+        final ChildSpec spec = spec("yield", "dev", 256);
+        try (BelayDriver driver = SpecDriver.launch(spec); AeronRoundTrip echo = new AeronRoundTrip(isUdp, spec, load))
         {
             assertEquals(List.of(), load.run(echo, 100, 1));
             assertEquals(List.of(), load.run(echo, 10_000, 64));
             // Many times more than the terms hold: both sides are told to wait again and again.
             assertEquals(List.of(), load.run(echo, 20_000, 5_000));
         }
-
-        try (Stream<Path> files = Files.list(directory))
-        {
-            assertEquals(0, files.count(), "the driver's directory is gone");
-        }
     }
 
-    private AeronRoundTrip open(final boolean isUdp, final int messageBytes) throws InterruptedException
+    private ChildSpec spec(final String idle, final String profile, final int messageBytes)
     {
-        return new AeronRoundTrip(
-            isUdp,
-            new Options(Map.of("memory.dir", directory.toString(), "term.bytes", TERM_BYTES, "idle", "yield")),
-            messageBytes,
-            load);
+        return Specs.of(directory, "echo", idle, messageBytes, Map.of("term.bytes", TERM_BYTES, "profile", profile));
     }
 }

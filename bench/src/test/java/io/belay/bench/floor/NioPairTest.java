@@ -11,8 +11,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
+import io.belay.bench.load.ChildSpec;
 import io.belay.bench.load.InOrder;
 import io.belay.bench.load.LoadException;
+import io.belay.bench.load.Specs;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,7 +31,7 @@ class NioPairTest
     @Test
     void shouldSayWhyTheStandbyDoesNotComeUp() throws IOException
     {
-        Files.writeString(directory.resolve("pair-standby.dat"), "in the way");
+        Files.writeString(Files.createDirectory(directory.resolve("data")).resolve("pair-standby.dat"), "in the way");
 
         final String message = assertThrows(LoadException.class, () -> open(256).close()).getMessage();
 
@@ -46,11 +48,9 @@ class NioPairTest
     @Test
     void shouldRefuseFilesThatTheDiskHasNoRoomFor()
     {
-        final Options options =
-            new Options(Map.of("dir", directory.toString(), "file.bytes", Long.toString(1L << 40)));
-
+        final ChildSpec spec = Specs.of(directory, "pair", "wait", 256, Map.of("file.bytes", Long.toString(1L << 40)));
         final String message =
-            assertThrows(LoadException.class, () -> new NioPair(options, 256, load).close()).getMessage();
+            assertThrows(LoadException.class, () -> new NioPair(spec, load).close()).getMessage();
 
         assertTrue(message.contains("MiB are needed"), message);
     }
@@ -82,13 +82,12 @@ class NioPairTest
 
     private NioPair open(final int recordBytes)
     {
-        return new NioPair(
-            new Options(Map.of("dir", directory.toString(), "file.bytes", FILE_BYTES)), recordBytes, load);
+        return new NioPair(Specs.of(directory, "pair", "wait", recordBytes, Map.of("file.bytes", FILE_BYTES)), load);
     }
 
     private List<String> files() throws IOException
     {
-        try (Stream<Path> paths = Files.list(directory))
+        try (Stream<Path> paths = Files.list(directory.resolve("data")))
         {
             return paths.map((path) -> path.getFileName().toString()).toList();
         }

@@ -13,9 +13,10 @@ import io.aeron.cluster.client.EgressListener;
 import io.aeron.cluster.codecs.EventCode;
 import io.aeron.logbuffer.BufferClaim;
 import io.aeron.logbuffer.Header;
-import io.belay.bench.floor.Options;
 import io.belay.bench.load.AnswerListener;
+import io.belay.bench.load.ChildSpec;
 import io.belay.bench.load.LoadException;
+import io.belay.bench.load.LoadPlan;
 import io.belay.bench.load.Target;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
@@ -27,7 +28,6 @@ import org.agrona.concurrent.YieldingIdleStrategy;
  */
 public final class AeronClusterPeer implements Target, EgressListener
 {
-    private static final long ROOM_BYTES = 6L << 30;
     private static final long ATTEMPT_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(10);
     private static final long KEEP_ALIVE_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final long NO_LEADER_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(15);
@@ -45,27 +45,13 @@ public final class AeronClusterPeer implements Target, EgressListener
     private long refusedSinceNs;
     private boolean isRefused;
 
-    /**
-     * Starts the members and connects.
-     *
-     * @param syncLevel    of files: 0, 1 or 2.
-     * @param options      of its {@link ClusterSite}.
-     * @param messageBytes of each message.
-     * @param listener     of the answers.
-     * @throws LoadException if it does not come up, with the reason.
-     */
-    public AeronClusterPeer(
-        final int syncLevel, final Options options, final int messageBytes, final AnswerListener listener)
+    /** Starts the members with a level of file sync from 0 to 2, and connects. */
+    AeronClusterPeer(final int syncLevel, final ChildSpec spec, final AnswerListener listener)
     {
-        this.messageBytes = messageBytes;
         this.listener = listener;
-        if (messageBytes < Long.BYTES || messageBytes > ClusterLayout.MTU_BYTES / 2)
-        {
-            throw new LoadException("a message of " + messageBytes + " bytes is not from 8 to " + ClusterLayout.MTU_BYTES / 2);
-        }
-
+        messageBytes = spec.bytesUpTo(ClusterLayout.MTU_BYTES / 2);
         settings = settings(syncLevel, messageBytes);
-        site = new ClusterSite(options, ROOM_BYTES, syncLevel);
+        site = new ClusterSite(spec, syncLevel);
         try
         {
             start();
@@ -85,7 +71,7 @@ public final class AeronClusterPeer implements Target, EgressListener
         settings.put("members", ClusterLayout.MEMBERS + ", in one JVM with the client, appointed leader 0");
         settings.put("file sync level", syncLevel + " for archive, catalogue and consensus module: " +
             (0 == syncLevel ? "an answer promises the page cache only" : "an answer promises the disk of a majority"));
-        settings.put("idle strategy", "YieldingIdleStrategy everywhere");
+        settings.put("idle strategy", "yielding everywhere while it is loaded");
         settings.put("media driver", "SHARED, one a member and one for the client; sparse terms of " +
             (ClusterLayout.LOG_TERM_BYTES >> 20) + " MiB");
         settings.put("archive", "SHARED, segments of " + (ClusterLayout.SEGMENT_BYTES >> 20) + " MiB");
@@ -124,6 +110,18 @@ public final class AeronClusterPeer implements Target, EgressListener
     public Map<String, String> settings()
     {
         return settings;
+    }
+
+    @Override
+    public void beginLoad(final LoadPlan plan)
+    {
+        YieldUnderLoad.isResting = false;
+    }
+
+    @Override
+    public void endLoad()
+    {
+        YieldUnderLoad.isResting = true;
     }
 
     @Override

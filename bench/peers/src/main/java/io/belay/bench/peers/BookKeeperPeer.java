@@ -3,9 +3,8 @@ package io.belay.bench.peers;
 import java.nio.file.Path;
 import java.util.Map;
 
-import io.belay.bench.floor.Options;
-import io.belay.bench.floor.ScratchDirectory;
 import io.belay.bench.load.AnswerListener;
+import io.belay.bench.load.ChildSpec;
 import io.belay.bench.load.LoadException;
 import io.belay.bench.load.Target;
 import io.netty.buffer.ByteBuf;
@@ -29,7 +28,6 @@ public final class BookKeeperPeer
 {
     private static final String VERSION = "4.17.2";
     private static final int ENTRY_BYTES_MAX = 1 << 20;
-    private static final long ROOM_BYTES = 4L << 30;
     private static final int ADD_TIMEOUT_S = 30;
     private static final int NO_THROTTLE = 0;
     private static final byte[] PASSWORD = {};
@@ -37,7 +35,6 @@ public final class BookKeeperPeer
     private final Map<String, String> settings;
     private final int entryBytes;
     private final AnswerListener listener;
-    private final ScratchDirectory directory;
     private LocalBookies bookies;
     private BookKeeper client;
     private LedgerHandle ledger;
@@ -48,31 +45,15 @@ public final class BookKeeperPeer
     /** Written last, and read first: what is above holds for all that have ended. */
     private volatile long ended;
 
-    /**
-     * Starts the bookies, connects, and makes the ledger.
-     *
-     * @param options    {@code dir} on the disk under test, {@code room.bytes} that must be free there.
-     * @param entryBytes of each entry.
-     * @param listener   of the answers.
-     * @throws LoadException if it does not come up, with the reason.
-     */
-    public BookKeeperPeer(final Options options, final int entryBytes, final AnswerListener listener)
+    /** Starts the bookies, connects, and makes the ledger. */
+    BookKeeperPeer(final ChildSpec spec, final AnswerListener listener)
     {
-        this.entryBytes = entryBytes;
         this.listener = listener;
-        final Path parent = options.path("dir");
-        final long roomBytes = options.number("room.bytes", ROOM_BYTES, 0, Long.MAX_VALUE);
-        options.requireAllKnown();
-        if (entryBytes < Long.BYTES || entryBytes > ENTRY_BYTES_MAX)
-        {
-            throw new LoadException("an entry of " + entryBytes + " bytes is not from 8 to " + ENTRY_BYTES_MAX);
-        }
-
+        entryBytes = spec.bytesUpTo(ENTRY_BYTES_MAX);
         settings = settings(entryBytes);
-        directory = ScratchDirectory.create(parent, "bookkeeper-", roomBytes);
         try
         {
-            start();
+            start(Path.of(spec.data()));
         }
         catch (final InterruptedException ex)
         {
@@ -101,9 +82,9 @@ public final class BookKeeperPeer
         return settings;
     }
 
-    private void start() throws Exception
+    private void start(final Path directory) throws Exception
     {
-        bookies = LocalBookies.start(directory.path());
+        bookies = LocalBookies.start(directory);
         final ClientConfiguration configuration = new ClientConfiguration();
         configuration.setMetadataServiceUri(bookies.metadataServiceUri());
         configuration.setAddEntryTimeout(ADD_TIMEOUT_S);
@@ -171,6 +152,6 @@ public final class BookKeeperPeer
     @Override
     public void close()
     {
-        CloseHelper.quietCloseAll(ledger, client, bookies, directory);
+        CloseHelper.quietCloseAll(ledger, client, bookies);
     }
 }

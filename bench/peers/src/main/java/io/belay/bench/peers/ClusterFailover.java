@@ -1,8 +1,6 @@
 package io.belay.bench.peers;
 
 import java.io.IOException;
-import java.io.PrintStream;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -15,16 +13,13 @@ import io.aeron.cluster.client.AeronCluster;
 import io.aeron.cluster.client.EgressListener;
 import io.aeron.logbuffer.BufferClaim;
 import io.aeron.logbuffer.Header;
-import io.belay.bench.floor.Options;
 import io.belay.bench.load.ChildResult;
 import io.belay.bench.load.ChildSpec;
 import io.belay.bench.load.Idles;
 import io.belay.bench.load.LoadException;
-import io.belay.bench.load.LoadProcess;
 import io.belay.bench.process.ChildProcess;
 import io.belay.bench.process.JavaCommand;
 import io.belay.bench.result.BenchFile.Figure;
-import io.belay.bench.result.BenchJson;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.IdleStrategy;
@@ -37,7 +32,6 @@ final class ClusterFailover implements EgressListener, AutoCloseable
 {
     private static final int SYNC_LEVEL = 1;
     private static final int MESSAGE_BYTES = 256;
-    private static final long ROOM_BYTES = 4L << 30;
     private static final long SETTLE_NS = TimeUnit.SECONDS.toNanos(1);
     private static final long CLIENT_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(2);
     private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(60);
@@ -57,27 +51,22 @@ final class ClusterFailover implements EgressListener, AutoCloseable
     private long answeredNs;
     private long betweenLeadersNs;
 
-    private ClusterFailover(final Options options, final long rate)
+    private ClusterFailover(final ChildSpec spec, final long rate)
     {
         intervalNs = TimeUnit.SECONDS.toNanos(1) / rate;
-        site = new ClusterSite(options, ROOM_BYTES, SYNC_LEVEL);
+        site = new ClusterSite(spec, SYNC_LEVEL);
     }
 
-    /**
-     * @param spec with the options {@code failovers}, {@code rate} of requests a second, and those of a {@link ClusterSite}.
-     * @param out  where READY and DONE are printed.
-     */
-    static void run(final ChildSpec spec, final PrintStream out) throws IOException, InterruptedException
+    /** The spec has the options {@code failovers} and {@code rate}, of requests a second. */
+    static ChildResult run(final ChildSpec spec) throws InterruptedException
     {
-        final Options options = new Options(spec.options());
-        final int count = (int)options.number("failovers", 1, 1, 10_000);
-        final long rate = options.number("rate", 1_000, 1, 100_000);
+        final long count = spec.number("failovers", 1);
+        final long rate = spec.number("rate", 1_000);
         final Map<String, String> settings = settings(rate);
         final List<Figure> figures = new ArrayList<>();
-        try (ClusterFailover cluster = new ClusterFailover(options, rate))
+        try (ClusterFailover cluster = new ClusterFailover(spec, rate))
         {
             cluster.start();
-            LoadProcess.sayReady(spec.system(), out);
             for (int i = 1; i <= count; i++)
             {
                 figures.add(new Figure(spec.system(), i, cluster.failOver() / NS_PER_MS, "ms",
@@ -94,8 +83,7 @@ final class ClusterFailover implements EgressListener, AutoCloseable
             settings.put("ended early", ex.getMessage()); // What was measured until then is as true as before.
         }
 
-        BenchJson.write(new ChildResult(settings, List.of(), figures), Path.of(spec.out()));
-        LoadProcess.say(LoadProcess.DONE + " " + spec.system(), out);
+        return new ChildResult(settings, figures);
     }
 
     private static Map<String, String> settings(final long rate)

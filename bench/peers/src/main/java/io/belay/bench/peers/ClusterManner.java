@@ -6,7 +6,6 @@ import java.util.concurrent.TimeUnit;
 import io.aeron.cluster.ConsensusModule;
 import org.agrona.concurrent.BackoffIdleStrategy;
 import org.agrona.concurrent.IdleStrategy;
-import org.agrona.concurrent.YieldingIdleStrategy;
 
 /**
  * What a cluster is run for.
@@ -19,7 +18,7 @@ enum ClusterManner
         @Override
         IdleStrategy idle()
         {
-            return YieldingIdleStrategy.INSTANCE;
+            return new YieldUnderLoad();
         }
 
         @Override

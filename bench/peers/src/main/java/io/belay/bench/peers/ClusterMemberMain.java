@@ -4,7 +4,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 
-import io.belay.bench.load.LoadProcess;
 import io.belay.bench.process.ParentGuard;
 import io.belay.bench.process.Until;
 
@@ -37,7 +36,7 @@ final class ClusterMemberMain
      */
     public static void main(final String[] args) throws InterruptedException
     {
-        new ParentGuard().watch();
+        new ParentGuard(List.of());
         final ClusterLayout layout =
             new ClusterLayout(Path.of(args[0]), Path.of(args[1]), Integer.parseInt(args[2]), Integer.parseInt(args[3]));
         final int id = Integer.parseInt(args[4]);
@@ -45,7 +44,7 @@ final class ClusterMemberMain
             layout, ClusterManner.FAILOVER, id, "member-" + id + "-" + args[5], ClusterMemberMain::onError))
         {
             Until.holds(LOOK_MS, member::isIn);
-            LoadProcess.say(READY, System.out);
+            System.out.println(READY);
             new CountDownLatch(1).await();
         }
     }

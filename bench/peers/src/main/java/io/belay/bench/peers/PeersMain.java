@@ -3,65 +3,52 @@ package io.belay.bench.peers;
 import java.lang.management.ManagementFactory;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 
-import io.belay.bench.floor.ChildMain;
-import io.belay.bench.floor.Options;
 import io.belay.bench.load.AnswerListener;
 import io.belay.bench.load.ChildSpec;
 import io.belay.bench.load.LoadException;
-import io.belay.bench.load.LoadProcess;
 import io.belay.bench.load.Target;
+import io.belay.bench.process.ChildMain;
+import io.belay.bench.process.LoadProcess;
+import io.belay.bench.result.BenchJson;
 import io.belay.bench.result.ChangeGoals;
+import io.belay.bench.result.Goals;
 
 /**
  * The process that runs and loads one peer. Which one, the {@link ChildSpec} says: {@code aeron-cluster-0},
  * {@code -1} or {@code -2}, where the number is the level of file sync, or {@code bookkeeper}; or it lets Aeron Cluster lose
- * its leaders. It ends with the process that started it.
+ * its leaders.
  */
 public final class PeersMain
 {
-    static final String BOOKKEEPER = "bookkeeper";
-    static final String AERON_CLUSTER = "aeron-cluster-";
-
-    private static final long START_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(120);
+    private static final String CLUSTER = Goals.CLUSTER_PREFIX;
 
     private PeersMain()
     {
     }
 
-    /**
-     * @param args file with a {@link ChildSpec}.
-     */
     public static void main(final String[] args) throws InterruptedException
     {
-        ChildMain.run(args, (spec) ->
+        final ChildSpec spec = BenchJson.ofLine(args[0], ChildSpec.class);
+        if (ChangeGoals.CLUSTER.equals(spec.system()))
         {
-            if (ChangeGoals.CLUSTER.equals(spec.system()))
-            {
-                ClusterFailover.run(spec, System.out);
-            }
-            else
-            {
-                LoadProcess.run(spec, PeersMain::connect, System.out);
-            }
-        });
+            ChildMain.run((parent) -> System.out.println(ChildMain.DONE + BenchJson.line(ClusterFailover.run(spec))),
+                spec.data(), spec.shared());
+        }
+        else
+        {
+            LoadProcess.run(args, PeersMain::connect);
+        }
     }
 
-    static Target connect(final ChildSpec spec, final AnswerListener answers)
+    private static Target connect(final ChildSpec spec, final AnswerListener answers)
     {
-        final Options options = new Options(spec.options());
-        final int bytes = ChildMain.requestBytes(spec);
-
         return switch (spec.system())
         {
-            case AERON_CLUSTER + "0", AERON_CLUSTER + "1", AERON_CLUSTER + "2" -> StartLimit.within(
-                "Aeron Cluster", START_TIMEOUT_NS, () -> new AeronClusterPeer(
-                    Integer.parseInt(spec.system().substring(AERON_CLUSTER.length())), options, bytes, answers));
-            case BOOKKEEPER -> StartLimit.within(
-                "BookKeeper", START_TIMEOUT_NS, () -> new BookKeeperPeer(options, bytes, answers));
-            default -> throw new LoadException("there is no peer '" + spec.system() + "': choose " +
-                String.join(", ", AERON_CLUSTER + 0, AERON_CLUSTER + 1, AERON_CLUSTER + 2, BOOKKEEPER));
+            case CLUSTER + "0", CLUSTER + "1", CLUSTER + "2" ->
+                new AeronClusterPeer(Integer.parseInt(spec.system().substring(CLUSTER.length())), spec, answers);
+            case "bookkeeper" -> new BookKeeperPeer(spec, answers);
+            default -> throw new LoadException("there is no peer '" + spec.system() + "'");
         };
     }
 

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -15,8 +14,8 @@ import java.util.stream.Stream;
 
 import io.belay.bench.floor.PeerCommand;
 import io.belay.bench.load.ChildResult;
-import io.belay.bench.load.ChildSpec;
 import io.belay.bench.load.LoadPlan;
+import io.belay.bench.load.Specs;
 import io.belay.bench.load.WholeBenchmark;
 import io.belay.bench.result.BenchJson;
 import io.belay.bench.result.Measurement;
@@ -39,59 +38,43 @@ class PeersAssemblyTest
     private Path directory;
 
     @Test
-    void shouldNameThePeersThereAreWhenAskedForAnother() throws Exception
-    {
-        final Process process = start("zookeeper", Map.of());
-
-        final String said = said(process);
-        assertTrue(said.contains("FAILED there is no peer 'zookeeper'"), said);
-        assertEquals(6, process.waitFor());
-    }
-
-    @Test
     void shouldSayWhyAPeerDoesNotComeUp() throws Exception
     {
-        final Process process = start("bookkeeper", Map.of("dir", directory.resolve("none").toString()));
+        final Process process = start("zookeeper");
 
-        final String said = said(process);
-        assertTrue(said.contains("FAILED " + directory.resolve("none") + " is not a directory"), said);
+        assertTrue(process.inputReader().lines().anyMatch("FAILED there is no peer 'zookeeper'"::equals));
         assertEquals(6, process.waitFor());
     }
 
     @Test
     void shouldEndAndLeaveNothingBehindWhenItsParentDoes() throws Exception
     {
-        final Path data = Files.createDirectory(directory.resolve("data"));
-        final Process process = start("bookkeeper", Map.of("dir", data.toString(), "room.bytes", "1"), 100);
+        final Process process = start("bookkeeper");
         assertTrue(process.inputReader().lines().anyMatch((line) -> line.startsWith("READY")));
-        assertTrue(process.isAlive());
 
         process.getOutputStream().close();
 
         assertTrue(process.waitFor(60, TimeUnit.SECONDS));
-        assertEquals(0, count(data));
+        assertFalse(Files.exists(directory.resolve("data")));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"aeron-cluster-0", "bookkeeper"})
-    void shouldAnswerAllAndWriteWhatItMeasured(final String system) throws Exception
+    void shouldMeasureEachLoadThatItIsTold(final String system) throws Exception
     {
-        final Path data = Files.createDirectory(directory.resolve("data"));
-        final Process process = start(system, Map.of("dir", data.toString(), "room.bytes", "1"));
+        final Process process = start(system);
+        process.outputWriter()
+            .append(BenchJson.line(LoadPlan.closed(1, 256, WARMUP_NS, WINDOW_NS)) + "\n")
+            .append(BenchJson.line(LoadPlan.closed(64, 256, WARMUP_NS, WINDOW_NS)) + "\nEND\n")
+            .flush();
 
-        final String said = said(process);
-        assertEquals(0, process.waitFor(), said);
-        assertTrue(said.contains("READY " + system) && said.contains("DONE " + system), said);
-        final ChildResult result = BenchJson.read(directory.resolve("out.json"), ChildResult.class);
-        assertEquals(2, result.measurements().size());
-        for (final Measurement measurement : result.measurements())
-        {
-            assertTrue(measurement.valid(), measurement::invalidReason);
-            assertEquals(0, measurement.failed());
-            assertTrue(measurement.count() > 0);
-        }
-        assertTrue(result.settings().get("JVM flags").contains("-Xmx2g"), result.settings()::toString);
-        assertEquals(0, count(data), "all data is deleted");
+        final List<String> said = process.inputReader().lines().toList();
+
+        assertEquals(0, process.waitFor(), said::toString);
+        assertEquals(List.of(true, true),
+            told(said, "MEASURED ", Measurement.class).map(Measurement::valid).toList(), said::toString);
+        assertTrue(told(said, "DONE ", ChildResult.class)
+            .anyMatch((each) -> each.settings().get("JVM flags").contains("-Xmx2g")));
     }
 
     @Test
@@ -112,40 +95,18 @@ class PeersAssemblyTest
         }
     }
 
-    private Process start(final String system, final Map<String, String> options) throws IOException
+    private Process start(final String system) throws IOException
     {
-        return start(system, options, 1);
-    }
-
-    private Process start(final String system, final Map<String, String> options, final int repeats) throws IOException
-    {
-        final List<LoadPlan> plans = new ArrayList<>();
-        for (int i = 0; i < repeats; i++)
-        {
-            plans.add(LoadPlan.closed(1, 256, WARMUP_NS, WINDOW_NS));
-            plans.add(LoadPlan.closed(64, 256, WARMUP_NS, WINDOW_NS));
-        }
-
-        final Path spec = directory.resolve("spec.json");
-        BenchJson.write(new ChildSpec(
-            system, 1, "yield", options, plans, List.of(), directory.resolve("out.json").toString()), spec);
-
-        final ProcessBuilder peer = new ProcessBuilder(PeerCommand.of(ASSEMBLY.resolve("belay-peers.jar"), system, spec));
+        final ProcessBuilder peer = new ProcessBuilder(PeerCommand.of(ASSEMBLY.resolve("belay-peers.jar"), system));
+        peer.command().add(BenchJson.line(Specs.of(directory, system, "yield", 256, Map.of())));
         peer.environment().put("JAVA_TOOL_OPTIONS", "-XX:TieredStopAtLevel=1"); // No figure is looked at.
 
         return peer.redirectErrorStream(true).start();
     }
 
-    private static String said(final Process process)
+    private static <T> Stream<T> told(final List<String> said, final String prefix, final Class<T> type)
     {
-        return String.join("\n", process.inputReader().lines().toList());
-    }
-
-    private static long count(final Path path) throws IOException
-    {
-        try (Stream<Path> files = Files.list(path))
-        {
-            return files.count();
-        }
+        return said.stream().filter((line) -> line.startsWith(prefix))
+            .map((line) -> BenchJson.ofLine(line.substring(prefix.length()), type));
     }
 }

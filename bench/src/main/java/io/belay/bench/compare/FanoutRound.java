@@ -1,22 +1,22 @@
 package io.belay.bench.compare;
 
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
-import java.util.function.Consumer;
 
-import io.belay.bench.fanout.ReadResult;
 import io.belay.bench.fanout.Readers;
 import io.belay.bench.floor.JournalReplay;
 import io.belay.bench.load.ChildResult;
 import io.belay.bench.load.LoadPlan;
+import io.belay.bench.process.LoadedSystem;
+import io.belay.bench.process.QuietDisk;
 import io.belay.bench.process.RunException;
 import io.belay.bench.result.BenchFile.Figure;
 import io.belay.bench.result.FanoutGoals;
 import io.belay.bench.result.Measurement;
+import io.belay.bench.run.Findings;
 import io.belay.bench.system.BelaySettings;
 import io.belay.bench.system.BelaySystem;
 import io.belay.bench.system.Site;
@@ -25,12 +25,12 @@ import io.belay.bench.system.Site;
  * Belay under the same loads with and without readers. They come and go while its nodes run on: so what differs between two
  * processes is no part of the difference.
  *
- * @param settings of the nodes and the driver.
+ * @param found    so far.
+ * @param round    of the run, from 1.
  * @param warmupNs of each load, since that comes from a new process.
  * @param windowNs of each measurement.
- * @param failures hears what could not be measured though the rest could, in words.
  */
-record FanoutContender(BelaySettings settings, long warmupNs, long windowNs, Consumer<String> failures) implements Contender
+record FanoutRound(Findings found, int round, long warmupNs, long windowNs)
 {
     static final int BYTES = 256;
 
@@ -44,14 +44,7 @@ record FanoutContender(BelaySettings settings, long warmupNs, long windowNs, Con
     {
     }
 
-    @Override
-    public String name()
-    {
-        return FanoutGoals.CALM;
-    }
-
-    @Override
-    public List<LoadPlan> plans()
+    private List<LoadPlan> plans()
     {
         return List.of(warmup(), closed(), openWarmup(), open());
     }
@@ -93,7 +86,7 @@ record FanoutContender(BelaySettings settings, long warmupNs, long windowNs, Con
         return Math.max(SETTLE_NS_MIN, warmupNs / 2);
     }
 
-    private List<Phase> phases(final int round)
+    private List<Phase> phases()
     {
         final List<Phase> phases = new ArrayList<>(List.of(
             new Phase(FanoutGoals.CALM, 0, 0, plans()),
@@ -106,76 +99,61 @@ record FanoutContender(BelaySettings settings, long warmupNs, long windowNs, Con
         return phases;
     }
 
-    @Override
-    public ChildResult run(final int round, final Path directory) throws RunException, IOException, InterruptedException
+    void run(final Comparison comparison, final BelaySettings settings) throws IOException, InterruptedException
     {
-        try (Site site = new Site(directory, false))
+        found.describe(FanoutGoals.CALM, settings.describe(), LoadPlan.warmUp(plans()));
+        comparison.attempt(round, () ->
         {
-            final BelaySystem system = new BelaySystem(site, settings);
-            final ChildResult found = new ChildResult(settings.describe(), new ArrayList<>(), new ArrayList<>());
-            for (final Phase phase : phases(round))
+            try (Site site = new Site(comparison.directory(FanoutGoals.CALM, round), false))
             {
-                if (0 == phase.live)
+                new QuietDisk().await(found.directory());
+                final BelaySystem system = new BelaySystem(site, settings);
+                for (final Phase phase : phases())
                 {
-                    found.measurements().addAll(system.load(phase.name, round, phase.plans).measurements());
+                    load(system, phase);
                 }
-                else
-                {
-                    loadBesideReaders(system, round, phase, found);
-                }
-            }
 
-            try
-            {
-                readFiles(system, site.replay(), round, found.figures());
+                readFiles(system, site.replay());
+                site.discard();
             }
-            catch (final RunException ex)
-            {
-                failures.accept("round " + round + ", files: " + ex.getMessage());
-            }
-
-            return found;
-        }
+        });
     }
 
-    private static void loadBesideReaders(
-        final BelaySystem system, final int round, final Phase phase, final ChildResult found)
-        throws RunException, IOException, InterruptedException
+    private void load(final BelaySystem system, final Phase phase) throws RunException, IOException, InterruptedException
     {
-        try (Readers readers = system.follow(phase.live, phase.stopped))
+        try (Readers readers = 0 == phase.live ? null : system.follow(phase.live, phase.stopped))
         {
-            final ChildResult load = system.load(phase.name, round, phase.plans, readers);
+            final LoadedSystem loaded = system.load(phase.name, round, phase.plans, readers);
+            found.measure(loaded, phase.plans);
+            final ChildResult load = loaded.end();
+            if (null == readers)
+            {
+                return;
+            }
+
             final Readers.Found read = readers.end();
-            found.measurements().addAll(load.measurements());
-            load.figures().stream().filter((each) -> !each.name().endsWith(".client")).forEach(found.figures()::add);
-            found.figures().add(allocated(round, phase.name, read.result()));
+            load.figures().stream().filter((each) -> !each.name().endsWith(".client")).forEach(found::add);
+            found.add(new Figure(FanoutGoals.ALLOCATED, round, read.result().bytes(), "B/frame", String.format(Locale.ROOT,
+                "reader's thread, %s, the median of %d looks", phase.name, read.result().stretches())));
             if (FanoutGoals.ONE.equals(phase.name) && read.trips().getTotalCount() > 0)
             {
-                final Measurement acks = load.measurements().get(0);
-                found.measurements().add(Measurement.of(
-                    FanoutGoals.TRIP, acks.load(), round, acks.startedAt(), acks.windowNs(), read.trips()));
+                final Measurement acks = found.measurements().get(found.measurements().size() - 1);
+                found.add(Measurement.of(FanoutGoals.TRIP, acks.load(), round, acks.startedAt(), acks.windowNs(), read.trips()));
             }
         }
-    }
-
-    private static Figure allocated(final int round, final String name, final ReadResult result)
-    {
-        return new Figure(FanoutGoals.ALLOCATED, round, result.bytes(), "B/frame", String.format(Locale.ROOT,
-            "reader's thread, %s, the median of %d looks", name, result.stretches()));
     }
 
     /** The files are in memory for both. Who comes first changes with the round. */
-    private static void readFiles(
-        final BelaySystem system, final JournalReplay replay, final int round, final List<Figure> figures)
+    private void readFiles(final BelaySystem system, final JournalReplay replay)
         throws RunException, IOException, InterruptedException
     {
         final boolean isReplayFirst = 0 == round % 2;
         final double before = isReplayFirst ? replay.toNowhere() : 0;
-        figures.add(new Figure(FanoutGoals.CATCH_UP, round, system.catchUp(Long.MAX_VALUE), "/s",
+        found.add(new Figure(FanoutGoals.CATCH_UP, round, system.catchUp(Long.MAX_VALUE), "/s",
             "read from files by a reader that begins at the first frame"));
-        figures.add(new Figure(FanoutGoals.REPLAY, round, isReplayFirst ? before : replay.toNowhere(), "/s",
+        found.add(new Figure(FanoutGoals.REPLAY, round, isReplayFirst ? before : replay.toNowhere(), "/s",
             "replayed from the same files, read and checked only"));
-        figures.add(new Figure(FanoutGoals.LATE, round, system.catchUp(FanoutGoals.LATE_FRAMES), "/s",
+        found.add(new Figure(FanoutGoals.LATE, round, system.catchUp(FanoutGoals.LATE_FRAMES), "/s",
             String.format(Locale.ROOT, "the first frames, %,d at most, read by a new reader", FanoutGoals.LATE_FRAMES)));
     }
 }

@@ -1,0 +1,43 @@
+package io.belay.bench.peers;
+
+import java.util.concurrent.locks.LockSupport;
+
+import org.agrona.concurrent.IdleStrategy;
+import org.agrona.concurrent.YieldingIdleStrategy;
+
+/**
+ * Yields, but leaves the processors to the system whose turn it is while the one cluster of this process rests.
+ */
+final class YieldUnderLoad implements IdleStrategy
+{
+    static volatile boolean isResting;
+
+    private static final long REST_NS = 50_000_000;
+
+    @Override
+    public void idle(final int workCount)
+    {
+        if (workCount <= 0)
+        {
+            idle();
+        }
+    }
+
+    @Override
+    public void idle()
+    {
+        if (isResting)
+        {
+            LockSupport.parkNanos(REST_NS);
+        }
+        else
+        {
+            YieldingIdleStrategy.INSTANCE.idle();
+        }
+    }
+
+    @Override
+    public void reset()
+    {
+    }
+}

@@ -1,0 +1,39 @@
+package io.belay.bench.compare;
+
+import io.belay.bench.load.ChildResult;
+import io.belay.bench.load.LoadPlan;
+import io.belay.bench.process.LoadedSystem;
+import io.belay.bench.process.Loader;
+import io.belay.bench.process.RunException;
+import io.belay.bench.result.HistogramText;
+import io.belay.bench.result.Load;
+import io.belay.bench.result.Measurement;
+import org.HdrHistogram.Histogram;
+
+/**
+ * Two processes that write and sync at the same time on one disk, as two nodes on one machine must. The times of both count.
+ */
+record DiskFloor(Loader first, Loader second) implements LoadedSystem
+{
+    @Override
+    public Measurement run(final LoadPlan plan) throws RunException
+    {
+        second.begin(plan);
+        final Measurement one = first.run(plan);
+        final Histogram times = HistogramText.parse(second.await(plan).histogram());
+        times.add(HistogramText.parse(one.histogram()));
+        final Load load = one.load();
+        final String text = "two processes, " + (load.isClosed() ? "one record at a time" : load.text()) + " each";
+
+        return Measurement.of(one.system(), new Load(load.kind(), load.inFlight(), load.rate(), 1, load.bytes(), 1, text),
+            one.round(), one.startedAt(), one.windowNs(), times);
+    }
+
+    @Override
+    public ChildResult end() throws RunException, InterruptedException
+    {
+        second.end();
+
+        return first.end();
+    }
+}

@@ -1,0 +1,49 @@
+package io.belay.bench.fanout;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+import io.belay.bench.process.ChildMain;
+import io.belay.bench.process.Until;
+import io.belay.bench.result.BenchJson;
+
+/**
+ * The process that reads what Belay commits. Its argument is a {@link ReadSpec}.
+ */
+public final class ReadMain
+{
+    private static final long LOOK_MS = 2;
+
+    private ReadMain()
+    {
+    }
+
+    public static void main(final String[] args) throws InterruptedException
+    {
+        ChildMain.run((parent) -> read(BenchJson.ofLine(args[0], ReadSpec.class)));
+    }
+
+    private static void read(final ReadSpec told) throws InterruptedException
+    {
+        final FrameTimes times = FrameTimes.open(Path.of(told.times()));
+        final List<TimedReader> readers = new ArrayList<>();
+        for (int i = 0; i < told.live() + told.stopped(); i++)
+        {
+            readers.add(new TimedReader(told, times, 0 == i && 0 == told.lastTxid(), i >= told.live()));
+        }
+
+        System.out.println(ChildMain.READY);
+        Until.holds(LOOK_MS, () -> times.hasBegun() || times.hasEnded());
+        readers.forEach(TimedReader::start);
+        Until.holds(LOOK_MS, () -> readers.stream().noneMatch(TimedReader::isConnecting));
+        times.followed();
+        for (final TimedReader each : readers)
+        {
+            each.join();
+        }
+
+        System.out.println(ChildMain.DONE + BenchJson.line(readers.get(0).result(
+            readers.subList(0, told.live()).stream().mapToLong(TimedReader::frames).min().orElse(0))));
+    }
+}

@@ -1,0 +1,67 @@
+package io.belay.bench.process;
+
+import java.nio.file.Path;
+
+import io.belay.bench.flow.OrderTimes;
+import io.belay.bench.load.AnswerListener;
+import io.belay.bench.load.ChildResult;
+import io.belay.bench.load.ChildSpec;
+import io.belay.bench.load.Idles;
+import io.belay.bench.load.LoadPlan;
+import io.belay.bench.load.LoadRun;
+import io.belay.bench.load.Target;
+import io.belay.bench.result.BenchJson;
+import org.agrona.concurrent.SystemNanoClock;
+
+/**
+ * The life of a process that loads one system. It connects and says READY. Then it runs each plan that its {@link Loader} tells
+ * it, and answers what it has measured.
+ */
+public final class LoadProcess
+{
+    static final String END = "END";
+    static final String MEASURED = "MEASURED ";
+
+    /** Between two loads a client has to keep its session. */
+    private static final long REST_MS = 100;
+
+    /** Makes the target of a system, or throws a {@link LoadException} with words. */
+    @FunctionalInterface
+    public interface Connector
+    {
+        Target connect(ChildSpec spec, AnswerListener answers) throws InterruptedException;
+    }
+
+    private LoadProcess()
+    {
+    }
+
+    /** Runs to the end of this process, whose argument is a {@link ChildSpec}. */
+    public static void run(final String[] args, final Connector connector) throws InterruptedException
+    {
+        final ChildSpec spec = BenchJson.ofLine(args[0], ChildSpec.class);
+        ChildMain.run((parent) -> serve(spec, connector, parent), spec.data(), spec.shared());
+    }
+
+    private static void serve(final ChildSpec spec, final Connector connector, final ParentGuard parent)
+        throws InterruptedException
+    {
+        final LoadRun run = new LoadRun(spec.system(), spec.round(), SystemNanoClock.INSTANCE, Idles.of(spec.idle()),
+            spec.pids(), (orders) -> OrderTimes.of(Path.of(orders)));
+        try (Target target = connector.connect(spec, run))
+        {
+            run.target(target);
+            System.out.println(ChildMain.READY + spec.system());
+            for (String line = null; !END.equals(line); line = parent.line(REST_MS))
+            {
+                target.poll();
+                if (null != line)
+                {
+                    System.out.println(MEASURED + BenchJson.line(run.run(BenchJson.ofLine(line, LoadPlan.class))));
+                }
+            }
+
+            System.out.println(ChildMain.DONE + BenchJson.line(new ChildResult(target.settings(), target.figures())));
+        }
+    }
+}
