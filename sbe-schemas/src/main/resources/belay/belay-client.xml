@@ -206,4 +206,15 @@
     <data name="endpoint" id="20" type="textEncoding" description="Address and port where the client hears answers"/>
     <data name="name" id="21" type="textEncoding"/>
   </sbe:message>
+  <!-- 0xA05D -->
+  <sbe:message name="HeldRequest" id="41053" description="Client to node: tell me of each append as soon as both machines hold it">
+    <field name="clientSession" id="1" type="uint64"/>
+  </sbe:message>
+  <!-- 0xA05E -->
+  <sbe:message name="Held" id="41054" description="Node to client: both journals have the append, and are about to sync it">
+    <field name="marketId" id="1" type="uint64"/>
+    <field name="clientSequence" id="2" type="uint64"/>
+    <field name="epoch" id="3" type="uint64"/>
+    <field name="txid" id="4" type="uint64"/>
+  </sbe:message>
 </sbe:messageSchema>

@@ -365,4 +365,12 @@
     <field name="fromNodeId" id="6" type="uint16"/>
     <field name="toNodeId" id="7" type="uint16"/>
   </sbe:message>
+  <!-- 0xA03C -->
+  <sbe:message name="WalFrameHeld" id="41020" description="Cumulative: this replica has every entry of the market up to position, and syncs next">
+    <field name="marketId" id="1" type="uint64"/>
+    <field name="epoch" id="2" type="uint64"/>
+    <field name="position" id="3" type="uint64"/>
+    <field name="journalId" id="4" type="uint64"/>
+    <field name="session" id="5" type="uint64"/>
+  </sbe:message>
 </sbe:messageSchema>

@@ -32,6 +32,7 @@ public final class SampleMessages
         new ClientSamples(this).addAll();
         new ReaderSamples(this).addAll();
         new GroupSamples(this).addAll();
+        new HeldSamples(this).addAll();
     }
 
     /**

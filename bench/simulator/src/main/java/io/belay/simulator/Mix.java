@@ -35,7 +35,11 @@ enum Mix
     /** No nodes, but the journal of production on files that lose power. */
     FILES(0),
     /** No nodes, but members of a group that elect their leader, and those who ask them. */
-    LEADERS(0);
+    LEADERS(0),
+    /** As RESTARTS, with trading processes of both kinds that are told when both nodes hold an append. */
+    HELD(2),
+    /** The same where a group lets either node go on alone. */
+    HELD_ARBITER(2);
 
     private static final List<Mix> CLUSTERS = Stream.of(values())
         .filter((mix) -> mix.hasNodes() && TRADERS != mix && !mix.failsOver()).toList();
@@ -61,19 +65,35 @@ enum Mix
     /** Whether standbys go on by themselves. */
     boolean failsOver()
     {
-        return HEIRS == this || RESTARTS == this || isArbitrated();
+        return HEIRS == this || RESTARTS == this || asksForHeld() || isArbitrated();
     }
 
     /** Whether a group decides which node of a market goes on alone. */
     boolean isArbitrated()
     {
-        return ARBITER == this || SPARES == this;
+        return ARBITER == this || SPARES == this || HELD_ARBITER == this;
     }
 
     /** Whether a disk may lose what it had forced. */
     boolean losesDisks()
     {
         return ONE_WAY == this || DAMAGED_DISKS == this || LOST_DISKS == this || SNAPSHOTS == this;
+    }
+
+    boolean asksForHeld()
+    {
+        return HELD == this || HELD_ARBITER == this;
+    }
+
+    boolean stopsNodes()
+    {
+        return RESTARTS == this || asksForHeld();
+    }
+
+    /** Whether there are trading processes with the client of production. */
+    boolean hasTraders()
+    {
+        return TRADERS == this || asksForHeld();
     }
 
     boolean storesSnapshots()

@@ -237,8 +237,8 @@ final class PlantedFaults
                 " || epoch != slot.epoch",
                 ""),
             edit("Quorum",
-                "= ofSession(session);",
-                "= journalId == own.journalId ? own : null == standby ? null : standby.slot();")),
+                "= ofSession(session);\n        if (null == slot",
+                "= journalId == own.journalId ? own : null == standby ? null : standby.slot();\n        if (null == slot")),
         fault("count-a-stated-position", "R10: the position that a replica states is no ack", Mix.TWO_WAY, 46,
             edit("ReplicaSlot",
                 "        statedPosition = position;",
@@ -542,7 +542,23 @@ final class PlantedFaults
             edit("Terms",
                 "            market.clients.incarnations.onLive();\n",
                 ""),
-            LATE_APPENDS_TAKEN));
+            LATE_APPENDS_TAKEN),
+        fault("call-held-what-the-owner-alone-has", "held means in both journals", Mix.HELD, 1,
+            edit("Quorum",
+                "Math.min(heldBy(own), heldBy(standby.slot()))",
+                "heldBy(own)")),
+        fault("call-held-what-the-standby-alone-has", "held means in both journals", Mix.HELD, 1,
+            edit("Quorum",
+                "Math.min(heldBy(own), heldBy(standby.slot()))",
+                "heldBy(standby.slot())")),
+        fault("drop-what-only-the-standby-has-stored", "a held append outlives the owner's death before its sync", Mix.HELD, 86,
+            edit("StandbyFeed",
+                "common == last && slot.statedPosition > last &&",
+                "common == last && slot.statedPosition > last && last < 0 &&")),
+        fault("tell-a-held-append-again", "a client hears once that an append is held", Mix.HELD, 1,
+            edit("InFlight",
+                "        held[index(sequence)] = true;\n",
+                "")));
 
     private PlantedFaults()
     {

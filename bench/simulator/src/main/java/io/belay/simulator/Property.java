@@ -32,6 +32,8 @@ enum Property
     S16("timestamps rise"),
     /** A reader sees each committed frame once and in order, and none that is not or does not stay. */
     S17("readers see what is committed"),
+    /** What a client is told to be held is in both journals, and is lost only by deaths before the sync: see SimHeld. */
+    HELD("a held append outlives either node"),
     /** Once all faults have ended, the group knows who keeps each market, and which snapshots each node holds. */
     TOLD("the group knows who holds what"),
     /** Whoever asks the group is told all that was decided before. */

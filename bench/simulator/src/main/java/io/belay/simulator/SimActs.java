@@ -277,6 +277,28 @@ final class SimActs
         }
     }
 
+    /** New appends come as far as the early word, and then one node dies, or both; one of them may have synced before. */
+    void killHolders()
+    {
+        world.round();
+        append();
+        world.nodes().forEach(SimNode::stepOwner);
+        world.nodes().forEach(SimNode::stepJournal);
+        world.nodes().forEach(SimNode::stepOwner);
+        if (dice.nextBoolean())
+        {
+            anyNode().stepJournal();
+        }
+
+        for (final SimNode node : world.nodes())
+        {
+            if (node.isHolding() && dice.nextBoolean())
+            {
+                world.kill(node);
+            }
+        }
+    }
+
     void slowSync()
     {
         final SimNode node = anyRunningNode();

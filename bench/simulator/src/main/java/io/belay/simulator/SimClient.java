@@ -13,6 +13,8 @@ import io.belay.sbe.client.Command;
 import io.belay.sbe.client.CommandAnswerDecoder;
 import io.belay.sbe.client.CommandRequestEncoder;
 import io.belay.sbe.client.CloseSessionEncoder;
+import io.belay.sbe.client.HeldDecoder;
+import io.belay.sbe.client.HeldRequestEncoder;
 import io.belay.sbe.client.MarketOpenedDecoder;
 import io.belay.sbe.client.MessageHeaderDecoder;
 import io.belay.sbe.client.MessageHeaderEncoder;
@@ -300,7 +302,20 @@ final class SimClient
             final SessionOpenedDecoder opened = new SessionOpenedDecoder();
             opened.wrapAndApplyHeader(received, 0, headerDecoder);
             sessionId = opened.clientSession();
+            if (asksForHeld())
+            {
+                requests.offer(
+                    buffer, 0, new HeldRequestEncoder().wrapAndApplyHeader(buffer, 0, header).clientSession(sessionId).limit());
+            }
+
             world.markets().forEach(this::openMarket);
+        }
+        else if (HeldDecoder.TEMPLATE_ID == Entry.templateId(received, 0))
+        {
+            final HeldDecoder held = new HeldDecoder().wrapAndApplyHeader(received, 0, headerDecoder);
+            world.tell(() -> this + " is told: append " + held.clientSequence() + " is held");
+            Property.HELD.check(asksForHeld(), () -> this + " has not asked what is held");
+            world.held().onTold(held.marketId(), held.epoch(), held.txid(), held.clientSequence());
         }
         else if (MarketOpenedDecoder.TEMPLATE_ID == Entry.templateId(received, 0))
         {
@@ -332,6 +347,11 @@ final class SimClient
             uploads.get(answer.correlationId()).onAnswer(answer);
             world.archive().onAnswer(node, answer);
         }
+    }
+
+    private boolean asksForHeld()
+    {
+        return world.mix().asksForHeld() && 0 != id % 4;
     }
 
     private boolean isOtherLife(final SimClient other)

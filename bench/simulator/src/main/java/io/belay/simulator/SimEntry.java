@@ -38,6 +38,8 @@ final class SimEntry
     long incarnation = Long.MAX_VALUE;
     /** A bit for each disk that has kept it. */
     int disks;
+    /** A bit for each node whose journal has taken it, synced or not; only where clients ask what is held. */
+    int journals;
     private final byte[] bytes;
 
     SimEntry(final byte[] bytes)

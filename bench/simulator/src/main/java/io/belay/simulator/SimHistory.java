@@ -106,6 +106,12 @@ final class SimHistory
         return entries.isEmpty() ? Epoch.NONE : entries.get(entries.size() - 1).epoch;
     }
 
+    /** The start of the first live epoch above one. */
+    SimEntry startAfter(final SimMarket market, final long epoch)
+    {
+        return byMarket.get(market).entries.stream().filter((entry) -> entry.epoch > epoch).findFirst().orElseThrow();
+    }
+
     long lastPosition(final SimMarket market)
     {
         return byMarket.get(market).entries.size();

@@ -24,6 +24,7 @@ import io.belay.sbe.group.FileFate;
 import io.belay.transport.InboundStream;
 import io.belay.transport.OutboundStream;
 import io.belay.transport.SourceListener;
+import org.agrona.DirectBuffer;
 
 /**
  * One node of the simulated world: the agents of production over simulated streams, a disk and clocks of its own.
@@ -217,7 +218,7 @@ final class SimNode
             () -> world.nowNs() + nanoOffset,
             new HybridLogicalClock(this::wallMs),
             disk.journal(),
-            new JournalFrameSink(disk.journal()),
+            new JournalFrameSink(disk.journal(), this::onAppended),
             new SimStreams(),
             this::onError);
         followed.clear();
@@ -254,6 +255,22 @@ final class SimNode
         {
             world.markets().forEach((market) -> arbiter.files().onChange(market.marketId(), FileFate.MISSING));
         }
+    }
+
+    private boolean onAppended(final long sequence, final DirectBuffer buffer, final int offset, final int length)
+    {
+        if (world.mix().asksForHeld())
+        {
+            world.held().onAppended(this, buffer, offset);
+        }
+
+        return true;
+    }
+
+    /** Whether its journal has taken entries that it has not synced. */
+    boolean isHolding()
+    {
+        return isRunning() && disk.journal().appendedSequence() > disk.journal().durableSequence();
     }
 
     /** While the process lives. */

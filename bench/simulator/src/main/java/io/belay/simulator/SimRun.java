@@ -264,6 +264,7 @@ final class SimRun
         for (final SimHistory holder : holders)
         {
             world.ledger().assertPromisesIn(holder, market);
+            world.held().checkKeptIn(holder, market);
             Property.S3.check(holders.get(0).frames(market).equals(holder.frames(market)),
                 () -> "two journals of " + market + " differ");
         }

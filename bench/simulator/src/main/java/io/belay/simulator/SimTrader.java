@@ -6,6 +6,7 @@ import java.util.Map;
 
 import io.belay.client.BelayClient;
 import io.belay.client.BelayException;
+import io.belay.client.Held;
 import io.belay.client.Market;
 import io.belay.client.Outcome;
 import io.belay.client.OutcomeKind;
@@ -51,6 +52,7 @@ final class SimTrader
         private final MarketDefinition market;
         private final String text;
         private OutcomeKind outcome;
+        private boolean isHeld;
         /** Whether an earlier process had used its sequence. */
         private boolean isOfAnother;
 
@@ -94,6 +96,11 @@ final class SimTrader
             .idleStrategy(new Waiting())
             .errorHandler(this::onError)
             .outcomeHandler(this::onOutcome);
+        if (world.mix().asksForHeld())
+        {
+            context.heldHandler(this::onHeld);
+        }
+
         try
         {
             client = SimulatedClients.open(context, null == former, world::nowNs, ports, SimPorts.counter(node));
@@ -231,6 +238,15 @@ final class SimTrader
         Property.S9.check(OutcomeKind.REFUSED != sent.outcome, () -> sent + " is numbered after its refusal: " + frame);
     }
 
+    private void onHeld(final Held held)
+    {
+        final Sent sent = appends.get(held.clientSequence());
+        world.tell(() -> this + " is told: " + held);
+        Property.HELD.check(null == sent.outcome && !sent.isHeld, () -> this + ": " + sent + " is held twice, or after its end");
+        sent.isHeld = true;
+        world.held().onTold(sent.market.marketId(), held.epoch(), held.txid(), held.clientSequence());
+    }
+
     private void onOutcome(final Outcome outcome)
     {
         final Sent sent = appends.get(outcome.clientSequence());
@@ -240,6 +256,8 @@ final class SimTrader
         Property.S9.check(!outcome.isRefused() ||
             (RefusalCode.OTHER_CONTENT != outcome.code() && RefusalCode.TOO_OLD != outcome.code()),
             () -> this + ": a new append is taken for an old one: " + sent + " " + outcome.code());
+        Property.HELD.check(!world.mix().asksForHeld() || (sent.isHeld ? !outcome.isRefused() : !outcome.isDurable()),
+            () -> this + ": " + sent + " is " + outcome.kind() + ", and was " + (sent.isHeld ? "held" : "never held"));
         sent.outcome = outcome.kind();
         sent.isOfAnother = RefusalCode.SEQUENCE_USED == outcome.code();
         if (outcome.isDurable())

@@ -190,10 +190,14 @@ final class SimWire
         }
     }
 
-    /** What a reader on this node would be shown is what was committed. A node whose disk has failed ends. */
+    /**
+     * What a reader on this node would be shown is what was committed. A node whose disk has failed ends; one that
+     * has not synced yet shows what its disk is about to have.
+     */
     private void assertShown(final SimMarket market, final long txid, final SimNode node)
     {
-        final SimEntry shown = node.disk.isFailing() ? null : world.durable(node.nodeId).frame(market, txid);
+        final SimEntry shown =
+            node.disk.isFailing() || node.isHolding() ? null : world.durable(node.nodeId).frame(market, txid);
         Property.S5.check(null == shown || shown == market.committed(world).get((int)txid - 1),
             () -> node + " shows " + shown + " as committed, in place of " +
                 market.committed(world).get((int)txid - 1));

@@ -50,6 +50,7 @@ final class SimWorld implements AutoCloseable
     private final List<String> errors = new ArrayList<>();
     private final SimLedger ledger = new SimLedger();
     private final SimWire wire = new SimWire(this, ledger);
+    private final SimHeld held = new SimHeld(this);
     private final SimArchive archive = new SimArchive(this);
     private final SimFolder folder = new SimFolder();
     private final SimGroup group;
@@ -117,6 +118,11 @@ final class SimWorld implements AutoCloseable
     long seed()
     {
         return seed;
+    }
+
+    SimHeld held()
+    {
+        return held;
     }
 
     Mix mix()

@@ -25,6 +25,9 @@ final class Tally
     long steps;
     long simulatedNs;
     long durableAppends;
+    long heldAppends;
+    /** Of these, in one of the ways that are allowed. */
+    long heldAppendsLost;
     final Map<Fault, Long> faults = new EnumMap<>(Fault.class);
     final Set<OwnerState> ownerStates = EnumSet.noneOf(OwnerState.class);
     final Set<RefusalCode> refusals = EnumSet.noneOf(RefusalCode.class);
@@ -43,6 +46,8 @@ final class Tally
         steps += other.steps;
         simulatedNs += other.simulatedNs;
         durableAppends += other.durableAppends;
+        heldAppends += other.heldAppends;
+        heldAppendsLost += other.heldAppendsLost;
         other.faults.forEach((fault, count) -> faults.merge(fault, count, Long::sum));
         ownerStates.addAll(other.ownerStates);
         refusals.addAll(other.refusals);
@@ -90,6 +95,8 @@ final class Tally
         rows.add(row("steps", steps));
         rows.add(row("simulated hours", Math.round(simulatedNs / 3_600e9)));
         rows.add(row("acknowledged appends", durableAppends));
+        rows.add(row("appends told to be held", heldAppends));
+        rows.add(row("  lost to deaths before the sync", heldAppendsLost));
         rows.add(row("faults", faultCount()));
         for (final Fault fault : Fault.values())
         {

@@ -1,5 +1,6 @@
 package io.belay.client;
 
+import io.belay.sbe.client.HeldDecoder;
 import io.belay.sbe.client.OutcomeDecoder;
 import io.belay.transport.Nodes;
 import io.belay.transport.TransportException;
@@ -48,7 +49,7 @@ final class Appends implements Session.Listener
         inFlight = new InFlight(context.window, context.window);
         resends = 0 == context.resendBufferLength ? null :
             new Resends(inFlight, context.resendBufferLength, context.window);
-        outcomes = new Outcomes(context.outcomeHandler, inFlight, resends, new Retries(context.resendBufferLength));
+        outcomes = new Outcomes(context, inFlight, resends, new Retries(context.resendBufferLength));
         blocking = new BlockingCalls(this, context, clock, outcomes);
     }
 
@@ -453,6 +454,12 @@ final class Appends implements Session.Listener
         }
 
         return outcomes.onOutcome(decoder, session.isRemote(), nowNs);
+    }
+
+    @Override
+    public boolean onHeld(final HeldDecoder decoder)
+    {
+        return outcomes.onHeld(decoder, clock.nanoTime());
     }
 
     /** Some refusals say more than what became of one append. */

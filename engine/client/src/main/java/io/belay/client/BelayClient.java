@@ -422,6 +422,7 @@ public final class BelayClient implements AutoCloseable
         IdleStrategy idleStrategy;
         ErrorHandler errorHandler = (error) -> {};
         OutcomeHandler outcomeHandler = (outcome) -> {};
+        HeldHandler heldHandler;
         LongConsumer park = LockSupport::parkNanos;
 
         /**
@@ -602,6 +603,19 @@ public final class BelayClient implements AutoCloseable
             return this;
         }
 
+        /**
+         * Asks for an early word on each append. That costs the nodes some messages more, in the markets that this client uses.
+         * {@link BelayClient#poll} and {@link BelayClient#await} count these words as they do outcomes.
+         *
+         * @param handler that is told when both machines hold an append, before it is on their disks.
+         * @return this.
+         */
+        public Context heldHandler(final HeldHandler handler)
+        {
+            heldHandler = Objects.requireNonNull(handler, "heldHandler");
+            return this;
+        }
+
         Context copy()
         {
             final Context copy = new Context()
@@ -620,6 +634,7 @@ public final class BelayClient implements AutoCloseable
 
             copy.isNewClient = isNewClient || 0 == clientId;
             copy.park = park;
+            copy.heldHandler = heldHandler;
             copy.remoteNodes.putAll(remoteNodes);
 
             return copy.outcomeHandler(outcomeHandler);

@@ -14,6 +14,7 @@ final class InFlight
     private final long[] appendTimesNs;
     private final Market[] markets;
     private final boolean[] due;
+    private final boolean[] held;
     private final RefusalCode[] refusals;
     /** First and last of each run of sequences that this process has given, but for the present one. */
     private final LongArrayList ownRuns = new LongArrayList();
@@ -35,6 +36,7 @@ final class InFlight
         appendTimesNs = new long[window];
         markets = new Market[window];
         due = new boolean[window];
+        held = new boolean[window];
         refusals = new RefusalCode[window];
     }
 
@@ -69,6 +71,7 @@ final class InFlight
         final long sequence = nextSequence++;
         appendTimesNs[index(sequence)] = timeNs;
         markets[index(sequence)] = market;
+        held[index(sequence)] = false;
         count++;
 
         return sequence;
@@ -151,6 +154,15 @@ final class InFlight
         final RefusalCode refusal = refusals[index(sequence)];
 
         return null == refusal || !isDue(sequence) ? RefusalCode.NONE : refusal;
+    }
+
+    /** Both machines hold an append; true the first time. */
+    boolean hold(final long sequence)
+    {
+        final boolean isNews = !held[index(sequence)];
+        held[index(sequence)] = true;
+
+        return isNews;
     }
 
     boolean isDue(final long sequence)

@@ -1,15 +1,19 @@
 package io.belay.client;
 
+import io.belay.sbe.client.HeldDecoder;
 import io.belay.sbe.client.OutcomeDecoder;
 import org.agrona.ErrorHandler;
 
 /**
- * Hands over exactly one outcome for each append that was sent: the node's, or UNKNOWN when that does not come in time.
+ * Hands over exactly one outcome for each append that was sent: the node's, or UNKNOWN when that does not come in time. Who has
+ * asked for it hears before, once, that an append is held.
  */
 final class Outcomes
 {
     private final OutcomeHandler handler;
+    private final HeldHandler heldHandler;
     private final Outcome outcome = new Outcome();
+    private final Held held = new Held();
 
     private final Retries retries;
     private final Resends resends;
@@ -18,18 +22,21 @@ final class Outcomes
     private int delivered;
     private long awaitedSequence;
     private Outcome awaited;
+    /** The call that awaits an append may send it again, and its caller knows of one only. */
+    private long heldAwaitedSequence;
     private long lateCount;
     private Throwable failure;
 
     /**
-     * @param handler  of the caller.
+     * @param context  with the handlers of the caller.
      * @param inFlight what awaits its outcome.
      * @param resends  that takes what the caller need not hear of; null when it hears of all.
      * @param retries  that the caller has sent again itself.
      */
-    Outcomes(final OutcomeHandler handler, final InFlight inFlight, final Resends resends, final Retries retries)
+    Outcomes(final BelayClient.Context context, final InFlight inFlight, final Resends resends, final Retries retries)
     {
-        this.handler = handler;
+        handler = context.outcomeHandler;
+        heldHandler = context.heldHandler;
         this.inFlight = inFlight;
         this.resends = resends;
         this.retries = retries;
@@ -77,6 +84,50 @@ final class Outcomes
         }
 
         return true;
+    }
+
+    /** Takes a node's word that both machines hold an append; false when it never was asked that. */
+    boolean onHeld(final HeldDecoder decoder, final long nowNs)
+    {
+        final long sequence = decoder.clientSequence();
+        final Retries.Attempt retry = 0 == retries.count() ? null : retries.get(sequence);
+        if (null == retry && !inFlight.contains(sequence))
+        {
+            return inFlight.wasAdded(sequence);
+        }
+
+        final Market market = null == retry ? inFlight.market(sequence) : retry.market();
+        if (null == heldHandler || market.id() != decoder.marketId())
+        {
+            return false;
+        }
+
+        if (null == retry ? inFlight.hold(sequence) : retry.hold())
+        {
+            tell(held.of(market, sequence, decoder.epoch(), decoder.txid(),
+                null == retry ? inFlight.appendTimeNs(sequence) : retry.timeNs(), nowNs));
+        }
+
+        return true;
+    }
+
+    private void tell(final Held word)
+    {
+        if (word.clientSequence() == heldAwaitedSequence)
+        {
+            return;
+        }
+
+        heldAwaitedSequence = word.clientSequence() == awaitedSequence ? awaitedSequence : heldAwaitedSequence;
+        delivered++;
+        try
+        {
+            heldHandler.onHeld(word);
+        }
+        catch (final RuntimeException | Error ex)
+        {
+            failure = ex;
+        }
     }
 
     private boolean onRetried(
@@ -278,12 +329,21 @@ final class Outcomes
      */
     private void deliver(final long sequence)
     {
-        if (null == retries.remove(sequence))
+        final Retries.Attempt retry = retries.remove(sequence);
+        final boolean isHeldUntold =
+            null != heldHandler && outcome.isDurable() && (null == retry ? inFlight.hold(sequence) : retry.hold());
+        if (null == retry)
         {
             inFlight.market(sequence).backlog().ended(
                 sequence, inFlight.isDue(sequence), outcome.isDurable());
             inFlight.remove(sequence);
         }
+        if (isHeldUntold)
+        {
+            tell(held.of(
+                outcome.market(), sequence, outcome.epoch(), outcome.txid(), outcome.appendTimeNs(), outcome.receiveTimeNs()));
+        }
+
         delivered++;
         if (sequence == awaitedSequence)
         {
@@ -297,7 +357,7 @@ final class Outcomes
         }
         catch (final RuntimeException | Error ex)
         {
-            failure = ex;
+            failure = null == failure ? ex : failure;
         }
     }
 }

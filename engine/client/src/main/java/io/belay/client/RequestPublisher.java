@@ -7,6 +7,7 @@ import io.belay.sbe.client.BooleanType;
 import io.belay.sbe.client.CloseSessionEncoder;
 import io.belay.sbe.client.Command;
 import io.belay.sbe.client.CommandRequestEncoder;
+import io.belay.sbe.client.HeldRequestEncoder;
 import io.belay.sbe.client.MessageHeaderEncoder;
 import io.belay.sbe.client.OpenMarketEncoder;
 import io.belay.sbe.client.OpenRemoteSessionEncoder;
@@ -117,6 +118,12 @@ final class RequestPublisher
             .nodeName(nodeName);
 
         return stream.offer(staging, 0, request.limit());
+    }
+
+    boolean heldRequest(final long sessionId)
+    {
+        return stream.offer(
+            staging, 0, new HeldRequestEncoder().wrapAndApplyHeader(staging, 0, header).clientSession(sessionId).limit());
     }
 
     boolean closeSession(final long sessionId)

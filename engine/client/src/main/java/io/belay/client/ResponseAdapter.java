@@ -3,6 +3,7 @@ package io.belay.client;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.belay.sbe.client.CommandAnswerDecoder;
+import io.belay.sbe.client.HeldDecoder;
 import io.belay.sbe.client.MarketOpenedDecoder;
 import io.belay.sbe.client.MessageHeaderDecoder;
 import io.belay.sbe.client.OutcomeDecoder;
@@ -25,6 +26,7 @@ final class ResponseAdapter implements MessageHandler
     private final Listener listener;
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final OutcomeDecoder outcome = new OutcomeDecoder();
+    private final HeldDecoder held = new HeldDecoder();
     private final SessionOpenedDecoder sessionOpened = new SessionOpenedDecoder();
     private final MarketOpenedDecoder marketOpened = new MarketOpenedDecoder();
     private final CommandAnswerDecoder commandAnswer = new CommandAnswerDecoder();
@@ -43,6 +45,8 @@ final class ResponseAdapter implements MessageHandler
             long lastSequence);
 
         boolean onOutcome(OutcomeDecoder decoder);
+
+        boolean onHeld(HeldDecoder decoder);
 
         boolean onCommandAnswer(CommandAnswerDecoder decoder);
 
@@ -84,6 +88,8 @@ final class ResponseAdapter implements MessageHandler
         return switch (header.templateId())
         {
             case OutcomeDecoder.TEMPLATE_ID -> onOutcome(buffer, offset, length);
+            case HeldDecoder.TEMPLATE_ID ->
+                isWhole(length, HeldDecoder.BLOCK_LENGTH) && listener.onHeld(held.wrapAndApplyHeader(buffer, offset, header));
             case SessionOpenedDecoder.TEMPLATE_ID -> onSessionOpened(buffer, offset, length);
             case MarketOpenedDecoder.TEMPLATE_ID -> onMarketOpened(buffer, offset, length);
             case CommandAnswerDecoder.TEMPLATE_ID -> onCommandAnswer(buffer, offset, length);

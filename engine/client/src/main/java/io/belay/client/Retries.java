@@ -26,6 +26,7 @@ final class Retries
         private final long timeNs;
         private final byte[] bytes;
         private boolean isDue;
+        private boolean isHeld;
         private long dueNs;
 
         private Attempt(final Market market, final long sequence, final long timeNs, final byte[] bytes)
@@ -39,6 +40,15 @@ final class Retries
         Market market()
         {
             return market;
+        }
+
+        /** Both machines hold it; true the first time. */
+        boolean hold()
+        {
+            final boolean isNews = !isHeld;
+            isHeld = true;
+
+            return isNews;
         }
 
         long sequence()

@@ -4,6 +4,7 @@ import java.util.function.BooleanSupplier;
 
 import io.belay.sbe.client.AppendEncoder;
 import io.belay.sbe.client.CommandAnswerDecoder;
+import io.belay.sbe.client.HeldDecoder;
 import io.belay.sbe.client.OutcomeDecoder;
 import io.belay.transport.MessageHandler;
 import io.belay.transport.NodeConnection;
@@ -42,6 +43,7 @@ final class Session implements ResponseAdapter.Listener
     private final SnapshotCalls snapshots;
     private final Long2LongCounterMap refusals = new Long2LongCounterMap(0);
     private boolean isInOrder;
+    private boolean isHeldToAsk;
     private boolean isHeard = true;
     private long askedNs;
     private long unansweredSinceNs;
@@ -58,6 +60,8 @@ final class Session implements ResponseAdapter.Listener
     interface Listener
     {
         boolean onOutcome(Session session, OutcomeDecoder decoder);
+
+        boolean onHeld(HeldDecoder decoder);
 
         boolean onMarketOpened(
             Session session, RefusalCode code, long marketId, long epoch, String ownerName, long incarnation,
@@ -101,6 +105,7 @@ final class Session implements ResponseAdapter.Listener
         if (0 == openingId)
         {
             isInOrder = context.resendBufferLength > 0;
+            isHeldToAsk = null != context.heldHandler;
             final long correlationId = answer.ask();
             openingNs = clock.nanoTime();
             openingId = isSent(() -> isRemote() ?
@@ -141,8 +146,10 @@ final class Session implements ResponseAdapter.Listener
     boolean openMarket(final long correlationId, final Market market)
     {
         askedMarketId = LOOKING == correlationId ? askedMarketId : market.id();
+        isHeldToAsk = isHeldToAsk && !isSent(() -> requests.heldRequest(id));
 
-        return isSent(() -> requests.openMarket(correlationId, id, market.id(), market.incarnation(), market.name()));
+        return !isHeldToAsk &&
+            isSent(() -> requests.openMarket(correlationId, id, market.id(), market.incarnation(), market.name()));
     }
 
     /**
@@ -246,11 +253,11 @@ final class Session implements ResponseAdapter.Listener
 
     /**
      * Takes all that has arrived before anything is declared late: after a long pause of this process the outcomes are
-     * there, one behind the other. How many that can be is bounded by what is in flight.
+     * there, one behind the other. How many that can be is bounded by what is in flight: each may be held before.
      */
     void receive(final int inFlightCount)
     {
-        int remaining = inFlightCount + POLL_LIMIT;
+        int remaining = 2 * inFlightCount + POLL_LIMIT;
         int received;
         do
         {
@@ -367,6 +374,12 @@ final class Session implements ResponseAdapter.Listener
         }
 
         return isGranted() && listener.onOutcome(this, decoder);
+    }
+
+    @Override
+    public boolean onHeld(final HeldDecoder decoder)
+    {
+        return isGranted() && listener.onHeld(decoder);
     }
 
     @Override

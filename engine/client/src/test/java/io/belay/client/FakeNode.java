@@ -10,6 +10,8 @@ import io.belay.sbe.client.AppendDecoder;
 import io.belay.sbe.client.BooleanType;
 import io.belay.sbe.client.CloseSessionDecoder;
 import io.belay.sbe.client.CommandRequestDecoder;
+import io.belay.sbe.client.HeldEncoder;
+import io.belay.sbe.client.HeldRequestDecoder;
 import io.belay.sbe.client.MarketOpenedEncoder;
 import io.belay.sbe.client.MessageHeaderDecoder;
 import io.belay.sbe.client.MessageHeaderEncoder;
@@ -58,6 +60,8 @@ final class FakeNode implements MessageHandler, SourceListener
     final UnsafeBuffer message = new UnsafeBuffer(new byte[512]);
     int frameLengthMax = 4096;
     int windowMax = 1024;
+    /** How many markets were opened when the client asked for the early word; -1 while it has not. */
+    int openedBeforeHeldRequest = -1;
     boolean isSilent;
     boolean answersAtOnce;
     boolean keepsAppends = true;
@@ -93,6 +97,7 @@ final class FakeNode implements MessageHandler, SourceListener
     private final MessageHeaderEncoder headerEncoder = new MessageHeaderEncoder();
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final AppendDecoder append = new AppendDecoder();
+    private final HeldEncoder held = new HeldEncoder();
     private final OutcomeEncoder outcome = new OutcomeEncoder();
 
     FakeNode(final Streams streams, final String name, final int appendStreamId)
@@ -123,6 +128,7 @@ final class FakeNode implements MessageHandler, SourceListener
                 onOpenSession(new OpenSessionDecoder().wrapAndApplyHeader(buffer, offset, header));
             case OpenMarketDecoder.TEMPLATE_ID ->
                 onOpenMarket(new OpenMarketDecoder().wrapAndApplyHeader(buffer, offset, header));
+            case HeldRequestDecoder.TEMPLATE_ID -> openedBeforeHeldRequest = openedMarkets.size();
             case CloseSessionDecoder.TEMPLATE_ID -> clientHasLeft = true;
             case CommandRequestDecoder.TEMPLATE_ID ->
             {
@@ -144,6 +150,12 @@ final class FakeNode implements MessageHandler, SourceListener
     public void onSourceUnavailable(final int sourceId)
     {
         clientHasLeft = true;
+    }
+
+    boolean held(final long sequence, final long marketId)
+    {
+        return send(held.wrapAndApplyHeader(message, 0, headerEncoder)
+            .marketId(marketId).clientSequence(sequence).epoch(5).txid(1000 + sequence).limit());
     }
 
     boolean durable(final long sequence, final long marketId)

@@ -12,6 +12,7 @@ import java.util.Random;
 import java.util.Set;
 
 import io.belay.sbe.client.CommandAnswerDecoder;
+import io.belay.sbe.client.HeldDecoder;
 import io.belay.sbe.client.MessageHeaderDecoder;
 import io.belay.sbe.client.OutcomeDecoder;
 import io.belay.wire.FuzzRun;
@@ -175,6 +176,12 @@ class ResponseFuzzTest
             return heard.add("outcome " + decoder.kindRaw() + ' ' + decoder.codeRaw() + ' ' + decoder.w() + ' ' +
                 decoder.marketId() + ' ' + decoder.clientSequence() + ' ' + decoder.epoch() + ' ' + decoder.txid() +
                 ' ' + decoder.hlc() + ' ' + decoder.outcomeTimeNs() + ' ' + decoder.repeatedRaw());
+        }
+
+        @Override
+        public boolean onHeld(final HeldDecoder decoder)
+        {
+            return heard.add("held " + decoder.marketId() + " " + decoder.clientSequence() + " " + decoder.txid());
         }
 
         @Override

@@ -63,7 +63,8 @@ public final class NodeCounters
         /** Number of the coordinator that leads, from 1 on; -1 when none answers, 0 when neither is known. */
         COORDINATOR(23, "leading-coordinator"),
         /** Coordinators that take no part while the others decide: a bit for each, the first one's is 1. */
-        COORDINATORS_AWAY(24, "coordinators-away");
+        COORDINATORS_AWAY(24, "coordinators-away"),
+        HELD(25, "appends-held", "held", Unit.TOTAL, "appends told to be held on both machines before they were DURABLE");
 
         final int code;
         final String label;

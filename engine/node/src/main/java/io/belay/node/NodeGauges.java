@@ -40,6 +40,7 @@ final class NodeGauges implements AutoCloseable
     {
         set(NodeField.CLIENTS, agent.sessionCount());
         set(NodeField.APPENDS, totals.appends());
+        set(NodeField.HELD, totals.held());
         set(NodeField.ACKS, totals.durable());
         set(NodeField.UNKNOWN, totals.unknown());
         set(NodeField.APPENDS_REFUSED, agent.refusedCount());

@@ -10,12 +10,14 @@ final class OwnerTotals
 {
     private final TimeBuckets outcomeTimes = new TimeBuckets();
     private long appends;
+    private long held;
     private long durable;
     private long unknown;
 
     void begin()
     {
         appends = 0;
+        held = 0;
         durable = 0;
         unknown = 0;
     }
@@ -23,6 +25,7 @@ final class OwnerTotals
     void add(final OwnerView market)
     {
         appends += market.appendCount();
+        held += market.heldCount();
         durable += market.durableCount();
         unknown += market.unknownCount();
     }
@@ -30,6 +33,11 @@ final class OwnerTotals
     long appends()
     {
         return appends;
+    }
+
+    long held()
+    {
+        return held;
     }
 
     long durable()

@@ -10,8 +10,11 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
@@ -20,6 +23,7 @@ import io.belay.client.BelayClient;
 import io.belay.client.BelayException;
 import io.belay.client.Market;
 import io.belay.client.Outcome;
+import io.belay.node.NodeCounters.NodeField;
 import io.belay.transport.Await;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
@@ -112,6 +116,28 @@ class PairTest
         appendDurably(cluster.connect(ALPHA).market(BTC), bytes(10, 2));
         assertEquals(1, JournalContent.of(alpha.directory()).frames(BTC).size());
         assertEquals(1, JournalContent.of(beta.directory()).frames(BTC).size());
+    }
+
+    @Test
+    void shouldShowWhenALineWasHeldAndCountBothWords() throws IOException
+    {
+        final RunningNode alpha = cluster.start(ALPHA);
+        cluster.start(BETA);
+        alpha.awaitLive(BTC);
+        final String[] append = {"append", "--market", BTC, "--aeron-dir", cluster.aeronDirectory(), "--node", ALPHA,
+            "--timeout", "60s", Files.writeString(directory.resolve("lines"), "buy\n".repeat(50)).toString(), "--held"};
+        final String plain = CommandRun.of(Arrays.copyOf(append, append.length - 1)).out();
+        assertTrue(plain.matches("(DURABLE txid=\\d+ w=2 us=\\d+\\R){50}"), plain);
+
+        Await.until("an early word", () -> // The replicas hear by a heartbeat that it is wanted.
+        {
+            final String both = CommandRun.of(append).out();
+            assertTrue(both.matches("(DURABLE txid=\\d+ w=2 us=\\d+ held-us=\\d+\\R){50}"), both);
+
+            return alpha.status().value(NodeField.HELD) > 0;
+        });
+
+        assertTrue(alpha.status().value(NodeField.HELD) <= alpha.status().value(NodeField.ACKS) - 50);
     }
 
     @Test

@@ -11,6 +11,7 @@ import io.belay.sbe.wal.MessageHeaderDecoder;
 import io.belay.sbe.wal.ReplicaHeartbeatDecoder;
 import io.belay.sbe.wal.ReplicaStateDecoder;
 import io.belay.sbe.wal.WalFrameAckDecoder;
+import io.belay.sbe.wal.WalFrameHeldDecoder;
 import io.belay.transport.MessageHandler;
 import io.belay.wire.Defect;
 import io.belay.wire.Entry;
@@ -29,6 +30,7 @@ final class AckAdapter implements MessageHandler
     private final NanoClock clock;
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final WalFrameAckDecoder ack = new WalFrameAckDecoder();
+    private final WalFrameHeldDecoder held = new WalFrameHeldDecoder();
     private final ReplicaStateDecoder state = new ReplicaStateDecoder();
     private final ReplicaHeartbeatDecoder heartbeat = new ReplicaHeartbeatDecoder();
     private final Statement statement = new Statement();
@@ -65,6 +67,7 @@ final class AckAdapter implements MessageHandler
         switch (Entry.templateId(buffer, offset))
         {
             case WalFrameAckDecoder.TEMPLATE_ID -> onAck(buffer, offset);
+            case WalFrameHeldDecoder.TEMPLATE_ID -> onHeld(buffer, offset);
             case ReplicaStateDecoder.TEMPLATE_ID -> onState(buffer, offset);
             case ReplicaHeartbeatDecoder.TEMPLATE_ID -> onHeartbeat(buffer, offset);
             case Entry.WAL_FRAME, Entry.EPOCH_START, Entry.EPOCH_ESTABLISHED, Entry.SNAPSHOT_MARK, Entry.CEILING_LEASE,
@@ -92,6 +95,16 @@ final class AckAdapter implements MessageHandler
         {
             market.quorum.onAck(
                 ack.code(), ack.epoch(), ack.position(), ack.journalId(), ack.session(), clock.nanoTime());
+        }
+    }
+
+    private void onHeld(final DirectBuffer buffer, final int offset)
+    {
+        held.wrapAndApplyHeader(buffer, offset, header);
+        final OwnerMarket market = markets.get(held.marketId());
+        if (null != market)
+        {
+            market.quorum.onHeld(held.epoch(), held.position(), held.journalId(), held.session());
         }
     }
 

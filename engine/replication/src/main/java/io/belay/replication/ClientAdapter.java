@@ -10,6 +10,7 @@ import io.belay.sbe.client.AppendDecoder;
 import io.belay.sbe.client.BooleanType;
 import io.belay.sbe.client.CloseSessionDecoder;
 import io.belay.sbe.client.CommandRequestDecoder;
+import io.belay.sbe.client.HeldRequestDecoder;
 import io.belay.sbe.client.MessageHeaderDecoder;
 import io.belay.sbe.client.OpenMarketDecoder;
 import io.belay.sbe.client.OpenRemoteSessionDecoder;
@@ -41,6 +42,7 @@ final class ClientAdapter implements MessageHandler
     private final AppendDecoder appendDecoder = new AppendDecoder();
     private final Append append = new Append();
     private final CommandRequestDecoder command = new CommandRequestDecoder();
+    private final HeldRequestDecoder heldRequest = new HeldRequestDecoder();
     private final CloseSessionDecoder closeSession = new CloseSessionDecoder();
     private OwnerSnapshots snapshots;
     private boolean isRemoteTaken;
@@ -86,6 +88,7 @@ final class ClientAdapter implements MessageHandler
             case OpenMarketDecoder.TEMPLATE_ID -> onOpenMarket(buffer, offset);
             case CommandRequestDecoder.TEMPLATE_ID -> onCommand(buffer, offset);
             case SnapshotPutDecoder.TEMPLATE_ID -> onSnapshotPut(buffer, offset, length);
+            case HeldRequestDecoder.TEMPLATE_ID -> onHeldRequest(buffer, offset);
             case CloseSessionDecoder.TEMPLATE_ID -> onCloseSession(buffer, offset);
             default ->
             {
@@ -198,6 +201,13 @@ final class ClientAdapter implements MessageHandler
         {
             snapshots.onPut(buffer, offset, length);
         }
+
+        return true;
+    }
+
+    private boolean onHeldRequest(final DirectBuffer buffer, final int offset)
+    {
+        clients.onHeldRequest(heldRequest.wrapAndApplyHeader(buffer, offset, header).clientSession());
 
         return true;
     }

@@ -37,6 +37,7 @@ public final class JournalAgent implements Agent
     private final ErrorHandler errorHandler;
     private final MarketShelf shelf;
     private final FrameSink sink;
+    private boolean isSyncDue;
 
     /** One stream of owners, with its place in the numbers of sources. */
     private final class Inbound implements MessageHandler, SourceListener
@@ -126,8 +127,27 @@ public final class JournalAgent implements Agent
         return core.heardCount(nodeId);
     }
 
+    /** What is said to be held is synced in the next duty cycle: in between the owners are woken for that word. */
     @Override
     public int doWork()
+    {
+        final int work = isSyncDue ? 0 : take();
+        isSyncDue = core.tellHeld() > 0;
+        if (isSyncDue)
+        {
+            return work;
+        }
+
+        final int stored = core.endOfPoll();
+        if (!sink.isFailed())
+        {
+            shelf.finish();
+        }
+
+        return work + stored + core.flush();
+    }
+
+    private int take()
     {
         int work = 0;
         for (int i = inbounds.size() - 1; i >= 0; i--)
@@ -141,13 +161,7 @@ public final class JournalAgent implements Agent
             core.onBase(base);
         }
 
-        final int stored = core.endOfPoll();
-        if (!sink.isFailed())
-        {
-            shelf.finish();
-        }
-
-        return work + stored + core.flush();
+        return work;
     }
 
     private int poll(final Inbound inbound)
@@ -167,6 +181,11 @@ public final class JournalAgent implements Agent
     @Override
     public void onClose()
     {
+        if (isSyncDue)
+        {
+            core.endOfPoll(); // Only death keeps a journal from storing what it holds.
+        }
+
         core.close();
         for (final Inbound inbound : inbounds)
         {

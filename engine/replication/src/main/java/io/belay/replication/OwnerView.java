@@ -145,6 +145,12 @@ public final class OwnerView
         return market.clients.answers.durableCount();
     }
 
+    /** How many appends were told to be held, before they were durable, since the node was started. */
+    public long heldCount()
+    {
+        return market.clients.answers.held().count();
+    }
+
     /** How many appends were answered UNKNOWN since the node was started. */
     public long unknownCount()
     {

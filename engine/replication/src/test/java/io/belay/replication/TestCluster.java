@@ -16,6 +16,8 @@ import io.belay.replication.log.OwnerState;
 import io.belay.sbe.client.AppendEncoder;
 import io.belay.sbe.client.BooleanType;
 import io.belay.sbe.client.CloseSessionEncoder;
+import io.belay.sbe.client.HeldDecoder;
+import io.belay.sbe.client.HeldRequestEncoder;
 import io.belay.sbe.client.MarketOpenedDecoder;
 import io.belay.sbe.client.MessageHeaderDecoder;
 import io.belay.sbe.client.MessageHeaderEncoder;
@@ -49,6 +51,8 @@ public final class TestCluster
 
     public final List<Throwable> errors = new ArrayList<>();
     public final List<String> outcomes = new ArrayList<>();
+    /** Client sequence and txid of each append that was told to be held. */
+    public final List<String> held = new ArrayList<>();
     public final List<Long> durableTxids = new ArrayList<>();
     public final List<Long> epochs = new ArrayList<>();
     /** The client sequence acknowledged under each txid. */
@@ -212,6 +216,14 @@ public final class TestCluster
         requests.openSession(7, clientId, isNewClient);
     }
 
+    /** Asks for the early word, and lets a heartbeat tell that to the replicas. */
+    public void askForHeld()
+    {
+        requests.heldRequest(sessionId);
+        openMarket();
+        pass(2 * HEARTBEAT_NS);
+    }
+
     /** Opens the market, as a life of the client that knows its number or has none yet. */
     public void openMarket()
     {
@@ -285,6 +297,12 @@ public final class TestCluster
             beta.doWork();
         }
 
+        hear();
+    }
+
+    /** The client takes what has come. */
+    public void hear()
+    {
         client.poll(this::onClientMessage, Integer.MAX_VALUE);
     }
 
@@ -384,6 +402,11 @@ public final class TestCluster
             marketCode = opened.code();
             incarnation = opened.incarnation();
         }
+        else if (HeldDecoder.TEMPLATE_ID == Entry.templateId(buffer, offset))
+        {
+            final HeldDecoder word = new HeldDecoder().wrapAndApplyHeader(buffer, offset, header);
+            held.add(word.clientSequence() + " as " + word.txid());
+        }
         else if (OutcomeDecoder.TEMPLATE_ID == Entry.templateId(buffer, offset))
         {
             final OutcomeDecoder outcome = new OutcomeDecoder();
@@ -442,6 +465,13 @@ public final class TestCluster
                 .incarnation(incarnation)
                 .name(market.name());
             stream.offer(buffer, 0, open.limit());
+        }
+
+        void heldRequest(final long session)
+        {
+            final HeldRequestEncoder request = new HeldRequestEncoder();
+            request.wrapAndApplyHeader(buffer, 0, header).clientSession(session);
+            stream.offer(buffer, 0, request.limit());
         }
 
         void closeSession(final long session)

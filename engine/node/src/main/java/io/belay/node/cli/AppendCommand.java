@@ -72,6 +72,11 @@ public final class AppendCommand implements Callable<Integer>
         description = "Stops at the first line that is not DURABLE (default: goes on, one outcome a line).")
     private boolean isToStop;
 
+    @Option(names = "--held",
+        description = "Also prints, as held-us or heldNs, after how long both machines held a line that was not yet on their " +
+            "disks.")
+    private boolean isHeldShown;
+
     @Option(names = "--format", defaultValue = "text", description = "text or json (default: ${DEFAULT-VALUE}).")
     private Format format;
 
@@ -95,11 +100,15 @@ public final class AppendCommand implements Callable<Integer>
         }
 
         nameRemoteNodes(context);
+        final OutcomePrinter printer = new OutcomePrinter(spec.commandLine().getOut(), Format.JSON == format);
+        if (isHeldShown)
+        {
+            context.heldHandler(printer);
+        }
+
         try (InputStream input = open();
             BelayClient client = BelayClient.connect(context.aeronDirectoryName(aeronDirectory)))
         {
-            final OutcomePrinter printer = new OutcomePrinter(spec.commandLine().getOut(), Format.JSON == format);
-
             return new LineAppender(client, printer, spec.commandLine().getErr(), isToStop)
                 .run(marketName, new ByteLines(input, client.frameLengthMax()));
         }

@@ -193,7 +193,7 @@ final class LineAppender
         buffer.wrap(line);
         final long startNs = System.nanoTime(); // It may be sent more than once.
         final Outcome outcome = market.appendAndAwait(buffer, 0, line.length);
-        printer.print(outcome, lineNumber, System.nanoTime() - startNs, client.isUsable() ? "timeout" : "node gone");
+        printer.print(outcome, lineNumber, startNs, client.isUsable() ? "timeout" : "node gone");
 
         return outcome.kind();
     }

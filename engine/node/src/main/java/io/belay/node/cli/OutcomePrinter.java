@@ -2,16 +2,20 @@ package io.belay.node.cli;
 
 import java.io.PrintWriter;
 
+import io.belay.client.Held;
+import io.belay.client.HeldHandler;
 import io.belay.client.Outcome;
 import io.belay.journal.tools.base.OutputReader;
 
 /**
- * Writes how appends ended, a line each.
+ * Writes how appends ended, a line each, and when they were held if it has heard that.
  */
-final class OutcomePrinter
+final class OutcomePrinter implements HeldHandler
 {
     private final PrintWriter out;
     private final boolean isJson;
+    private boolean isHeld;
+    private long heldTimeNs;
 
     OutcomePrinter(final PrintWriter out, final boolean isJson)
     {
@@ -26,10 +30,21 @@ final class OutcomePrinter
             "REFUSED FRAME_TOO_LONG line=" + line);
     }
 
-    /** Why it is not known, should it be UNKNOWN. */
-    void print(final Outcome outcome, final long line, final long latencyNs, final String whyUnknown)
+    @Override
+    public void onHeld(final Held held)
     {
-        write(isJson ? json(outcome, line, latencyNs, whyUnknown) : text(outcome, line, latencyNs, whyUnknown));
+        isHeld = true;
+        heldTimeNs = held.receiveTimeNs();
+    }
+
+    /** The append began at that time, and has ended now. Why it is not known, should it be UNKNOWN. */
+    void print(final Outcome outcome, final long line, final long startNs, final String whyUnknown)
+    {
+        final long latencyNs = System.nanoTime() - startNs;
+        final long heldNs = heldTimeNs - startNs;
+        write(isJson ? json(outcome, line, latencyNs, whyUnknown) + (isHeld ? ",\"heldNs\":" + heldNs + "}" : "}") :
+            text(outcome, line, latencyNs, whyUnknown) + (isHeld ? " held-us=" + heldNs / 1000 : ""));
+        isHeld = false;
     }
 
     /** Whether nobody reads what is printed any more. */
@@ -55,7 +70,7 @@ final class OutcomePrinter
         return "{\"line\":" + line + ",\"outcome\":\"" + outcome.kind() + "\",\"code\":\"" + outcome.code() +
             (outcome.isUnknown() ? "\",\"why\":\"" + whyUnknown : "") + "\",\"txid\":" + outcome.txid() +
             ",\"epoch\":" + outcome.epoch() + ",\"hlc\":" + outcome.hlc() + ",\"hlcText\":\"" + outcome.hlc() +
-            "\",\"w\":" + outcome.w() + ",\"latencyNs\":" + latencyNs + "}";
+            "\",\"w\":" + outcome.w() + ",\"latencyNs\":" + latencyNs;
     }
 
     private void write(final String text)

@@ -23,7 +23,7 @@ public final class Admission
     private final ClientSessions sessions;
     private final Crc32c payloadCrc;
     private final BooleanSupplier hasRoom;
-    private final HeldAppends held = new HeldAppends();
+    private final WaitingAppends held = new WaitingAppends();
     private boolean isHeld;
     private long holdEndNs;
 

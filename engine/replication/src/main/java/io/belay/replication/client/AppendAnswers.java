@@ -14,6 +14,7 @@ public final class AppendAnswers
     private final MarketLog log;
     private final PendingAppends pending;
     private final ClientSessions sessions;
+    private final HeldWords held;
     private final TimeBuckets outcomeTimes = new TimeBuckets();
     private long appendCount;
     private long durableCount;
@@ -29,6 +30,7 @@ public final class AppendAnswers
         this.log = log;
         this.pending = pending;
         this.sessions = sessions;
+        held = new HeldWords(log.marketId(), pending, sessions.publisher());
     }
 
     boolean isFull()
@@ -68,10 +70,16 @@ public final class AppendAnswers
         return pending;
     }
 
+    public HeldWords held()
+    {
+        return held;
+    }
+
     /** The frame of an append was written last. */
     void await(final Append append)
     {
         pending.assignLast(append.session, append.clientSequence, append.arrivalNs, append.length);
+        held.awaitedBy(append.session, pending.lastPosition());
         appendCount++;
         append.session.took(log.marketId());
     }
@@ -121,6 +129,7 @@ public final class AppendAnswers
 
         session.took(log.marketId());
         pending.repeat(position, session);
+        held.awaitedBy(session, position);
 
         return true;
     }

@@ -7,6 +7,7 @@ import io.belay.replication.log.OwnerConfig;
 import io.belay.sbe.client.BooleanType;
 import io.belay.sbe.client.CommandAnswerEncoder;
 import io.belay.sbe.client.CommandCode;
+import io.belay.sbe.client.HeldEncoder;
 import io.belay.sbe.client.MarketOpenedEncoder;
 import io.belay.sbe.client.MessageHeaderEncoder;
 import io.belay.sbe.client.OutcomeEncoder;
@@ -23,16 +24,36 @@ import org.agrona.ExpandableArrayBuffer;
 public final class ClientPublisher
 {
     private static final int OUTCOME_LENGTH = MessageHeaderEncoder.ENCODED_LENGTH + OutcomeEncoder.BLOCK_LENGTH;
+    private static final int HELD_LENGTH = MessageHeaderEncoder.ENCODED_LENGTH + HeldEncoder.BLOCK_LENGTH;
     /** Of what an operator is told, in bytes: it may repeat a name of any length, and the smallest stream takes 8 KiB. */
     private static final int TEXT_LENGTH_MAX = 6 << 10;
 
     private final ExpandableArrayBuffer staging = new ExpandableArrayBuffer(512);
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
     private final OutcomeEncoder outcome = new OutcomeEncoder();
+    private final HeldEncoder held = new HeldEncoder();
     private final SessionOpenedEncoder sessionOpened = new SessionOpenedEncoder();
     private final CommandAnswerEncoder commandAnswer = new CommandAnswerEncoder();
     private final MarketOpenedEncoder marketOpened = new MarketOpenedEncoder();
     private final SessionClosedEncoder sessionClosed = new SessionClosedEncoder();
+
+    boolean held(final ClientSession session, final long marketId, final PendingAppends pending, final long position)
+    {
+        final OutboundStream stream = session.stream;
+        if (!stream.claim(HELD_LENGTH))
+        {
+            return false;
+        }
+
+        held.wrapAndApplyHeader(stream.buffer(), stream.offset(), header)
+            .marketId(marketId)
+            .clientSequence(pending.clientSequence(position))
+            .epoch(pending.epoch(position))
+            .txid(pending.txid(position));
+        stream.commit();
+
+        return true;
+    }
 
     boolean durable(
         final ClientSession session,

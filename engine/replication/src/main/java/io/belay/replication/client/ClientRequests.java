@@ -80,6 +80,8 @@ public final class ClientRequests
                 null == market ? RefusalCode.UNKNOWN_MARKET : RefusalCode.BAD_REQUEST, correlationId, marketId));
         }
 
+        market.answers.held().usedBy(session);
+
         return answered(session, market.incarnations.open(session, correlationId, incarnation));
     }
 
@@ -129,6 +131,15 @@ public final class ClientRequests
 
         return append.session.inFlight(marketId) >= node.config().clientWindowMax() ?
             market.admission.whyFull(nowNs) : market.admission.append(append, nowNs);
+    }
+
+    public void onHeldRequest(final long sessionId)
+    {
+        final ClientSession session = session(sessionId);
+        if (null != session)
+        {
+            session.wantsHeld = true;
+        }
     }
 
     public void onCloseSession(final long sessionId)

@@ -39,6 +39,8 @@ public final class ClientSession
     private final Long2LongHashMap lives = new Long2LongHashMap(NO_LIFE);
     private final LongHashSet left = new LongHashSet();
     private final LongHashSet usedByOthers = new LongHashSet();
+    /** Whether it hears of its appends as soon as both replicas hold them. */
+    boolean wantsHeld;
     boolean isStuck;
     long stuckSinceNs;
     private int nextOwnerNodeId;

@@ -21,6 +21,9 @@ public interface FedMarket
 
     OwnerState state();
 
+    /** Whether a client wants to hear of its appends as soon as both replicas hold them. */
+    boolean isHeldWanted();
+
     /** Asks a replica what it holds, when its time has come. */
     int open(ReplicaSlot slot, OwnerLink on, long nowNs);
 

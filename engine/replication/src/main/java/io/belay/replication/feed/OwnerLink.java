@@ -88,7 +88,14 @@ public final class OwnerLink
     void heartbeat(final int countMax)
     {
         final int count = Math.min(countMax, feeds.size());
-        publisher.beginHeartbeat(count);
+        final int first = nextHeartbeatMarket < feeds.size() ? nextHeartbeatMarket : 0;
+        long heldWishes = 0;
+        for (int i = 0; i < count; i++)
+        {
+            heldWishes |= feeds.get((first + i) % feeds.size()).market().isHeldWanted() ? 1L << i : 0;
+        }
+
+        publisher.beginHeartbeat(count, heldWishes);
         int index = nextHeartbeatMarket;
         for (int i = 0; i < count; i++)
         {

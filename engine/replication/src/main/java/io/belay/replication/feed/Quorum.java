@@ -132,6 +132,32 @@ public final class Quorum
         }
     }
 
+    /** A replica has appended entries, and syncs them next. */
+    public void onHeld(final long epoch, final long position, final long journalId, final long session)
+    {
+        final ReplicaSlot slot = ofSession(session);
+        if (null != slot && slot.isMatched() && slot.epoch == epoch && slot.journalId == journalId &&
+            position <= log.lastPosition())
+        {
+            slot.heldPosition = Math.max(slot.heldPosition, position);
+            tellHeld();
+        }
+    }
+
+    /** At W=1 nothing is held: one death would lose it. */
+    private void tellHeld()
+    {
+        if (isEstablished && 2 == w && null != standby && standby.slot().journalId != own.journalId)
+        {
+            answers.held().tell(Math.min(heldBy(own), heldBy(standby.slot())));
+        }
+    }
+
+    private static long heldBy(final ReplicaSlot slot)
+    {
+        return slot.isMatched() ? Math.max(slot.heldPosition, slot.ackedPosition) : 0;
+    }
+
     /** The replica that has a session, or null. */
     private ReplicaSlot ofSession(final long session)
     {
@@ -163,6 +189,7 @@ public final class Quorum
         slot.ackedPosition = position;
         advance(nowNs);
         marks.stored(position);
+        tellHeld();
     }
 
     private void advance(final long nowNs)

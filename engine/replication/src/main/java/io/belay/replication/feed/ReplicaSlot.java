@@ -17,6 +17,8 @@ public final class ReplicaSlot
     long statedPosition;
     long statedTxid;
     public long ackedPosition;
+    /** Up to which it has said in this session that it is about to sync. */
+    long heldPosition;
     public long retryTimeNs;
     /** Whether its journal is another cluster's. */
     public boolean isForeign;
@@ -61,6 +63,7 @@ public final class ReplicaSlot
 
     public void opening(final long session, final long epoch, final long retryTimeNs)
     {
+        heldPosition = 0;
         state = State.OPENING;
         this.session = session;
         this.epoch = epoch;

@@ -125,8 +125,10 @@ public final class WalPublisher
     /**
      * Begins a heartbeat about a number of markets, each of which is then given by {@link #heartbeatMarket}. Before them stands
      * no market: so the replica knows that several acks in one message are read here. Earlier versions pass over that.
+     *
+     * @param heldWishes a bit for each of the markets, the lowest for the first: whether replicas are to say what they hold.
      */
-    void beginHeartbeat(final int marketCount)
+    void beginHeartbeat(final int marketCount, final long heldWishes)
     {
         heartbeat.wrapAndApplyHeader(staging, 0, header)
             .ownerInstance(node.instance())
@@ -136,7 +138,7 @@ public final class WalPublisher
             .marketId(MarketId.NONE)
             .session(0)
             .epoch(Epoch.NONE)
-            .position(0)
+            .position(heldWishes)
             .txid(0)
             .committedTxid(0);
     }

@@ -12,6 +12,7 @@ import io.belay.sbe.wal.ReplicaStateEncoder;
 import io.belay.sbe.wal.ResponseCode;
 import io.belay.sbe.wal.StateReason;
 import io.belay.sbe.wal.WalFrameAckEncoder;
+import io.belay.sbe.wal.WalFrameHeldEncoder;
 import io.belay.transport.OutboundStream;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
@@ -28,6 +29,7 @@ public final class AckPublisher implements ReplicaOutput
     public static final int ACK_LENGTH = MessageHeaderEncoder.ENCODED_LENGTH + WalFrameAckEncoder.BLOCK_LENGTH;
 
     private static final int ACKS_MAX = 64;
+    private static final int HELD_LENGTH = MessageHeaderEncoder.ENCODED_LENGTH + WalFrameHeldEncoder.BLOCK_LENGTH;
 
     private final int nodeId;
     private final long replicaInstance;
@@ -35,6 +37,7 @@ public final class AckPublisher implements ReplicaOutput
     private final ExpandableArrayBuffer staging = new ExpandableArrayBuffer(1024);
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
     private final WalFrameAckEncoder ack = new WalFrameAckEncoder();
+    private final WalFrameHeldEncoder held = new WalFrameHeldEncoder();
     private final ReplicaStateEncoder state = new ReplicaStateEncoder();
     private final ReplicaHeartbeatEncoder heartbeat = new ReplicaHeartbeatEncoder();
 
@@ -134,6 +137,22 @@ public final class AckPublisher implements ReplicaOutput
             .txid(market.place.durableTxid())
             .journalId(journalId)
             .session(market.session);
+    }
+
+    @Override
+    public void held(final ReplicaMarket market, final long journalId)
+    {
+        final Owner owner = owners.get(market.ownerNodeId);
+        if (null != owner && owner.stream.claim(HELD_LENGTH))
+        {
+            held.wrapAndApplyHeader(owner.stream.buffer(), owner.stream.offset(), header)
+                .marketId(market.marketId)
+                .epoch(market.sessionEpoch)
+                .position(market.history.lastPosition())
+                .journalId(journalId)
+                .session(market.session);
+            owner.stream.commit();
+        }
     }
 
     @Override

@@ -16,6 +16,7 @@ final class OwedAnswers
     private final FrameSink sink;
     private final ReplicaOutput output;
     private final ArrayDeque<ReplicaMarket> owing = new ArrayDeque<>();
+    private final ArrayDeque<ReplicaMarket> holding = new ArrayDeque<>();
     private final Consumer<ReplicaMarket> onUnsent = this::onUnsent;
 
     OwedAnswers(final FrameSink sink, final ReplicaOutput output)
@@ -58,6 +59,32 @@ final class OwedAnswers
     void refuse(final ReplicaMarket market, final Answer answer)
     {
         output.refuse(answer, market.fenceEpoch, sink.entryLengthMax(), market.history);
+    }
+
+    /** An entry was appended. */
+    void held(final ReplicaMarket market)
+    {
+        if (market.isHeldWanted && !market.isHeldOwed)
+        {
+            market.isHeldOwed = true;
+            holding.addLast(market);
+        }
+    }
+
+    /** Tells the owners that want it what was appended since the last time. */
+    int flushHeld()
+    {
+        final int count = holding.size();
+        for (ReplicaMarket market = holding.pollFirst(); null != market; market = holding.pollFirst())
+        {
+            market.isHeldOwed = false;
+            if (market.isHeldWanted && ReplicaState.MATCHED == market.state() && !sink.isFailed())
+            {
+                output.held(market, sink.journalId());
+            }
+        }
+
+        return count;
     }
 
     /** Sends what there is room for. */

@@ -153,6 +153,7 @@ public final class ReplicaCore
         market.ownerNodeId = opening.ownerNodeId();
         market.forgetCommitted();
         market.ackOwed = false;
+        market.isHeldWanted = false;
         market.become(ReplicaState.OPENED);
         market.notes.follow(opening.ownerNodeId(), opening.epoch());
         market.notes.idle(false);
@@ -352,6 +353,7 @@ public final class ReplicaCore
         else if (stored.add(market, buffer, offset, length))
         {
             touch(market);
+            owed.held(market);
         }
     }
 
@@ -413,6 +415,16 @@ public final class ReplicaCore
     void onGatheredAcksRead(final long ownerInstance, final int ownerNodeId)
     {
         output.gatherAcks(ownerNodeId, ownerInstance);
+    }
+
+    /** Whether the owner that a market follows wants to hear of its entries before they are durable. */
+    void onHeldWish(final long source, final long marketId, final boolean isWanted)
+    {
+        final ReplicaMarket market = markets.get(marketId);
+        if (null != market && source == market.source)
+        {
+            market.isHeldWanted = isWanted;
+        }
     }
 
     /** Up to the promised position the session's entries were sent before; it is 0 when they may be on their way. */
@@ -482,6 +494,12 @@ public final class ReplicaCore
                 owed.state(market, StateReason.NO_SESSION, ResponseCode.OK, market.session);
             }
         }
+    }
+
+    /** Says what the poll brought to the owners that want to know, and answers of how many markets. The sync must follow. */
+    public int tellHeld()
+    {
+        return owed.flushHeld();
     }
 
     /** Makes durable what the poll brought, once for all markets and all peers, and owes each owner its ack. */

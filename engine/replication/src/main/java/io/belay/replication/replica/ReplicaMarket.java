@@ -37,6 +37,9 @@ public final class ReplicaMarket
     /** Until the owner says otherwise. */
     private boolean isFed = true;
 
+    /** Whether the owner of this session wants to hear of entries before their sync. */
+    boolean isHeldWanted;
+    boolean isHeldOwed;
     boolean dirty;
     boolean queued;
     boolean ackOwed;

@@ -19,6 +19,9 @@ public interface ReplicaOutput
     /** What is durable of a market in this session, or that an entry could not be taken. */
     boolean ack(ReplicaMarket market, long journalId);
 
+    /** What is appended of a market in this session, before its sync. Left out when there is no room: the ack says more. */
+    void held(ReplicaMarket market, long journalId);
+
     /** All acks of one sync were given; told are the markets whose acks found no room, and are owed as before. */
     void endOfAcks(Consumer<ReplicaMarket> unsent);
 

@@ -147,27 +147,30 @@ public final class WalAdapter
     private void onHeartbeat(final long source, final DirectBuffer buffer, final int offset)
     {
         heartbeat.wrapAndApplyHeader(buffer, offset, header);
-        if (heartbeat.ownerNodeId() == core.nodeId())
+        final int ownerNodeId = heartbeat.ownerNodeId();
+        final boolean isStandby = ownerNodeId != core.nodeId(); // The own journal listens to the same stream.
+        if (isStandby)
         {
-            return; // For the standby: the own journal listens to the same stream.
+            core.onHeartbeat(heartbeat.ownerInstance(), ownerNodeId);
         }
 
-        core.onHeartbeat(heartbeat.ownerInstance(), heartbeat.ownerNodeId());
+        long heldWishes = 0;
         for (final HeartbeatDecoder.MarketsDecoder market : heartbeat.markets())
         {
             if (MarketId.NONE == market.marketId())
             {
-                core.onGatheredAcksRead(heartbeat.ownerInstance(), heartbeat.ownerNodeId());
+                heldWishes = market.position();
+                core.onGatheredAcksRead(heartbeat.ownerInstance(), ownerNodeId);
                 continue;
             }
 
-            core.onHeartbeatMarket(
-                source,
-                heartbeat.ownerNodeId(),
-                market.marketId(),
-                market.session(),
-                market.position(),
-                market.committedTxid());
+            core.onHeldWish(source, market.marketId(), 0 != (heldWishes & 1));
+            heldWishes >>>= 1;
+            if (isStandby)
+            {
+                core.onHeartbeatMarket(
+                    source, ownerNodeId, market.marketId(), market.session(), market.position(), market.committedTxid());
+            }
         }
     }
 }

@@ -114,6 +114,12 @@ public final class OwnerMarket extends PlacedMarket implements FedMarket
     }
 
     @Override
+    public boolean isHeldWanted()
+    {
+        return clients.answers.held().isWanted();
+    }
+
+    @Override
     public int open(final ReplicaSlot slot, final OwnerLink on, final long nowNs)
     {
         return replicas.open(slot, on, nowNs);

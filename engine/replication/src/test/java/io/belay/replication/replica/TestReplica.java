@@ -135,6 +135,12 @@ public final class TestReplica
         }
 
         @Override
+        public void held(final ReplicaMarket market, final long journalId)
+        {
+            acks.add("held " + market.history.lastPosition());
+        }
+
+        @Override
         public void endOfAcks(final Consumer<ReplicaMarket> unsent)
         {
             // Each is told at once.

@@ -6,7 +6,7 @@ import java.util.ArrayDeque;
  * Appends of one market that wait, in their order, so that those of others need not: the stream that brings them is one
  * for all.
  */
-final class HeldAppends
+final class WaitingAppends
 {
     /** Beyond it, clients are told that their window is full. */
     static final int BYTES_MAX = 16 << 20;

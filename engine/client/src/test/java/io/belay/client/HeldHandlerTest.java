@@ -1,0 +1,148 @@
+package io.belay.client;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.ArrayList;
+import java.util.List;
+
+import io.belay.wire.MarketId;
+import org.junit.jupiter.api.Test;
+
+/** One append, two words. */
+class HeldHandlerTest
+{
+    private static final long BTC = MarketId.of("BTC-USD");
+
+    private final SessionRig rig = new SessionRig();
+    private final FakeNode node = rig.node;
+    private final List<String> words = new ArrayList<>();
+
+    private Market connect()
+    {
+        rig.context
+            .heldHandler((held) -> words.add("held " + held.clientSequence() + " as " + held.txid()))
+            .outcomeHandler((outcome) -> words.add(outcome.kind() + " " + outcome.clientSequence()));
+
+        return rig.connect().market();
+    }
+
+    @Test
+    void shouldNotAskWithoutAHandlerNorTakeTheWord()
+    {
+        final Market market = rig.connect().market();
+        node.held(rig.append(market, 1), BTC);
+
+        assertEquals(0, rig.client.poll());
+        assertEquals(-1, node.openedBeforeHeldRequest);
+    }
+
+    @Test
+    void shouldPassOverWordsAboutWhatItHasNotSentThere()
+    {
+        final long sequence = rig.append(connect(), 1);
+        node.held(sequence + 1, BTC);
+        node.held(sequence, MarketId.of("ETH-USD"));
+
+        assertEquals(0, rig.client.poll());
+        assertEquals(List.of(), words);
+    }
+
+    @Test
+    void shouldNotCallHeldWhatEndsOtherwiseThanDurable()
+    {
+        final Market market = connect();
+        node.outcome(FakeNode.REFUSED, FakeNode.NO_QUORUM, rig.append(market, 1), BTC);
+        node.outcome(FakeNode.UNKNOWN, FakeNode.JOURNAL_UNAVAILABLE, rig.append(market, 1), BTC);
+        node.held(2, BTC);
+
+        rig.client.poll();
+
+        assertEquals(List.of("REFUSED 1", "UNKNOWN 2"), words);
+    }
+
+    @Test
+    void shouldHandOverTheOutcomeThoughTheHandlerOfTheEarlyWordThrows()
+    {
+        rig.context.heldHandler((held) ->
+        {
+            throw new IllegalStateException("mine");
+        });
+        final Market market = rig.connect().market();
+        final long sequence = rig.append(market, 1);
+        node.held(sequence, BTC);
+        node.durable(sequence, BTC);
+
+        assertEquals("mine", assertThrows(IllegalStateException.class, rig.client::poll).getMessage());
+        rig.client.poll();
+
+        assertEquals(1, rig.outcomes.size());
+    }
+
+    @Test
+    void shouldAskBeforeItOpensAMarketAndTellEachAppendOnceBeforeItsOutcome()
+    {
+        final Market market = connect();
+        assertEquals(0, node.openedBeforeHeldRequest);
+        final long sequence = rig.append(market, 1);
+
+        node.held(sequence, BTC);
+        node.held(sequence, BTC);
+        assertEquals(1, rig.client.await(SessionRig.MILLISECOND_NS), "who waits comes back for the early word");
+        node.durable(sequence, BTC);
+        rig.client.poll();
+
+        assertEquals(List.of("held 1 as 1001", "DURABLE 1"), words);
+    }
+
+    @Test
+    void shouldTellWhatNoNodeHasToldJustBeforeItIsDurable()
+    {
+        final Market market = connect();
+        final List<String> expected = new ArrayList<>();
+        for (int i = 1; i <= 20; i++) // More than once through the window.
+        {
+            node.durable(rig.append(market, 1), BTC);
+            rig.client.poll();
+            expected.addAll(List.of("held " + i + " as " + (1000 + i), "DURABLE " + i));
+        }
+
+        assertEquals(expected, words);
+    }
+
+    @Test
+    void shouldTellARetryAsAnAppend()
+    {
+        final Market market = connect();
+        node.outcome(FakeNode.UNKNOWN, FakeNode.JOURNAL_UNAVAILABLE, rig.append(market, 1), BTC);
+        rig.client.poll();
+
+        node.held(market.retry(1, rig.bytes, 0, 1), BTC);
+        assertEquals(1, rig.client.poll());
+        node.durable(1, BTC);
+        rig.client.poll();
+
+        assertEquals(List.of("UNKNOWN 1", "held 1 as 1001", "DURABLE 1"), words);
+    }
+
+    @Test
+    void shouldTellOnceWhatABlockingCallHasSentTwice()
+    {
+        final Market market = connect();
+        rig.onIdle = () ->
+        {
+            if (1 == node.appends.size() && !node.answersAtOnce)
+            {
+                node.held(1, BTC);
+                node.outcome(FakeNode.UNKNOWN, FakeNode.JOURNAL_UNAVAILABLE, 1, BTC);
+                node.answersAtOnce = true;
+            }
+        };
+
+        assertTrue(market.appendAndAwait(rig.bytes, 0, 1).isDurable());
+
+        assertEquals(2, node.appends.size());
+        assertEquals(List.of("held 1 as 1001"), words);
+    }
+}

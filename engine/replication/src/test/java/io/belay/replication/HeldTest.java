@@ -1,0 +1,152 @@
+package io.belay.replication;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.util.List;
+
+import io.belay.journal.MemoryJournal;
+import org.junit.jupiter.api.Test;
+
+/** The early word: both journals have an append, and neither has synced it yet. */
+class HeldTest
+{
+    private final TestCluster cluster = TestCluster.live();
+
+    @Test
+    void shouldCostNothingWhileNobodyAsks()
+    {
+        cluster.pass(2 * TestCluster.HEARTBEAT_NS);
+
+        assertOneDutyCycleStores();
+    }
+
+    @Test
+    void shouldCostNothingOnceThoseWhoAskedHaveGone()
+    {
+        cluster.askForHeld();
+        cluster.closeSession();
+        cluster.beginLife();
+        cluster.pass(2 * TestCluster.HEARTBEAT_NS);
+
+        assertOneDutyCycleStores();
+    }
+
+    @Test
+    void shouldSayNothingWhereOneDiskIsEnough()
+    {
+        final TestCluster alone = TestCluster.live(new TestCluster(1));
+        alone.askForHeld();
+
+        alone.append("a");
+        alone.run(10);
+
+        assertEquals(List.of("1 DURABLE"), alone.outcomes);
+        assertEquals(List.of(), alone.held);
+    }
+
+    @Test
+    void shouldSayNothingWhileOnlyOneJournalHasIt()
+    {
+        cluster.askForHeld();
+
+        append("a", cluster.alpha, cluster.alpha);
+        assertEquals(List.of(), cluster.held, "though that one has synced");
+
+        work(cluster.beta);
+        assertEquals(List.of("1 as 1"), cluster.held);
+        assertEquals(List.of(), cluster.outcomes);
+    }
+
+    @Test
+    void shouldNotTakeTheStandbysWordForTheOwnJournals()
+    {
+        cluster.askForHeld();
+
+        append("a", cluster.beta, cluster.beta);
+
+        assertEquals(List.of(), cluster.held);
+    }
+
+    @Test
+    void shouldTellEachAppendOnceBeforeEitherSyncAndAcknowledgeItAsEver()
+    {
+        cluster.askForHeld();
+        cluster.append("a");
+
+        append("b", cluster.alpha, cluster.beta);
+        assertEquals(List.of("1 as 1", "2 as 2"), cluster.held);
+        assertEquals(List.of(3L, 3L), List.of(unsynced(cluster.alphaJournal), unsynced(cluster.betaJournal)),
+            "both frames, and the entry that names their client");
+        assertEquals(List.of(), cluster.outcomes);
+
+        work(cluster.alpha, cluster.beta);
+        assertEquals(List.of("1 DURABLE", "2 DURABLE"), cluster.outcomes);
+        assertEquals(2, cluster.held.size());
+        assertEquals(2, cluster.view.heldCount());
+    }
+
+    @Test
+    void shouldSyncWhatItHoldsThoughMoreKeepsComing()
+    {
+        cluster.askForHeld();
+
+        append("a", cluster.alpha, cluster.beta);
+        append("b", cluster.alpha, cluster.beta);
+
+        assertEquals(List.of("1 DURABLE"), cluster.outcomes);
+    }
+
+    @Test
+    void shouldStoreWhatItHoldsWhenItIsClosed()
+    {
+        cluster.askForHeld();
+        append("a", cluster.alpha, cluster.beta);
+
+        cluster.beta.onClose();
+
+        assertEquals(0, unsynced(cluster.betaJournal));
+    }
+
+    @Test
+    void shouldKeepAHeldAppendWhenTheOwnerDiesBeforeItsSync()
+    {
+        cluster.askForHeld();
+        append("a", cluster.alpha, cluster.beta);
+
+        cluster.killAlpha();
+        assertEquals(List.of(), TestCluster.frames(cluster.alphaJournal));
+        cluster.startAlpha();
+        cluster.runUntilLive();
+
+        assertEquals(1, TestCluster.frames(cluster.alphaJournal).size());
+        assertEquals(TestCluster.frames(cluster.betaJournal), TestCluster.frames(cluster.alphaJournal));
+    }
+
+    private void assertOneDutyCycleStores()
+    {
+        append("a", cluster.alpha, cluster.beta);
+
+        assertEquals(List.of("1 DURABLE"), cluster.outcomes);
+        assertEquals(List.of(), cluster.held);
+    }
+
+    private void append(final String text, final JournalAgent... journals)
+    {
+        cluster.append(text);
+        cluster.owner.doWork();
+        work(journals);
+    }
+
+    /** A duty cycle of each, and then one of the owner. */
+    private void work(final JournalAgent... journals)
+    {
+        List.of(journals).forEach(JournalAgent::doWork);
+        cluster.owner.doWork();
+        cluster.hear();
+    }
+
+    private static long unsynced(final MemoryJournal journal)
+    {
+        return journal.appendedSequence() - journal.durableSequence();
+    }
+}
