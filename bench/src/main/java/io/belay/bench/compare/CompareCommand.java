@@ -70,6 +70,11 @@ public final class CompareCommand implements Callable<Integer>
     @Mixin
     private SystemOptions system;
 
+    @Option(names = "--variant", paramLabel = "KEY=VALUE",
+        description = "Measures a second Belay with this line in its nodes' configuration, and says what that changes; may be " +
+            "repeated.")
+    private List<String> variant = new ArrayList<>();
+
     @Option(names = "--seed", paramLabel = "N", description = "Of the order in the first round. Default: chosen, and printed.")
     private Long seed;
 
@@ -99,6 +104,7 @@ public final class CompareCommand implements Callable<Integer>
         Collections.shuffle(contenders, new Random(chosenSeed));
         comparison.run(contenders, 1, count);
         found.revise(FloorSum::added);
+        VariantRatios.lines(found.measurements()).forEach(found.screen()::line);
         final List<Goal> goals = new Goals(found.measurements(), found.figures()).rows();
 
         return comparison.end(found.file(system.profile(), count, isQuick, goals), output);
@@ -106,11 +112,9 @@ public final class CompareCommand implements Callable<Integer>
 
     private List<Contender> contenders()
     {
-        final List<Contender> all = new Contenders(
-            system.settings(clientIdle, 1),
-            sizes,
-            inFlight,
-            isQuick ? QUICK_WINDOW_NS : WINDOW_NS).all(clusterLevels);
+        final Contenders contenders =
+            new Contenders(system.settings(clientIdle, 1), sizes, inFlight, isQuick ? QUICK_WINDOW_NS : WINDOW_NS);
+        final List<Contender> all = contenders.all(clusterLevels);
         for (final String name : only)
         {
             if (all.stream().noneMatch((each) -> each.name().equals(name)))
@@ -124,6 +128,11 @@ public final class CompareCommand implements Callable<Integer>
         if (all.stream().anyMatch(Contenders::isPeer))
         {
             PeerCommand.jar(); // Refuses before anything is measured.
+        }
+
+        if (!variant.isEmpty())
+        {
+            all.add(contenders.variant(variant));
         }
 
         return all;

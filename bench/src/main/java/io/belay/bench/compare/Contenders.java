@@ -31,7 +31,6 @@ import io.belay.driver.DriverProfile;
  */
 record Contenders(BelaySettings settings, List<Integer> sizes, List<Integer> inFlight, long windowNs)
 {
-    static final String BELAY = "belay";
     static final String BELAY_MARKETS = "belay-1000-markets";
     static final String CLUSTER = "aeron-cluster-";
     static final String BOOKKEEPER = "bookkeeper";
@@ -64,9 +63,11 @@ record Contenders(BelaySettings settings, List<Integer> sizes, List<Integer> inF
     List<Contender> all(final List<Integer> clusterLevels)
     {
         final List<Contender> all = new ArrayList<>(floors());
-        all.add(new Contender(BELAY, belayPlans(), (site, round) ->
-            new BelaySystem(site, settings).load(BELAY, round, belayPlans(), null)));
-        all.add(manyMarkets());
+        all.add(belay(Goals.BELAY, settings, belayPlans()));
+        all.add(belay(Goals.HELD_SYSTEM, settings, List.of(warmup(WARMUP_NS, sizes.get(0)), closed(1, sizes.get(0)))));
+        all.add(belay(BELAY_MARKETS, settings.withMarkets(MARKETS), List.of(
+            LoadPlan.closed(RATE_IN_FLIGHT, sizes.get(0), WARMUP_NS, 0).over(MARKETS),
+            closed(RATE_IN_FLIGHT, sizes.get(0)).over(MARKETS))));
         all.add(besideDriver(FloorMain.ECHO, pollingProfile(), "yield", loops(sizes.get(0), 2 * SECOND_NS)));
         all.add(new Contender(FloorMain.NIO_PAIR, pairPlans(), (site, round) -> bare(site, FloorMain.NIO_PAIR, round, "")));
         clusterLevels.forEach((level) -> all.add(peer(CLUSTER + level)));
@@ -86,14 +87,15 @@ record Contenders(BelaySettings settings, List<Integer> sizes, List<Integer> inF
         return contender.name().startsWith(CLUSTER) || BOOKKEEPER.equals(contender.name());
     }
 
-    private Contender manyMarkets()
+    /** Belay under the same loads, with other lines in the configuration of its nodes. */
+    Contender variant(final List<String> nodeLines)
     {
-        final List<LoadPlan> plans = List.of(
-            LoadPlan.closed(RATE_IN_FLIGHT, sizes.get(0), WARMUP_NS, 0).over(MARKETS),
-            closed(RATE_IN_FLIGHT, sizes.get(0)).over(MARKETS));
+        return belay(Goals.VARIANT, settings.with(nodeLines), belayPlans());
+    }
 
-        return new Contender(BELAY_MARKETS, plans, (site, round) ->
-            new BelaySystem(site, settings.withMarkets(MARKETS)).load(BELAY_MARKETS, round, plans, null));
+    private static Contender belay(final String name, final BelaySettings how, final List<LoadPlan> plans)
+    {
+        return new Contender(name, plans, (site, round) -> new BelaySystem(site, how).load(name, round, plans, null));
     }
 
     private List<LoadPlan> belayPlans()

@@ -27,7 +27,6 @@ public final class LoadRun implements AnswerListener
 {
     private static final int RING_LENGTH = LoadPlan.IN_FLIGHT_MAX;
     private static final int RING_MASK = RING_LENGTH - 1;
-    private static final int SEND_BATCH_MAX = 64;
     private static final int INTERVALS = 60;
     private static final long INTERVAL_NS_MIN = 50_000_000;
     private static final long DRAIN_STEP_NS = 1_000_000;
@@ -145,7 +144,7 @@ public final class LoadRun implements AnswerListener
         for (long nowNs = clock.nanoTime(); nowNs - untilNs < 0; nowNs = clock.nanoTime())
         {
             int work = 0;
-            while (work < SEND_BATCH_MAX && sent - ended < inFlightMax)
+            while (sent - ended < inFlightMax)
             {
                 final long atNs = null == due ? clock.nanoTime() : startNs + due.dueNs(sent - firstId);
                 if ((null != due && atNs - nowNs > 0) || atNs - untilNs >= 0 || !send(atNs))

@@ -8,7 +8,6 @@ import java.util.List;
 
 import io.belay.transport.UdpPorts;
 
-
 /**
  * The configuration files of a run's two nodes: one owns all markets, the other stands by for them.
  */
@@ -18,6 +17,9 @@ public final class NodeFile
     public static final String OWNER = "alpha";
     /** Name of the node that stands by for them. */
     public static final String STANDBY = "beta";
+
+    /** The line of nodes that have their drivers inside them. Clients find the owner's where they would the common one. */
+    public static final String EMBEDDED = "belay.driver.embedded=true";
 
     private final int ownerPort;
     private final int standbyPort;
@@ -56,7 +58,7 @@ public final class NodeFile
         final List<String> lines = new ArrayList<>(List.of(
             "belay.node=" + node,
             "belay.dir=" + escaped(directories.node(node)),
-            "aeron.dir=" + escaped(directories.aeron()),
+            "aeron.dir=" + escaped(directories.aeron()) + (more.contains(EMBEDDED) && !OWNER.equals(node) ? "-" + node : ""),
             "belay.node." + OWNER + ".id=1",
             "belay.node." + OWNER + ".endpoint=127.0.0.1:" + ownerPort,
             "belay.node." + STANDBY + ".id=2",

@@ -127,13 +127,19 @@ public final class RunProcesses implements AutoCloseable
     }
 
     /** What a process is told that loads a system of this run. */
-    public synchronized ChildSpec spec(
+    public ChildSpec spec(
         final String system, final int round, final String idle, final int bytes, final Map<String, String> options)
     {
         IoUtil.ensureDirectoryExists(directories.data().toFile(), "data");
 
         return new ChildSpec(system, round, idle, bytes, directories.data().toString(), directories.shared().toString(),
-            options, children.stream().filter(ChildProcess::isAlive).map(ChildProcess::pid).toList());
+            options, pids());
+    }
+
+    /** Of those that run now. */
+    public synchronized List<Long> pids()
+    {
+        return children.stream().filter(ChildProcess::isAlive).map(ChildProcess::pid).toList();
     }
 
     /** Starts a {@link ChildMain}, with an object as its argument. */

@@ -23,12 +23,22 @@ public final class Goals
     /** Systems and figures of Aeron Cluster have names that begin so. */
     public static final String CLUSTER_PREFIX = "aeron-cluster-";
 
+    /** Name of the system that the goals are about. */
+    public static final String BELAY = "belay";
+    /** Name of the system whose client asks for the early word. */
+    public static final String HELD_SYSTEM = "belay-held";
+    /** Name of the figure that holds the median time until that word, in nanoseconds. */
+    public static final String HELD_P50 = "held.p50";
+    /** Name of the figure that holds the context switches of driver, nodes and client for an append, at 1 in flight. */
+    public static final String SWITCHES = "switches";
+    /** Name of Belay with other settings, which no goal is about. */
+    public static final String VARIANT = "belay-variant";
     /** So many markets, or more, have nodes whose idle time is measured. */
     public static final int MANY_MARKETS = 1000;
 
-    private static final String BELAY = "belay";
     private static final String PAIR = "nio-pair";
     private static final String CLUSTER = CLUSTER_PREFIX + 1;
+    private static final String NO_DISK_CLUSTER = CLUSTER_PREFIX + 0;
     private static final int BYTES = 256;
     private static final double OPEN_RATE = 5000;
     private static final double LIGHT_RATE = 1000;
@@ -54,17 +64,27 @@ public final class Goals
     public List<Goal> rows()
     {
         return List.of(
-            againstPeer("p50, 1 in flight, against the bare pair", PAIR, 1, Measurement::p50Ns, atMost(1.3, 1.1)),
+            againstPeer("p50, 1 in flight, against the bare pair", PAIR, 1, Measurement::p50Ns, atMost(1.2, 1.05)),
             againstPeer("p99, 1 in flight, against the bare pair", PAIR, 1, Measurement::p99Ns, atMost(3, 1.5)),
-            againstPeer("frames/s, 64 in flight, against the bare pair", PAIR, 64, Measurement::rate, atLeast(0.8, 1)),
-            againstPeer("frames/s, 256 in flight, against the bare pair", PAIR, 256, Measurement::rate, atLeast(0.9, 1.3)),
+            againstPeer("frames/s, 64 in flight, against the bare pair", PAIR, 64, Measurement::rate, atLeast(0.65, 1)),
+            againstPeer("frames/s, 256 in flight, against the bare pair", PAIR, 256, Measurement::rate, atLeast(0.95, 1.3)),
             openLoopTailAgainstPair(),
+            ratio("held, p50 at 1 in flight, against DURABLE of the same appends", atMost(0.4, 0.2),
+                scaled(HELD_P50, 1), closed(HELD_SYSTEM, 1, Measurement::p50Ns)),
+            ratio("held, p50 at 1 in flight, against Aeron Cluster at level 0", atMost(0.6, 0.3),
+                scaled(HELD_P50, 1), closed(NO_DISK_CLUSTER, 1, Measurement::p50Ns)),
             againstPeer("frames/s, 256 in flight, against Aeron Cluster at level 1", CLUSTER, 256, Measurement::rate,
-                atLeast(2.5, 5)),
+                atLeast(3, 5)),
+            againstPeer("frames/s, 64 in flight, against Aeron Cluster at level 0", NO_DISK_CLUSTER, 64, Measurement::rate,
+                atLeast(0.9, 1.3)),
+            againstPeer("frames/s, 256 in flight, against Aeron Cluster at level 0", NO_DISK_CLUSTER, 256, Measurement::rate,
+                atLeast(0.9, 1.3)),
             againstPeer("frames/s, 64 in flight, against BookKeeper", "bookkeeper", 64, Measurement::rate, atLeast(6, 12)),
             ratio("frames/s, 256 in flight, 1,000 markets against 1", atLeast(0.85, 0.95),
                 PerRound.of(select("belay-1000-markets", (each) -> isClosed(each, 256)), Measurement::rate),
                 closed(BELAY, 256, Measurement::rate)),
+            goal("context switches an append at 1 in flight", "", atMost(6, 4),
+                scaled(SWITCHES, 1), "they were not counted"),
             goal("processor time of driver and both nodes at 1,000/s", "cores", atMost(0.5, 0.25),
                 PerRound.of(select(BELAY, (each) -> isOpen(each, LIGHT_RATE)), (each) -> each.cpu() - each.loadCpu()),
                 "it was not measured"),
@@ -86,7 +106,7 @@ public final class Goals
         final PerRound pairs = PerRound.of(
             select(PAIR, (each) -> isSteadyOpenLoop(each) && !isDisturbed(each.round())), Measurement::p99Ns);
         final Goal goal = goal(
-            "p99, open loop at 5,000/s, against the bare pair in the same loop", "x", atMost(1.5, 1),
+            "p99, open loop at 5,000/s, against the bare pair in the same loop", "x", atMost(1.5, 0.7),
             PerRound.of(tries, Measurement::p99Ns).dividedBy(pairs),
             tries.isEmpty() ? "no undisturbed round" : "the pair was not measured in an undisturbed round");
 

@@ -3,6 +3,7 @@ package io.belay.bench.system;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * How Belay is set up for a run.
@@ -27,6 +28,15 @@ public record BelaySettings(String profile, String clientIdle, int markets, List
     public BelaySettings withMarkets(final int count)
     {
         return new BelaySettings(profile, clientIdle, count, nodeLines);
+    }
+
+    /** The same settings with more lines, which take the place of those with the same key. */
+    public BelaySettings with(final List<String> lines)
+    {
+        final Stream<String> kept = nodeLines.stream()
+            .filter((line) -> lines.stream().noneMatch((other) -> other.split("=", -1)[0].equals(line.split("=", -1)[0])));
+
+        return new BelaySettings(profile, clientIdle, markets, Stream.concat(kept, lines.stream()).toList());
     }
 
     /**

@@ -1,20 +1,16 @@
 package io.belay.bench.system;
 
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.ToIntFunction;
 import java.util.stream.IntStream;
 
 import io.belay.bench.fanout.ReadResult;
 import io.belay.bench.fanout.Readers;
-import io.belay.bench.load.ChildResult;
 import io.belay.bench.load.LoadPlan;
-import io.belay.bench.process.ChildProcess;
 import io.belay.bench.process.JavaCommand;
 import io.belay.bench.process.LoadedSystem;
 import io.belay.bench.process.Loader;
@@ -22,9 +18,6 @@ import io.belay.bench.process.NodeFile;
 import io.belay.bench.process.RunDirectories;
 import io.belay.bench.process.RunException;
 import io.belay.bench.process.RunProcesses;
-import io.belay.bench.result.BenchFile;
-import io.belay.bench.result.Goals;
-import io.belay.bench.result.Measurement;
 import io.belay.node.NodeStatus;
 import io.belay.node.cli.ExitCodes;
 
@@ -33,18 +26,10 @@ import io.belay.node.cli.ExitCodes;
  */
 public final class BelaySystem
 {
-    /** Many, for each of 16 readers costs the owner a connection when it first wakes it, at any time. */
-    private static final int LOOKS_A_WINDOW = 20;
-    /** A look takes milliseconds of the processors that are measured. */
-    private static final long LOOK_INTERVAL_NS_MIN = 100_000_000;
-
     private final Site site;
     private final RunProcesses processes;
     private final RunDirectories directories;
     private final BelaySettings settings;
-    private final ChildProcess driver;
-    private final ChildProcess owner;
-    private final ChildProcess standby;
 
     /** Starts it on an empty site, with which it ends. Its markets are live a moment later. */
     public BelaySystem(final Site site, final BelaySettings settings) throws RunException, IOException, InterruptedException
@@ -56,9 +41,6 @@ public final class BelaySystem
         final List<String> markets = IntStream.range(0, settings.markets()).mapToObj(BelaySystem::marketName).toList();
         site.prepare(settings.profile(), markets, settings.nodeLines(), NodeFile.STANDBY, NodeFile.OWNER);
         site.start(NodeFile.STANDBY, NodeFile.OWNER);
-        driver = site.driver();
-        owner = site.node(NodeFile.OWNER);
-        standby = site.node(NodeFile.STANDBY);
     }
 
     /**
@@ -81,59 +63,15 @@ public final class BelaySystem
             options.put(BelayTarget.OPTION_READ, readers.readFile().toString());
         }
 
-        return new WatchedLoad(
-            new Loader(processes, "load", JavaCommand.ofThisProcess().running(BelayTarget.class, List.of()),
-                processes.spec(name, round, settings.clientIdle(), most(plans, LoadPlan::bytes), options)),
-            round);
+        final Loader loader = new Loader(processes, "load", JavaCommand.ofThisProcess().running(BelayTarget.class, List.of()),
+            processes.spec(name, round, settings.clientIdle(), most(plans, LoadPlan::bytes), options));
+
+        return new WatchedLoad(name, round, loader, site, settings);
     }
 
     private static int most(final List<LoadPlan> plans, final ToIntFunction<LoadPlan> value)
     {
         return plans.stream().mapToInt(value).max().orElse(1);
-    }
-
-    /** While a load runs, sees that the nodes live and what they allocate. */
-    private final class WatchedLoad implements LoadedSystem
-    {
-        private final Loader loader;
-        private final int round;
-        private final Allocations allocations;
-
-        WatchedLoad(final Loader loader, final int round)
-        {
-            this.loader = loader;
-            this.round = round;
-            allocations = new Allocations(round, directories.node(NodeFile.OWNER), directories.node(NodeFile.STANDBY));
-        }
-
-        @Override
-        public Measurement run(final LoadPlan plan) throws RunException, IOException, InterruptedException
-        {
-            final long lookNs = Math.max(LOOK_INTERVAL_NS_MIN, plan.windowNs() / LOOKS_A_WINDOW);
-            loader.begin(plan);
-            allocations.begin(plan.windowNs() > 0);
-            for (final long startNs = System.nanoTime(); System.nanoTime() - startNs + lookNs <= plan.lengthNs(); )
-            {
-                TimeUnit.NANOSECONDS.sleep(lookNs);
-                processes.requireAlive(driver, owner, standby);
-                allocations.look();
-            }
-
-            return loader.await(plan);
-        }
-
-        @Override
-        public ChildResult end() throws RunException, InterruptedException
-        {
-            final List<BenchFile.Figure> figures = new ArrayList<>(loader.end().figures());
-            figures.addAll(allocations.figures());
-            if (settings.markets() >= Goals.MANY_MARKETS)
-            {
-                figures.addAll(IdleNodes.measure(round, List.of(owner.pid(), standby.pid())));
-            }
-
-            return new ChildResult(settings.describe(), figures);
-        }
     }
 
     /**

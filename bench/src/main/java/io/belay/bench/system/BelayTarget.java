@@ -1,6 +1,7 @@
 package io.belay.bench.system;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
@@ -16,11 +17,15 @@ import io.belay.bench.load.Target;
 import io.belay.bench.process.LoadProcess;
 import io.belay.bench.process.NodeFile;
 import io.belay.bench.result.BenchFile;
+import io.belay.bench.result.Goals;
+import io.belay.bench.result.HistogramText;
 import io.belay.bench.result.StageFigures;
 import io.belay.client.BelayClient;
+import io.belay.client.Held;
 import io.belay.client.Market;
 import io.belay.client.Outcome;
 import io.belay.client.OutcomeHandler;
+import org.HdrHistogram.Histogram;
 import org.agrona.BitUtil;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.IdleStrategy;
@@ -45,6 +50,8 @@ public final class BelayTarget implements Target, OutcomeHandler
 
     private final AnswerListener answers;
     private final StageTimes stages = new StageTimes();
+    private final Histogram heldTimes = HistogramText.empty();
+    private final List<BenchFile.Figure> figures = new ArrayList<>();
     private final UnsafeBuffer payload;
     private final int round;
     private final BelayClient client;
@@ -52,6 +59,7 @@ public final class BelayTarget implements Target, OutcomeHandler
     private final FrameTimes committed;
     private final FrameTimes read;
     private int next;
+    private long windowStartNs;
     private long sequenceOfIdZero;
     private final AllocationMeter allocated = new AllocationMeter();
     private boolean isLoaded;
@@ -73,6 +81,11 @@ public final class BelayTarget implements Target, OutcomeHandler
             .outcomeTimeoutNs(LIVE_TIMEOUT_NS)
             .connectTimeoutNs(LIVE_TIMEOUT_NS)
             .outcomeHandler(this);
+        if (Goals.HELD_SYSTEM.equals(spec.system()))
+        {
+            context.heldHandler(this::onHeld);
+        }
+
         final IdleStrategy idle = Idles.of(spec.idle());
         client = BelayClient.connect(null == idle ? context : context.idleStrategy(idle));
         markets = new Market[(int)spec.number(OPTION_MARKETS, 1)];
@@ -133,6 +146,15 @@ public final class BelayTarget implements Target, OutcomeHandler
         client.await(timeoutNs);
     }
 
+    private void onHeld(final Held held)
+    {
+        final long dueNs = isMeasured ? answers.dueNs(held.clientSequence() - sequenceOfIdZero) : 0;
+        if (isMeasured && dueNs - windowStartNs >= 0)
+        {
+            heldTimes.recordValue(Math.min(System.nanoTime() - dueNs, HistogramText.VALUE_NS_MAX));
+        }
+    }
+
     @Override
     public void onOutcome(final Outcome outcome)
     {
@@ -168,6 +190,8 @@ public final class BelayTarget implements Target, OutcomeHandler
         }
 
         stages.reset();
+        heldTimes.reset();
+        windowStartNs = System.nanoTime() + plan.warmupNs();
         isLoaded = true;
         isMeasured = plan.windowNs() > 0;
         isClosedLoop = LoadPlan.Kind.CLOSED == plan.kind();
@@ -196,6 +220,11 @@ public final class BelayTarget implements Target, OutcomeHandler
     public void endLoad()
     {
         isMeasured = false;
+        if (heldTimes.getTotalCount() > 0)
+        {
+            figures.add(new BenchFile.Figure(Goals.HELD_P50, round + figures.size(), heldTimes.getValueAtPercentile(50), "ns",
+                String.format(Locale.ROOT, "p50 until an append is held; p99 %,d", heldTimes.getValueAtPercentile(99))));
+        }
     }
 
     @Override
@@ -207,12 +236,13 @@ public final class BelayTarget implements Target, OutcomeHandler
     @Override
     public List<BenchFile.Figure> figures()
     {
-        return 0 == allocated.looks() ? List.of() : List.of(new BenchFile.Figure(
-            "allocated.client",
-            round,
-            allocated.median(),
-            "B/append",
-            String.format(Locale.ROOT, "client's thread, the median of %d looks", allocated.looks())));
+        if (allocated.looks() > 0)
+        {
+            figures.add(new BenchFile.Figure("allocated.client", round, allocated.median(), "B/append",
+                String.format(Locale.ROOT, "client's thread, the median of %d looks", allocated.looks())));
+        }
+
+        return figures;
     }
 
     @Override

@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 
 import io.belay.bench.floor.JournalReplay;
 import io.belay.bench.process.ChildProcess;
@@ -44,7 +45,7 @@ public final class Site implements AutoCloseable
     }
 
     /**
-     * Writes the files of nodes, and starts the driver.
+     * Writes the files of nodes, and starts the driver unless each has its own inside.
      *
      * @param profile of the driver.
      * @param markets that the nodes have.
@@ -60,8 +61,11 @@ public final class Site implements AutoCloseable
             files.put(name, file.write(name, directories, markets, lines));
         }
 
-        driver = processes.startDriver(profile);
-        processes.awaitReady(driver);
+        if (!lines.contains(NodeFile.EMBEDDED))
+        {
+            driver = processes.startDriver(profile);
+            processes.awaitReady(driver);
+        }
     }
 
     /** Starts nodes at the same time, for the first time or again, and waits until all are ready. */
@@ -89,9 +93,10 @@ public final class Site implements AutoCloseable
         return processes;
     }
 
-    ChildProcess driver()
+    /** Looks whether the driver and the nodes that were last started run. */
+    void requireAlive() throws RunException, InterruptedException
     {
-        return driver;
+        processes.requireAlive(Stream.concat(Stream.ofNullable(driver), nodes.values().stream()).toArray(ChildProcess[]::new));
     }
 
     /** The process that was last started under a name. */

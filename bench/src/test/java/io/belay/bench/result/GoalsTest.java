@@ -108,10 +108,10 @@ class GoalsTest
     @Test
     void shouldMeetMustAndAimAtTheBoundItselfAndMissBeyond()
     {
-        assertEquals("aim", metAt(110));
-        assertEquals("must", metAt(111));
-        assertEquals("must", metAt(130));
-        assertEquals("missed", metAt(131));
+        assertEquals("aim", metAt(105));
+        assertEquals("must", metAt(106));
+        assertEquals("must", metAt(120));
+        assertEquals("missed", metAt(121));
     }
 
     @Test
@@ -122,8 +122,8 @@ class GoalsTest
         rate("nio-pair", MANY, 1, 500_000);
         rate("belay-1000-markets", new Load("closed", 256, 0, 1, 256, 1000, ""), 1, 351_000);
 
-        assertEquals("must", goal("Aeron Cluster").met());
-        assertEquals(3.6, goal("Aeron Cluster").value(), 1e-9);
+        assertEquals("must", goal("level 1").met());
+        assertEquals(3.6, goal("level 1").value(), 1e-9);
         assertTrue(goals().rows().stream().anyMatch((row) ->
             "missed".equals(row.met()) && row.name().equals("frames/s, 256 in flight, against the bare pair")));
         assertEquals("aim", goal("markets against 1").met());
@@ -171,6 +171,18 @@ class GoalsTest
 
         assertEquals("must", goal("open loop").met());
         assertNull(goal("open loop").note());
+    }
+
+    @Test
+    void shouldHoldTheEarlyWordAgainstItsOwnOutcomesAndAClusterThatWaitsForNoDisk()
+    {
+        times("belay", ONE, 1, 100, 100);
+        times(Goals.HELD_SYSTEM, ONE, 1, 400, 400);
+        times("aeron-cluster-0", ONE, 1, 200, 200);
+        figure(Goals.HELD_P50, 1, 140);
+
+        assertEquals(0.35, goal("against DURABLE").value(), 1e-9);
+        assertEquals(0.7, goal("held, p50 at 1 in flight, against Aeron Cluster").value(), 1e-9);
     }
 
     @Test

@@ -1,0 +1,85 @@
+package io.belay.bench.system;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+import io.belay.bench.load.ChildResult;
+import io.belay.bench.load.LoadPlan;
+import io.belay.bench.process.LoadedSystem;
+import io.belay.bench.process.Loader;
+import io.belay.bench.process.NodeFile;
+import io.belay.bench.process.RunException;
+import io.belay.bench.result.BenchFile.Figure;
+import io.belay.bench.result.Goals;
+import io.belay.bench.result.Measurement;
+
+/**
+ * A load of Belay. While it runs, this process sees that driver and nodes live, and what the appends cost them.
+ */
+final class WatchedLoad implements LoadedSystem
+{
+    /** Many, for each of 16 readers costs the owner a connection when it first wakes it, at any time. */
+    private static final int LOOKS_A_WINDOW = 20;
+    /** A look takes milliseconds of the processors that are measured. */
+    private static final long LOOK_INTERVAL_NS_MIN = 100_000_000;
+
+    private final String name;
+    private final int round;
+    private final Loader loader;
+    private final Site site;
+    private final BelaySettings settings;
+    private final Allocations allocations;
+    private final List<Figure> switches = new ArrayList<>();
+
+    WatchedLoad(final String name, final int round, final Loader loader, final Site site, final BelaySettings settings)
+    {
+        this.name = name;
+        this.round = round;
+        this.loader = loader;
+        this.site = site;
+        this.settings = settings;
+        allocations = new Allocations(round, site.directories().node(NodeFile.OWNER), site.directories().node(NodeFile.STANDBY));
+    }
+
+    @Override
+    public Measurement run(final LoadPlan plan) throws RunException, IOException, InterruptedException
+    {
+        final long switchesBefore = ContextSwitches.of(site.processes().pids());
+        final long lookNs = Math.max(LOOK_INTERVAL_NS_MIN, plan.windowNs() / LOOKS_A_WINDOW);
+        loader.begin(plan);
+        allocations.begin(plan.windowNs() > 0);
+        for (final long startNs = System.nanoTime(); System.nanoTime() - startNs + lookNs <= plan.lengthNs(); )
+        {
+            TimeUnit.NANOSECONDS.sleep(lookNs);
+            site.requireAlive();
+            allocations.look();
+        }
+
+        final Measurement found = loader.await(plan);
+        if (null != found && 1 == plan.inFlight() && !Goals.HELD_SYSTEM.equals(name))
+        {
+            final double count = ContextSwitches.of(site.processes().pids()) - switchesBefore;
+            switches.add(new Figure(Goals.SWITCHES + (Goals.BELAY.equals(name) ? "" : "." + name), round + switches.size(),
+                count / Math.max(1, found.rate() * plan.lengthNs() / 1e9), "/append",
+                name + ": context switches, " + plan.text()));
+        }
+
+        return found;
+    }
+
+    @Override
+    public ChildResult end() throws RunException, InterruptedException
+    {
+        final List<Figure> figures = new ArrayList<>(loader.end().figures());
+        figures.addAll(allocations.figures());
+        figures.addAll(switches);
+        if (settings.markets() >= Goals.MANY_MARKETS)
+        {
+            figures.addAll(IdleNodes.measure(round, List.of(site.node(NodeFile.OWNER).pid(), site.node(NodeFile.STANDBY).pid())));
+        }
+
+        return new ChildResult(settings.describe(), figures);
+    }
+}
