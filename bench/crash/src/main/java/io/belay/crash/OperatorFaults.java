@@ -64,7 +64,8 @@ final class OperatorFaults
 
         final String[] words = {"handover", "--market", Layout.MARKETS.get(market), "--to", standby.name()};
         final Order order = isDue ? Order.insist(pair, owner, words) : Order.give(owner, words);
-        if (isDue && !order.isDone() && pair.isAlive())
+        // A market that was borrowed during a restart goes back by itself, which may have been just now.
+        if (isDue && !order.isDone() && pair.isAlive() && standby.index() != pair.owner(market))
         {
             pair.violations().add(Kind.COMMAND, "nothing was wrong, but: " + order.said());
         }
