@@ -12,8 +12,8 @@
   <name>Belay :: engine :: node</name>
 
   <properties>
-    <!-- Most of these tests wait for other processes. -->
-    <belay.test.processes>6</belay.test.processes>
+    <!-- Most of these tests wait for other processes. With six the nodes starve each other, and all takes longer. -->
+    <belay.test.processes>4</belay.test.processes>
   </properties>
 
   <dependencies>
