@@ -35,15 +35,27 @@ public final class BelayDriver implements AutoCloseable
     private final List<Finding> warnings;
     private final MediaDriver mediaDriver;
     private final WokenThread wokenThread;
+    private final LentDriver lent;
     private final LifeLocks.Held lifeLock;
     private final DirectoryWatch directoryWatch;
     private volatile Throwable failure;
+
+    /** Who the driver is for. */
+    private enum Use
+    {
+        ALL,
+        /** A program that may end without closing it. */
+        FORGETFUL_PROGRAM,
+        /** A thread that runs it. */
+        BORROWER
+    }
 
     private BelayDriver(
         final DriverConfig config,
         final List<Finding> warnings,
         final MediaDriver mediaDriver,
         final WokenThread wokenThread,
+        final LentDriver lent,
         final LifeLocks.Held lifeLock,
         final DirectoryWatch directoryWatch)
     {
@@ -51,6 +63,7 @@ public final class BelayDriver implements AutoCloseable
         this.warnings = warnings;
         this.mediaDriver = mediaDriver;
         this.wokenThread = wokenThread;
+        this.lent = lent;
         this.lifeLock = lifeLock;
         this.directoryWatch = directoryWatch;
     }
@@ -73,11 +86,11 @@ public final class BelayDriver implements AutoCloseable
      */
     static BelayDriver launch(final DriverConfig config, final Machine machine, final Runnable onTermination)
     {
-        return launch(config, machine, onTermination, false);
+        return launch(config, machine, onTermination, Use.ALL);
     }
 
     private static BelayDriver launch(
-        final DriverConfig config, final Machine machine, final Runnable onTermination, final boolean isForgettable)
+        final DriverConfig config, final Machine machine, final Runnable onTermination, final Use use)
     {
         Objects.requireNonNull(onTermination, "onTermination");
         final DriverDirectory directory = new DriverDirectory(Path.of(config.directory()));
@@ -90,8 +103,16 @@ public final class BelayDriver implements AutoCloseable
             return LaunchLock.whileHeld(
                 directory.path(),
                 () -> PropertyLoan.whileLent(
-                    preflight.fitted().loan(), () -> start(directory, machine, preflight, onTermination, isForgettable)));
+                    preflight.fitted().loan(), () -> start(directory, machine, preflight, onTermination, use)));
         }
+    }
+
+    /**
+     * As {@link #launch(DriverConfig)}, for a thread that is to run the driver between its own work: see {@link #lent()}.
+     */
+    public static BelayDriver launchToLend(final DriverConfig config)
+    {
+        return launch(config, Machine.probe(Path.of(config.directory())), () -> {}, Use.BORROWER);
     }
 
     /**
@@ -116,7 +137,7 @@ public final class BelayDriver implements AutoCloseable
 
         final DriverConfig config = DriverConfig.embedded();
 
-        return launch(config, Machine.probe(Path.of(config.directory())), () -> {}, true);
+        return launch(config, Machine.probe(Path.of(config.directory())), () -> {}, Use.FORGETFUL_PROGRAM);
     }
 
     /**
@@ -160,6 +181,12 @@ public final class BelayDriver implements AutoCloseable
         return warnings;
     }
 
+    /** What a thread borrows; null unless it was launched to be lent, and is one whose single thread would sleep. */
+    public LentDriver lent()
+    {
+        return lent;
+    }
+
     /** Why it has ended by itself, null if it has not. */
     Throwable failure()
     {
@@ -187,7 +214,7 @@ public final class BelayDriver implements AutoCloseable
             mediaDriver.context().dirDeleteOnShutdown(false); // What is there now belongs to the next driver.
         }
 
-        CloseHelper.closeAll(directoryWatch, mediaDriver, wokenThread, lifeLock);
+        CloseHelper.closeAll(directoryWatch, lent, mediaDriver, wokenThread, lifeLock);
     }
 
     private static DriverNeeds needs(final DriverConfig config)
@@ -207,15 +234,18 @@ public final class BelayDriver implements AutoCloseable
         final Machine machine,
         final Preflight preflight,
         final Runnable onTermination,
-        final boolean isForgettable)
+        final Use use)
     {
         directory.requireFree();
         directory.delete();
+        final boolean isForgettable = Use.FORGETFUL_PROGRAM == use;
         try
         {
             final MortalThreads threads = new MortalThreads(() -> TimerSlack.setNs(TIMER_SLACK_NS), isForgettable);
             final MediaDriver.Context context = context(directory, machine, onTermination, threads);
-            final WokenThread wokenThread = isWoken(preflight.fitted()) ? WokenThread.of(context) : null;
+            final boolean isWoken = isWoken(preflight.fitted());
+            final LentDriver lent = isWoken && Use.BORROWER == use ? new LentDriver(context) : null;
+            final WokenThread wokenThread = isWoken && null == lent ? WokenThread.of(context) : null;
             final MediaDriver mediaDriver = DriverLaunch.of(context);
             directory.makePrivate();
             if (null != wokenThread)
@@ -223,8 +253,13 @@ public final class BelayDriver implements AutoCloseable
                 wokenThread.open(); // A program that ends at once would not see, and so not delete, what comes later.
             }
 
+            if (null != lent)
+            {
+                lent.start(mediaDriver.sharedAgentInvoker(), threads);
+            }
+
             final BelayDriver driver = new BelayDriver(
-                preflight.fitted(), preflight.findings(), mediaDriver, wokenThread, DriverLife.hold(directory.path()),
+                preflight.fitted(), preflight.findings(), mediaDriver, wokenThread, lent, DriverLife.hold(directory.path()),
                 new DirectoryWatch(directory.path()));
             threads.onDeath((cause) -> driver.end(cause, onTermination));
             driver.directoryWatch.onGone(() -> driver.end(gone(directory.path()), onTermination));

@@ -218,7 +218,7 @@ public final class Node implements AutoCloseable
         failures.watch(pulse);
         final NodeWiring agents =
             opened(new NodeWiring(config, roles, instance, streams, journal, forces, errors, failures));
-        agents.run(gauges, pulse);
+        agents.run(gauges, pulse, driver.lent());
         wiring = agents;
     }
 

@@ -11,6 +11,7 @@ import io.aeron.CommonContext;
 import io.aeron.exceptions.DriverTimeoutException;
 import io.belay.driver.BelayDriver;
 import io.belay.driver.DriverConfig;
+import io.belay.driver.LentDriver;
 import io.belay.transport.AeronStreams;
 import io.belay.transport.DriverListener;
 import io.belay.transport.PropertyLoan;
@@ -45,7 +46,8 @@ final class NodeDriver implements AutoCloseable
                 config, null, config.aeron().getOrDefault("aeron.dir", CommonContext.getAeronDirectoryName()));
         }
 
-        final BelayDriver driver = BelayDriver.launch(embeddedConfig(config));
+        final BelayDriver driver = NodeConfig.Threading.SHARED == config.threading() ?
+            BelayDriver.launchToLend(embeddedConfig(config)) : BelayDriver.launch(embeddedConfig(config));
         driver.warnings().forEach((finding) -> err.println("belay: " + finding));
 
         return new NodeDriver(config, driver, driver.aeronDirectoryName());
@@ -74,6 +76,12 @@ final class NodeDriver implements AutoCloseable
 
         return CommonContext.AERON_DIR_PROP_DEFAULT + "-" + config.self().name() + "-" +
             Integer.toHexString(path.hashCode());
+    }
+
+    /** The driver that the node's one thread is to run; null where it has threads of its own. */
+    LentDriver lent()
+    {
+        return null == embedded ? null : embedded.lent();
     }
 
     String directory()

@@ -16,6 +16,7 @@ import io.belay.coordination.GroupArbiter;
 import io.belay.coordination.GroupIdleStrategy;
 import io.belay.coordination.cluster.GroupLog;
 import io.belay.coordination.cluster.GroupReserve;
+import io.belay.driver.LentDriver;
 import io.belay.driver.ParkAtOnce;
 import io.belay.driver.YieldThenPark;
 import io.belay.fanout.LiveLogWriter;
@@ -179,7 +180,7 @@ final class NodeWiring implements AutoCloseable
     }
 
     /** Opens the streams, starts the threads, and shows the node to clients when all listen. */
-    void run(final NodeGauges gauges, final NodePulse pulse)
+    void run(final NodeGauges gauges, final NodePulse pulse, final LentDriver driver)
     {
         connect();
         ownerGauges.add(() ->
@@ -214,7 +215,7 @@ final class NodeWiring implements AutoCloseable
             }
         });
         live.open(journal.appendedSequence());
-        startAll();
+        startAll(driver);
         showOthers();
         closeables.push(NodeCounter.publish(
             aeronStreams.aeron(), config.self().id(), streams.appendStreamId(), config.self().name()));
@@ -327,7 +328,7 @@ final class NodeWiring implements AutoCloseable
         }
     }
 
-    private void startAll()
+    private void startAll(final LentDriver driver)
     {
         final Agent gaugedJournal = new GaugedAgent(replication.journal(), nanoClock, journalGauges);
         final Agent gaugedOwner = new GaugedAgent(gatheringOwner(), nanoClock, ownerGauges);
@@ -344,13 +345,25 @@ final class NodeWiring implements AutoCloseable
 
         if (NodeConfig.Threading.SHARED == config.threading())
         {
-            threads.start(new CompositeAgent(gaugedOwner, gaugedJournal), idleStrategy(sleepers.owner()));
+            threads.start(oneThread(gaugedOwner, gaugedJournal, driver), idleStrategy(sleepers.owner()));
         }
         else
         {
             threads.start(gaugedJournal, idleStrategy(sleepers.journal()));
             threads.start(gaugedOwner, idleStrategy(sleepers.owner()));
         }
+    }
+
+    private Agent oneThread(final Agent owner, final Agent journalAgent, final LentDriver driver)
+    {
+        final Runnable yielding = YieldingIdleStrategy.INSTANCE::idle;
+
+        return new OneThread(
+            owner,
+            new HeldWait(
+                journalAgent, replication.journal()::ownHeldCount, replication.owner()::standbyHeldCount, yielding, nanoClock),
+            new NodeNetwork(sleepers.owner(), driver, config.walMtuBytes()),
+            new AwakeWait(nanoClock, yielding));
     }
 
     /** Before housekeeping starts, so that this deletes nothing that is needed. */

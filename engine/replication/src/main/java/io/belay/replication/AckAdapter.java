@@ -34,6 +34,7 @@ final class AckAdapter implements MessageHandler
     private final ReplicaStateDecoder state = new ReplicaStateDecoder();
     private final ReplicaHeartbeatDecoder heartbeat = new ReplicaHeartbeatDecoder();
     private final Statement statement = new Statement();
+    private long standbyHeldCount;
 
     AckAdapter(final OwnerMarkets markets, final OwnerLinks links, final Defects defects, final NanoClock clock)
     {
@@ -104,8 +105,14 @@ final class AckAdapter implements MessageHandler
         final OwnerMarket market = markets.get(held.marketId());
         if (null != market)
         {
+            standbyHeldCount += held.session() == market.own().session ? 0 : 1;
             market.quorum.onHeld(held.epoch(), held.position(), held.journalId(), held.session());
         }
+    }
+
+    long standbyHeldCount()
+    {
+        return standbyHeldCount;
     }
 
     private void onState(final DirectBuffer buffer, final int offset)

@@ -121,6 +121,12 @@ public final class JournalAgent implements Agent
         return core.defectCount();
     }
 
+    /** How often this journal has told the owner of its own node that it holds entries. */
+    public long ownHeldCount()
+    {
+        return acks.ownHeldCount();
+    }
+
     /** How often another node was heard; it may wrap. */
     public int heardCount(final int nodeId)
     {

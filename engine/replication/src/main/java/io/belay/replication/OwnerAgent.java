@@ -40,7 +40,9 @@ import org.agrona.concurrent.NanoClock;
  */
 public final class OwnerAgent implements Agent
 {
-    private static final int APPEND_LIMIT = 64;
+    /** Of one duty cycle. */
+    public static final int APPEND_LIMIT = 64;
+
     private static final int ACK_LIMIT = 64;
 
     private final OwnerNode node;
@@ -230,6 +232,12 @@ public final class OwnerAgent implements Agent
     public long requestCount()
     {
         return requestCount;
+    }
+
+    /** How often a standby has said that it holds entries. */
+    public long standbyHeldCount()
+    {
+        return ackAdapter.standbyHeldCount();
     }
 
     /** How many appends were refused. */

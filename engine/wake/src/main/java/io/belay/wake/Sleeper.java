@@ -309,6 +309,18 @@ public final class Sleeper implements IdleStrategy, AutoCloseable
         }
     }
 
+    /** Whether this thread has left something for the driver since it rang last. */
+    public boolean hasWrittenForDriver()
+    {
+        boolean hasWritten = isHeldBack;
+        for (int i = 0; i < writtenCount && !hasWritten; i++)
+        {
+            hasWritten = written[i].isToNetwork;
+        }
+
+        return hasWritten;
+    }
+
     /** Wakes those for whom something was written. */
     public void ring()
     {

@@ -40,6 +40,7 @@ public final class AckPublisher implements ReplicaOutput
     private final WalFrameHeldEncoder held = new WalFrameHeldEncoder();
     private final ReplicaStateEncoder state = new ReplicaStateEncoder();
     private final ReplicaHeartbeatEncoder heartbeat = new ReplicaHeartbeatEncoder();
+    private long ownHeldCount;
 
     /** A node that owns markets, and the acks that gather for it. */
     private static final class Owner
@@ -152,7 +153,14 @@ public final class AckPublisher implements ReplicaOutput
                 .journalId(journalId)
                 .session(market.session);
             owner.stream.commit();
+            ownHeldCount += nodeId == market.ownerNodeId ? 1 : 0;
         }
+    }
+
+    /** How often this node's owner was told what is held. */
+    public long ownHeldCount()
+    {
+        return ownHeldCount;
     }
 
     @Override

@@ -1,0 +1,253 @@
+package io.belay.driver;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.channels.DatagramChannel;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.locks.ReentrantLock;
+
+import io.aeron.driver.MediaDriver;
+import io.aeron.driver.ThreadingMode;
+import io.belay.wake.Sleeper;
+import org.agrona.concurrent.AgentInvoker;
+import org.agrona.concurrent.IdleStrategy;
+import org.agrona.concurrent.YieldingIdleStrategy;
+
+/**
+ * A driver that another thread runs between its own work: what that thread writes leaves, and what comes for it is there, without
+ * a thread being woken.
+ * <p>
+ * A stand-in runs the driver whenever the borrower does not: before and after the loan, and while the borrower waits for a disk
+ * or for the driver itself. So the driver's other clients notice a pause at most.
+ */
+public final class LentDriver extends WatchedSockets implements AutoCloseable
+{
+    /** Longer than the borrower sleeps when it has nothing to do. The stand-in begins after once or twice that time. */
+    static final long ABSENCE_NS = 25_000_000;
+    /** Each round moves a few datagrams of each stream. */
+    private static final int ROUNDS_MAX = 64;
+    /** For that long the next datagram is awaited behind a full one: else a batch would be synced in parts. */
+    private static final long NEXT_DATAGRAM_NS = 30_000;
+
+    private final Path directory;
+    /** Held by who runs the driver, and for all that follows. */
+    private final ReentrantLock turn = new ReentrantLock();
+    private final List<DatagramChannel> sockets = new ArrayList<>();
+    private final ReceivedRoutes receivedByStandIn = new ReceivedRoutes();
+    private final ReceivedRoutes receivedByBorrower = new ReceivedRoutes();
+    private final AtomicLong borrowerTurns = new AtomicLong();
+    private AgentInvoker driver;
+    private Thread standIn;
+    private Sleeper standInSleeper;
+    private Sleeper borrower;
+    private int fullLength;
+    private boolean isDatagramDue;
+    private volatile boolean isLent;
+    private volatile boolean isClosed;
+
+    /** Makes a driver without a thread of its own. */
+    LentDriver(final MediaDriver.Context context)
+    {
+        directory = Path.of(context.aeronDirectoryName());
+        listenTo(context.threadingMode(ThreadingMode.INVOKER));
+    }
+
+    void start(final AgentInvoker invoker, final ThreadFactory threads)
+    {
+        driver = invoker;
+        standInSleeper = Sleeper.ofCaller(directory);
+        standIn = threads.newThread(this::standIn);
+        standIn.setName("belay-driver-stand-in");
+        standIn.start();
+    }
+
+    private void standIn()
+    {
+        final IdleStrategy parks = new ParkAtOnce();
+        long seenTurns = 0;
+        while (!isClosed)
+        {
+            if (isLent && seenTurns != borrowerTurns.get())
+            {
+                seenTurns = borrowerTurns.get();
+                LockSupport.parkNanos(ABSENCE_NS);
+            }
+            else
+            {
+                parks.idle(invoke());
+            }
+        }
+    }
+
+    private int invoke()
+    {
+        turn.lock();
+        try
+        {
+            return isClosed ? 0 : driver.invoke();
+        }
+        finally
+        {
+            turn.unlock();
+        }
+    }
+
+    /**
+     * One thread is about to run the driver, until it gives that back.
+     *
+     * @param sleeper  of that thread, which is woken for datagrams, and for what others have written to be sent.
+     * @param mtuBytes of the streams whose batches take several datagrams.
+     */
+    public void borrow(final Sleeper sleeper, final int mtuBytes)
+    {
+        turn.lock();
+        try
+        {
+            borrower = sleeper;
+            fullLength = mtuBytes - mtuBytes / 8;
+            sleeper.movesNetwork();
+            sockets.forEach(this::watch);
+            isLent = true;
+        }
+        finally
+        {
+            turn.unlock();
+        }
+    }
+
+    /**
+     * Receives and sends all that there is. For the borrower, whose sleeper must ring afterwards.
+     *
+     * @return whether more is left.
+     */
+    public boolean run()
+    {
+        turn.lock();
+        try
+        {
+            borrowerTurns.lazySet(borrowerTurns.getPlain() + 1);
+            int rounds = 0;
+            while (!isClosed && rounds < ROUNDS_MAX && (driver.invoke() > 0 || awaitDatagram()))
+            {
+                rounds++;
+            }
+
+            return ROUNDS_MAX == rounds;
+        }
+        finally
+        {
+            turn.unlock();
+        }
+    }
+
+    private boolean awaitDatagram()
+    {
+        if (!isDatagramDue)
+        {
+            return false;
+        }
+
+        isDatagramDue = false;
+        final long startNs = System.nanoTime();
+        while (System.nanoTime() - startNs < NEXT_DATAGRAM_NS)
+        {
+            YieldingIdleStrategy.INSTANCE.idle();
+            if (driver.invoke() > 0)
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    /** The borrower runs the driver no more, and may close its sleeper. */
+    public void giveBack()
+    {
+        turn.lock();
+        try
+        {
+            borrower = null;
+            isLent = false;
+        }
+        finally
+        {
+            turn.unlock();
+        }
+
+        LockSupport.unpark(standIn);
+    }
+
+    @Override
+    void onOpened(final DatagramChannel socket)
+    {
+        sockets.add(socket);
+        if (null != borrower)
+        {
+            watch(socket);
+        }
+    }
+
+    private void watch(final DatagramChannel socket)
+    {
+        try
+        {
+            borrower.watch(socket);
+        }
+        catch (final IOException ex)
+        {
+            throw new UncheckedIOException(ex);
+        }
+    }
+
+    /** What the stand-in closes is let go when the borrower sleeps next. */
+    @Override
+    void onClosed()
+    {
+        sockets.removeIf((socket) -> !socket.isOpen());
+        try
+        {
+            if (isBorrowersTurn())
+            {
+                borrower.forgetClosed();
+            }
+        }
+        catch (final IOException ex)
+        {
+            throw new UncheckedIOException(ex);
+        }
+    }
+
+    @Override
+    void onData(final int sessionId, final int streamId, final int length)
+    {
+        if (isBorrowersTurn())
+        {
+            receivedByBorrower.note(borrower, sessionId, streamId);
+            isDatagramDue = length > fullLength;
+        }
+        else
+        {
+            receivedByStandIn.note(standInSleeper, sessionId, streamId);
+        }
+    }
+
+    private boolean isBorrowersTurn()
+    {
+        return null != borrower && !Thread.currentThread().equals(standIn);
+    }
+
+    /** Nobody runs the driver once this returns, so that it can be closed. */
+    @Override
+    public void close()
+    {
+        isClosed = true;
+        giveBack();
+        standInSleeper.close();
+    }
+}
