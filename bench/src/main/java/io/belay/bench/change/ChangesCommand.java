@@ -101,6 +101,7 @@ public final class ChangesCommand implements Callable<Integer>
     private int measure(final Findings found) throws RunException, IOException, InterruptedException
     {
         failovers.check();
+        PacedTrader.check(rate);
         figures = new ChangeFigures(found);
         try (Site site = new Site(found.directory(), keep))
         {

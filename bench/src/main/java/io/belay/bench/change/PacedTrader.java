@@ -4,6 +4,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
 
+import io.belay.bench.load.LoadException;
 import io.belay.bench.result.HistogramText;
 import io.belay.bench.system.Site;
 import io.belay.client.BelayClient;
@@ -58,6 +59,15 @@ final class PacedTrader
         payload = new UnsafeBuffer(new byte[bytes]);
         client = BelayClient.connect(
             context.resendBufferLength(RESEND_BUFFER_LENGTH).outcomeHandler(this::onOutcome));
+    }
+
+    /** Refuses, before anything is started, a rate that cannot be kept. */
+    static void check(final int rate)
+    {
+        if (rate < 1)
+        {
+            throw new LoadException("--rate: there cannot be " + rate + " appends a second");
+        }
     }
 
     /** For a client of one node, which waits as long as a change may take. */

@@ -80,6 +80,7 @@ public final class RecoveryCommand implements Callable<Integer>
 
     private int measure(final Findings findings) throws RunException, IOException, InterruptedException
     {
+        PacedTrader.check(rate);
         found = findings;
         frames = isQuick ? Math.min(frames, QUICK_FRAMES) : frames;
         try (Site site = new Site(found.directory(), keep))

@@ -35,6 +35,18 @@ class RecoveryCommandTest
     }
 
     @Test
+    void shouldRefuseARateThatCannotBeBeforeItStartsAnything()
+    {
+        for (final String command : List.of("recovery", "changes"))
+        {
+            assertEquals(2, run("bench", command, "--rate", "0", "--dir", directory.resolve("run").toString()));
+        }
+
+        assertTrue(err.toString().contains("--rate: there cannot be 0 appends a second"), err::toString);
+        assertFalse(Files.exists(directory.resolve("run")));
+    }
+
+    @Test
     void shouldRefuseADirectoryThatHoldsSomething() throws Exception
     {
         Files.writeString(directory.resolve("note"), "mine");
