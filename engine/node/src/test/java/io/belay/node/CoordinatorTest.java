@@ -16,13 +16,17 @@ import io.belay.coordination.cluster.GroupMembers;
 import io.belay.transport.Await;
 import io.belay.transport.UdpPorts;
 import org.agrona.CloseHelper;
+import org.agrona.IoUtil;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** {@code belay coordinator} as a process, and {@code belay cluster}, which asks such processes. */
 @Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Execution(ExecutionMode.CONCURRENT) // Most of the time they wait until a coordinator is missed.
 class CoordinatorTest
 {
     private final Deque<AutoCloseable> closeables = new ArrayDeque<>();
@@ -39,6 +43,8 @@ class CoordinatorTest
     {
         final Child child = Child.belay("coordinator", "-Dbelay.coordination.members=" + members,
             "-Dbelay.coordination.member=" + name, "-Dbelay.coordination.directory=" + directory.resolve(name));
+        // One that is killed leaves its shared memory.
+        closeables.push(() -> IoUtil.delete(GroupMember.aeronDirectory(name, directory.resolve(name)).toFile(), true));
         closeables.push(child);
 
         return child;
