@@ -46,6 +46,7 @@ public final class LentDriver extends WatchedSockets implements AutoCloseable
     private Sleeper standInSleeper;
     private Sleeper borrower;
     private int fullLength;
+    private boolean hasReceived;
     private boolean isDatagramDue;
     private volatile boolean isLent;
     private volatile boolean isClosed;
@@ -60,7 +61,7 @@ public final class LentDriver extends WatchedSockets implements AutoCloseable
     void start(final AgentInvoker invoker, final ThreadFactory threads)
     {
         driver = invoker;
-        standInSleeper = Sleeper.ofCaller(directory);
+        standInSleeper = Sleeper.ofAgent(directory);
         standIn = threads.newThread(this::standIn);
         standIn.setName("belay-driver-stand-in");
         standIn.start();
@@ -89,7 +90,15 @@ public final class LentDriver extends WatchedSockets implements AutoCloseable
         turn.lock();
         try
         {
-            return isClosed ? 0 : driver.invoke();
+            if (isClosed)
+            {
+                return 0;
+            }
+
+            final int work = driver.invoke();
+            standInSleeper.ring(); // Only now is what has come there to be read.
+
+            return work;
         }
         finally
         {
@@ -123,7 +132,7 @@ public final class LentDriver extends WatchedSockets implements AutoCloseable
     /**
      * Receives and sends all that there is. For the borrower, whose sleeper must ring afterwards.
      *
-     * @return whether more is left.
+     * @return whether something has come, which the borrower must look at before it sleeps, or more is left.
      */
     public boolean run()
     {
@@ -131,13 +140,14 @@ public final class LentDriver extends WatchedSockets implements AutoCloseable
         try
         {
             borrowerTurns.lazySet(borrowerTurns.getPlain() + 1);
+            hasReceived = false;
             int rounds = 0;
             while (!isClosed && rounds < ROUNDS_MAX && (driver.invoke() > 0 || awaitDatagram()))
             {
                 rounds++;
             }
 
-            return ROUNDS_MAX == rounds;
+            return hasReceived || ROUNDS_MAX == rounds;
         }
         finally
         {
@@ -229,6 +239,7 @@ public final class LentDriver extends WatchedSockets implements AutoCloseable
         if (isBorrowersTurn())
         {
             receivedByBorrower.note(borrower, sessionId, streamId);
+            hasReceived = true;
             isDatagramDue = length > fullLength;
         }
         else

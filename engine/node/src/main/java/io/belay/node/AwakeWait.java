@@ -9,16 +9,13 @@ import org.agrona.concurrent.NanoClock;
 final class AwakeWait
 {
     static final long WAIT_NS = 60_000;
-    private static final int SKIPS_MAX = 255;
 
     private final NanoClock clock;
     private final Runnable yielding;
+    private final VainWaits waits = new VainWaits();
     private boolean hasWorked;
     private boolean isWaiting;
     private long sinceNs;
-    /** So many times the thread sleeps at once after a wait in vain. */
-    private int skips;
-    private int skipsLeft;
 
     /**
      * @param yielding lets others run for a moment.
@@ -32,34 +29,23 @@ final class AwakeWait
     /** Answers what to tell the idle strategy of a duty cycle: its work, or 1 while the thread is to stay awake. */
     int after(final int work)
     {
-        if (work > 0)
+        if (isWaiting && (work > 0 || clock.nanoTime() - sinceNs >= WAIT_NS))
         {
-            skips = isWaiting ? 0 : skips;
             isWaiting = false;
-            hasWorked = true;
-
-            return work;
+            waits.ended(work > 0);
         }
-
-        if (hasWorked)
+        else if (hasWorked && 0 == work)
         {
-            hasWorked = false;
-            isWaiting = 0 == skipsLeft;
-            skipsLeft = Math.max(0, skipsLeft - 1);
+            isWaiting = waits.isToWait();
             sinceNs = clock.nanoTime();
         }
-        else if (isWaiting && clock.nanoTime() - sinceNs >= WAIT_NS)
-        {
-            isWaiting = false;
-            skips = Math.min(2 * skips + 1, SKIPS_MAX);
-            skipsLeft = skips;
-        }
 
+        hasWorked = work > 0;
         if (isWaiting)
         {
             yielding.run();
         }
 
-        return isWaiting ? 1 : 0;
+        return isWaiting ? 1 : work;
     }
 }

@@ -18,7 +18,6 @@ final class GatheringAgent implements Agent
 {
     /** For that long a batch waits for the next append when the last batch had more. */
     static final long REFILL_NS = 100_000;
-    private static final int SKIPS_MAX = 255;
 
     private final Agent owner;
     private final LongSupplier takenCount;
@@ -27,13 +26,11 @@ final class GatheringAgent implements Agent
     private final Runnable yielding;
     private final NanoClock clock;
     private final long gatherNs;
+    private final VainWaits waits = new VainWaits();
     private boolean isGathering;
     private long sinceNs;
     private long lastBatch;
     private long seenCount;
-    /** So many batches do not wait after one that has waited in vain. */
-    private int skips;
-    private int skipsLeft;
 
     /** Lets appends in, or lets them gather. */
     @FunctionalInterface
@@ -92,7 +89,7 @@ final class GatheringAgent implements Agent
     /** Takes the rest of a batch, and lets the next one gather. */
     private int fill(final long first) throws Exception
     {
-        final boolean mayWait = 0 == skipsLeft;
+        final boolean mayWait = waits.isToWait();
         int work = 0;
         long batch = first;
         long more = first;
@@ -112,10 +109,9 @@ final class GatheringAgent implements Agent
 
         if (mayWait)
         {
-            skips = batch < lastBatch ? Math.min(2 * skips + 1, SKIPS_MAX) : 0;
+            waits.ended(batch >= lastBatch);
         }
 
-        skipsLeft = mayWait ? skips : skipsLeft - 1;
         lastBatch = batch;
         sinceNs = clock.nanoTime();
         gather(true);

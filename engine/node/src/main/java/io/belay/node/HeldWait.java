@@ -19,6 +19,9 @@ final class HeldWait implements Agent
     private final LongSupplier standbyWords;
     private final Runnable yielding;
     private final NanoClock clock;
+    /** A standby of an earlier version never says it, and one that is far away not in time. */
+    private final VainWaits waits = new VainWaits();
+    private boolean isWaiting;
     private long awaitedWords;
     private long sinceNs;
 
@@ -51,18 +54,28 @@ final class HeldWait implements Agent
     @Override
     public int doWork() throws Exception
     {
-        if (standbyWords.getAsLong() < awaitedWords && clock.nanoTime() - sinceNs < WAIT_NS)
+        if (isWaiting)
         {
-            yielding.run();
+            final boolean hasSpoken = standbyWords.getAsLong() >= awaitedWords;
+            if (!hasSpoken && clock.nanoTime() - sinceNs < WAIT_NS)
+            {
+                yielding.run();
 
-            return 1;
+                return 1;
+            }
+
+            waits.ended(hasSpoken);
         }
 
         final long saidBefore = ownWords.getAsLong();
         final int work = journal.doWork();
         final long said = ownWords.getAsLong() - saidBefore;
-        awaitedWords = 0 == said ? 0 : standbyWords.getAsLong() + said;
-        sinceNs = 0 == said ? 0 : clock.nanoTime();
+        isWaiting = said > 0 && waits.isToWait();
+        if (isWaiting)
+        {
+            awaitedWords = standbyWords.getAsLong() + said;
+            sinceNs = clock.nanoTime();
+        }
 
         return work;
     }

@@ -31,14 +31,12 @@ final class NodeNetwork implements OneThread.Network
     }
 
     @Override
-    public void send()
+    public boolean send()
     {
-        if (null != driver && sleeper.hasWrittenForDriver())
-        {
-            driver.run();
-        }
-
+        final boolean hasReceived = sleeper.hasWrittenForDriver() && receive();
         sleeper.ring();
+
+        return hasReceived;
     }
 
     @Override

@@ -23,11 +23,11 @@ final class OneThread implements Agent
     /** The way of messages to other threads and machines. */
     interface Network extends AutoCloseable
     {
-        /** Takes what has come, and answers whether more is left. */
+        /** Takes what has come, and answers whether there was something. */
         boolean receive();
 
-        /** What this thread has written is on its way when this returns, and its readers are woken. */
-        void send();
+        /** What this thread has written leaves, and its readers are woken. Answers whether something has come meanwhile. */
+        boolean send();
 
         @Override
         void close();
@@ -60,9 +60,9 @@ final class OneThread implements Agent
             work += taken;
         }
 
-        network.send();
+        work += network.send() ? 1 : 0;
         work += journal.doWork();
-        network.send();
+        work += network.send() ? 1 : 0;
 
         return awake.after(work);
     }

@@ -56,6 +56,18 @@ class HeldWaitTest
     }
 
     @Test
+    void shouldHardlyEverWaitForAStandbyThatNeverSaysIt() throws Exception
+    {
+        while (cycles < 1000)
+        {
+            wordsToSay = 1;
+            journal.doWork();
+        }
+
+        assertEquals(10 * HeldWait.WAIT_NS, nowNs, "at occasions 1, 3, 7 and so on to 511, and at 767");
+    }
+
+    @Test
     void shouldSyncAsSoonAsTheStandbyHasSpokenOfAsManyMarkets() throws Exception
     {
         wordsToSay = 2;

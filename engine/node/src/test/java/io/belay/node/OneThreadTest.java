@@ -30,6 +30,16 @@ class OneThreadTest
     private Path directory;
 
     private final List<String> steps = new ArrayList<>();
+    private boolean isComing;
+
+    @Test
+    void shouldNotSleepOnWhatHasComeWhileItSent() throws Exception
+    {
+        isComing = true;
+
+        assertTrue(new OneThread(agent("owner", 0), agent("journal", 0), new Wire(), new AwakeWait(() -> 0, () -> {}))
+            .doWork() > 0);
+    }
 
     @Test
     void shouldSendAllThatWaitedBeforeItWaitsForTheDisk() throws Exception
@@ -115,9 +125,11 @@ class OneThreadTest
         }
 
         @Override
-        public void send()
+        public boolean send()
         {
             steps.add("send");
+
+            return isComing;
         }
 
         @Override
