@@ -7,10 +7,10 @@ package io.belay.client;
  * A held append is lost only when both nodes die before either has stored it; or when one does, comes back, and takes the market
  * on alone without having heard from the other one.
  * <p>
- * It is called once for an append, before its outcome, and in the order of the market. Where the outcome is DURABLE and there was
- * no earlier word, it is called just before that: so at W=1, with a node of an earlier version, and until the next heartbeat
- * after a market was opened or has changed its owner. What an {@link OutcomeHandler} may do, and what follows when that throws,
- * holds here too.
+ * It is called once for an append, and once more for each {@link Market#retry} of it; before the outcome, and in the order of the
+ * market. Where the outcome is DURABLE and there was no earlier word, it is called just before that: so at W=1, with a node of an
+ * earlier version, and until the next heartbeat after a market was opened or has changed its owner. What an
+ * {@link OutcomeHandler} may do, and what follows when that throws, holds here too.
  */
 @FunctionalInterface
 public interface HeldHandler

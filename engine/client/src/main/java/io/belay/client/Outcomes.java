@@ -345,7 +345,7 @@ final class Outcomes
         }
 
         delivered++;
-        if (sequence == awaitedSequence)
+        if (sequence == awaitedSequence && null == failure) // Else the call that awaits it ends with that failure.
         {
             awaited = outcome.copy();
             return;

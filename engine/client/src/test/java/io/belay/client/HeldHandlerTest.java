@@ -81,6 +81,21 @@ class HeldHandlerTest
     }
 
     @Test
+    void shouldNotLoseTheOutcomeOfABlockingCallWhenThatHandlerThrows()
+    {
+        rig.context.heldHandler((held) ->
+        {
+            throw new IllegalStateException("mine");
+        });
+        node.answersAtOnce = true;
+        final Market market = rig.connect().market();
+
+        assertThrows(IllegalStateException.class, () -> market.appendAndAwait(rig.bytes, 0, 1));
+
+        assertEquals(List.of(OutcomeKind.DURABLE), rig.outcomes.stream().map(Outcome::kind).toList());
+    }
+
+    @Test
     void shouldAskBeforeItOpensAMarketAndTellEachAppendOnceBeforeItsOutcome()
     {
         final Market market = connect();

@@ -79,7 +79,7 @@ public final class AppendAnswers
     void await(final Append append)
     {
         pending.assignLast(append.session, append.clientSequence, append.arrivalNs, append.length);
-        held.awaitedBy(append.session, pending.lastPosition());
+        held.awaited(pending.lastPosition());
         appendCount++;
         append.session.took(log.marketId());
     }
@@ -129,7 +129,7 @@ public final class AppendAnswers
 
         session.took(log.marketId());
         pending.repeat(position, session);
-        held.awaitedBy(session, position);
+        held.awaited(position);
 
         return true;
     }

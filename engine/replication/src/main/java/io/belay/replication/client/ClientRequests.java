@@ -80,7 +80,7 @@ public final class ClientRequests
                 null == market ? RefusalCode.UNKNOWN_MARKET : RefusalCode.BAD_REQUEST, correlationId, marketId));
         }
 
-        market.answers.held().usedBy(session);
+        market.answers.held().openedBy(session);
 
         return answered(session, market.incarnations.open(session, correlationId, incarnation));
     }

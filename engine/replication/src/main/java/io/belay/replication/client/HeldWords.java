@@ -1,5 +1,8 @@
 package io.belay.replication.client;
 
+import java.util.ArrayList;
+import java.util.List;
+
 /**
  * Tells the clients of one market that have asked for it which of their appends both replicas hold, in the order of the market.
  * A word that finds no room is not owed: DURABLE says more.
@@ -9,8 +12,8 @@ public final class HeldWords
     private final long marketId;
     private final PendingAppends pending;
     private final ClientPublisher publisher;
-    /** The last one that has used the market, of those who ask. */
-    private ClientSession asker;
+    /** Those who ask, of the clients that have opened the market; some may have gone. */
+    private final List<ClientSession> askers = new ArrayList<>();
     private long toldPosition;
     private long count;
 
@@ -24,7 +27,12 @@ public final class HeldWords
     /** Whether the replicas should say what they hold. */
     public boolean isWanted()
     {
-        return null != asker && !asker.isClosed();
+        while (!askers.isEmpty() && askers.get(askers.size() - 1).isClosed())
+        {
+            askers.remove(askers.size() - 1);
+        }
+
+        return !askers.isEmpty();
     }
 
     /** How many appends were told. */
@@ -34,15 +42,18 @@ public final class HeldWords
     }
 
     /** A client has opened the market. */
-    void usedBy(final ClientSession session)
+    void openedBy(final ClientSession session)
     {
-        asker = session.wantsHeld ? session : asker;
+        if (session.wantsHeld && !askers.contains(session))
+        {
+            askers.removeIf(ClientSession::isClosed);
+            askers.add(session);
+        }
     }
 
     /** A client awaits the entry at a position from now on: a new one, maybe in the place of one that was lost, or a retry's. */
-    void awaitedBy(final ClientSession session, final long position)
+    void awaited(final long position)
     {
-        usedBy(session);
         toldPosition = Math.min(toldPosition, position - 1);
     }
 
