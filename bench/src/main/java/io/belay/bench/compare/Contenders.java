@@ -43,6 +43,8 @@ record Contenders(BelaySettings settings, List<Integer> sizes, List<Integer> inF
     private static final long SECOND_NS = 1_000_000_000L;
     /** On the disk, for a system that keeps all that it is sent. */
     private static final long ROOM_BYTES = 6L << 30;
+    /** The same for all that are up at once, of which none has written much when the last one starts. */
+    private static final long ROOM_BYTES_OF_ALL = 16L << 30;
     private static final long SETTLE_NS = SECOND_NS / 2;
     /** Of systems with several processes: on few cores their compilers take that long, and share the cores with them. */
     private static final long WARMUP_NS = 10 * SECOND_NS;
@@ -186,7 +188,7 @@ record Contenders(BelaySettings settings, List<Integer> sizes, List<Integer> inF
         return new Contender(name, loops(sizes.get(0), WARMUP_NS), (site, round) ->
         {
             final ChildSpec spec = site.processes().spec(name, round, "yield", sizes.get(0), Map.of());
-            DiskRoom.require(Path.of(spec.data()), ROOM_BYTES);
+            DiskRoom.require(Path.of(spec.data()), ROOM_BYTES_OF_ALL);
 
             return new Loader(site.processes(), name, PeerCommand.of(PeerCommand.jar(), name), spec);
         });

@@ -39,7 +39,7 @@ final class FloorSum
         for (final Measurement sum : sums)
         {
             final boolean isSlow = sum.load().isClosed() && sum.p99Ns() > TAIL_TOLERANCE * median;
-            all.add(sum.markedDisturbed(sum.disturbed() || isSlow));
+            all.add(sum.markedDisturbed(isSlow));
         }
 
         return all;
@@ -84,7 +84,7 @@ final class FloorSum
             load.isClosed() ? 1e9 / p50Ns : load.rate(),
             true,
             null,
-            parts.stream().anyMatch((each) -> each.foreignCpu() > FOREIGN_CPU_MAX),
+            false, // The round trips are measured at another time than the systems of that round.
             parts.stream().mapToDouble(Measurement::foreignCpu).max().orElse(-1),
             0,
             0,

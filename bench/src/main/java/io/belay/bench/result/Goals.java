@@ -33,13 +33,14 @@ public final class Goals
     public static final String SWITCHES = "switches";
     /** Name of Belay with other settings, which no goal is about. */
     public static final String VARIANT = "belay-variant";
+    /** Of the frames that the goals are about. */
+    public static final int BYTES = 256;
     /** So many markets, or more, have nodes whose idle time is measured. */
     public static final int MANY_MARKETS = 1000;
 
     private static final String PAIR = "nio-pair";
     private static final String CLUSTER = CLUSTER_PREFIX + 1;
     private static final String NO_DISK_CLUSTER = CLUSTER_PREFIX + 0;
-    private static final int BYTES = 256;
     private static final double OPEN_RATE = 5000;
     private static final double LIGHT_RATE = 1000;
     private static final double PERCENT = 100;
@@ -116,12 +117,12 @@ public final class Goals
 
     /**
      * @param round of the run.
-     * @return whether the round's floor, or Belay beside it, was disturbed.
+     * @return whether the round's floor, which is mostly its disk, or Belay beside it was disturbed.
      */
     private boolean isDisturbed(final int round)
     {
         return measurements.stream().anyMatch((each) -> each.round() == round && each.disturbed() &&
-            (each.system().startsWith("floor-") || (BELAY.equals(each.system()) && isSteadyOpenLoop(each))));
+            ("floor-sum".equals(each.system()) || (BELAY.equals(each.system()) && isSteadyOpenLoop(each))));
     }
 
     private static boolean isSteadyOpenLoop(final Measurement each)

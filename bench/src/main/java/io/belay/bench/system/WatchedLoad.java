@@ -25,7 +25,8 @@ final class WatchedLoad implements LoadedSystem
     /** A look takes milliseconds of the processors that are measured. */
     private static final long LOOK_INTERVAL_NS_MIN = 100_000_000;
 
-    private final String name;
+    private final boolean isVariant;
+    private final boolean isCompared;
     private final int round;
     private final Loader loader;
     private final Site site;
@@ -35,7 +36,8 @@ final class WatchedLoad implements LoadedSystem
 
     WatchedLoad(final String name, final int round, final Loader loader, final Site site, final BelaySettings settings)
     {
-        this.name = name;
+        isVariant = Goals.VARIANT.equals(name);
+        isCompared = isVariant || Goals.BELAY.equals(name);
         this.round = round;
         this.loader = loader;
         this.site = site;
@@ -58,12 +60,11 @@ final class WatchedLoad implements LoadedSystem
         }
 
         final Measurement found = loader.await(plan);
-        if (null != found && 1 == plan.inFlight() && !Goals.HELD_SYSTEM.equals(name))
+        if (isCompared && null != found && 1 == plan.inFlight() && Goals.BYTES == plan.bytes())
         {
             final double count = ContextSwitches.of(site.processes().pids()) - switchesBefore;
-            switches.add(new Figure(Goals.SWITCHES + (Goals.BELAY.equals(name) ? "" : "." + name), round + switches.size(),
-                count / Math.max(1, found.rate() * plan.lengthNs() / 1e9), "/append",
-                name + ": context switches, " + plan.text()));
+            switches.add(new Figure(Goals.SWITCHES, round + switches.size(),
+                count / Math.max(1, found.rate() * plan.lengthNs() / 1e9), "/append", "context switches, " + plan.text()));
         }
 
         return found;
@@ -78,6 +79,12 @@ final class WatchedLoad implements LoadedSystem
         if (settings.markets() >= Goals.MANY_MARKETS)
         {
             figures.addAll(IdleNodes.measure(round, List.of(site.node(NodeFile.OWNER).pid(), site.node(NodeFile.STANDBY).pid())));
+        }
+
+        if (isVariant) // No goal is about it.
+        {
+            figures.replaceAll((each) -> new Figure(
+                Goals.VARIANT + "." + each.name(), each.round(), each.value(), each.unit(), "variant: " + each.label()));
         }
 
         return new ChildResult(settings.describe(), figures);
