@@ -48,7 +48,7 @@ class AgentFailureTest
         @Override
         public void println(final String text)
         {
-            if (!isOver && Thread.currentThread().getName().contains("belay-owner"))
+            if (!isOver && Thread.currentThread().getName().matches("belay-owner|belay-node"))
             {
                 isOver = true;
                 throw new IllegalStateException("planted");
