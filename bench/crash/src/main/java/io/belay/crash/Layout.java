@@ -24,7 +24,7 @@ record Layout(
     static final List<String> MARKETS = List.of("CRASH-01", "CRASH-02");
 
     private static final List<Driver> DRIVERS =
-        List.of(Driver.EMBEDDED, Driver.OWN, Driver.EMBEDDED, Driver.SHARED);
+        List.of(Driver.EMBEDDED, Driver.OWN, Driver.LENT, Driver.SHARED);
     /** More often what most do. */
     private static final List<Survivor> SURVIVORS =
         List.of(Survivor.DEGRADE, Survivor.HEIR, Survivor.ARBITER, Survivor.STOP, Survivor.STOP);
@@ -51,10 +51,17 @@ record Layout(
     {
         /** In its node. */
         EMBEDDED,
+        /** In its node, on the one thread of owner and journal. */
+        LENT,
         /** A process of its own on each machine. */
         OWN,
         /** One process for both nodes, on one machine. */
-        SHARED
+        SHARED;
+
+        boolean isInNode()
+        {
+            return EMBEDDED == this || LENT == this;
+        }
     }
 
     /** Pairs take turns with their drivers; a driver that both share needs one network for both. */
@@ -86,7 +93,7 @@ record Layout(
         return switch (need)
         {
             case NAMESPACES -> isWired;
-            case DRIVER -> Driver.EMBEDDED != driver;
+            case DRIVER -> !driver.isInNode();
             case COORDINATOR -> Survivor.ARBITER == survivor;
             case VOLUMES, LIBRARY, NFT, LIVING, CALM -> true;
         };

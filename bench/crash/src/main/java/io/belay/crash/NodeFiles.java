@@ -10,8 +10,6 @@ import java.util.TreeMap;
 
 import io.belay.transport.UdpPorts;
 
-
-
 /**
  * The configuration files of a pair's nodes. All timeouts are short, so that a fault outlives them, and all memory small.
  */
@@ -142,9 +140,15 @@ final class NodeFiles
         }
 
         lines.put("aeron.dir", machine.aeronDirectory().toString());
-        if (Layout.Driver.EMBEDDED == pair.layout().driver())
+        if (pair.layout().driver().isInNode())
         {
             embedDriver(lines);
+        }
+
+        if (Layout.Driver.LENT == pair.layout().driver())
+        {
+            lines.put("belay.threading", "SHARED");
+            lines.put("belay.driver.profile", "frugal");
         }
 
         return lines;
