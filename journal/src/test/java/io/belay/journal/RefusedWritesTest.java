@@ -158,6 +158,7 @@ class RefusedWritesTest
             keepHouse(journal);
             final String refusal = journal.refusal();
             assertTrue(refusal.contains(words), refusal);
+            assertFalse(refusal.contains("its disk: " + words), () -> "says not what waits: " + refusal);
             assertNull(journal.failure());
 
             final int refusedCount = disk.refusedCount;

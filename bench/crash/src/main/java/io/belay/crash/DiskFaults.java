@@ -115,7 +115,7 @@ final class DiskFaults
         }
 
         machine.excuseEnd();
-        final String before = summaryAwaited(machine); // After a full disk there is one already.
+        final String before = housekeepingAwaited(machine); // After a full disk there is one already.
         machine.control().disk(mode, REFUSAL_DELAY_US);
         Pair.await(SYNC_TIMEOUT_MS, () -> 0 != machine.control().failedAtNs() || !machine.isNodeAlive());
         final long failedAtNs = machine.control().failedAtNs();
@@ -126,12 +126,12 @@ final class DiskFaults
             return Fault.missed(name + " of " + machine.name() + " met no sync");
         }
 
-        if (Pair.await(Machine.END_TIMEOUT_MS, () -> !machine.isNodeAlive() || isOfSummary(machine, mode, before)) &&
+        if (Pair.await(Machine.END_TIMEOUT_MS, () -> !machine.isNodeAlive() || isOfHousekeeping(machine, mode, before)) &&
             machine.isNodeAlive())
         {
             machine.control().disk(FaultControl.Mode.WELL, 0);
 
-            return Fault.over(name + " of " + machine.name() + " met the summary of a full file, which is written again");
+            return Fault.over(name + " of " + machine.name() + " met a summary or the next file, which is written again");
         }
 
         machine.noticeDown("a sync failed", failedAtNs);
@@ -146,19 +146,19 @@ final class DiskFaults
         return Fault.over(name + " of " + machine.name() + ", ended with " + machine.node().exitCode());
     }
 
-    /** Nothing that was acknowledged rests on a summary: when one sync of that fails, the node says so and goes on. */
-    private static boolean isOfSummary(final Machine machine, final FaultControl.Mode mode, final String before)
+    /** Nothing that was acknowledged rests on a summary or the next file: when one sync of those fails, the node goes on. */
+    private static boolean isOfHousekeeping(final Machine machine, final FaultControl.Mode mode, final String before)
     {
-        final String now = summaryAwaited(machine);
+        final String now = housekeepingAwaited(machine);
 
         return FaultControl.Mode.FAIL_ONCE == mode && !now.isEmpty() && !now.equals(before);
     }
 
-    /** The last line that says so, or nothing. */
-    private static String summaryAwaited(final Machine machine)
+    /** The lines that say so. */
+    private static String housekeepingAwaited(final Machine machine)
     {
         return machine.node().lastWords().lines()
-            .filter((line) -> line.contains("waits for its disk: the summary of")).reduce("", (first, second) -> second);
+            .filter((line) -> line.matches(".*waits for its disk: the (summary of|next file) .*")).reduce("", String::concat);
     }
 
     /**

@@ -118,7 +118,9 @@ public final class CyclePreparer implements AutoCloseable
     /** Why the next file cannot be made, or null. */
     public String refusal()
     {
-        return refusal.words();
+        final String words = refusal.words();
+
+        return null == words ? null : "the next file cannot be made: " + words;
     }
 
     /** In which blocks the present and the next file are written past the page cache, once there is one; 0 for not. */
@@ -235,7 +237,7 @@ public final class CyclePreparer implements AutoCloseable
         final long usable = disk.usableBytes(directory);
         if (usable - cycleBytes < reserveBytes)
         {
-            throw new IOException("the next file needs " + cycleBytes + " bytes and " + reserveBytes +
+            throw new IOException("it needs " + cycleBytes + " bytes and " + reserveBytes +
                 " are kept in reserve, but only " + usable + " are free");
         }
 
