@@ -31,6 +31,9 @@ import java.util.stream.Stream;
  */
 final class DriverDirectory
 {
+    /** For who runs <code>belay driver</code>, and for who runs a node with a driver inside. */
+    static final String CHOOSE_ANOTHER = "choose another directory (aeron.dir, or --dir of 'belay driver')";
+
     /** The files of a driver, of its streams, and of the nodes and readers that use it. */
     private static final Pattern MADE_HERE = Pattern.compile("(cnc|loss-report)\\.dat|life\\.lock|.+\\.logbuffer|" +
         "belay-node-\\d+\\.(markets|live|kept|kept\\.new)|belay-reader-.+\\.(row|row\\.new|lock)|belay-wake\\..+");
@@ -84,7 +87,7 @@ final class DriverDirectory
         {
             throw new DriverRefusedException(
                 "a media driver with pid " + pid + " is alive in " + path +
-                ": use it, stop it, or choose another --dir");
+                ": use it, stop it, or " + CHOOSE_ANOTHER);
         }
     }
 
@@ -171,7 +174,7 @@ final class DriverDirectory
         catch (final AeronException ex)
         {
             throw new DriverRefusedException(path + " was made by another generation of Aeron: stop its driver, " +
-                "delete the directory, or choose another --dir", ex);
+                "delete the directory, or " + CHOOSE_ANOTHER, ex);
         }
         catch (final IOException | UncheckedIOException ex)
         {
@@ -253,7 +256,7 @@ final class DriverDirectory
             if (!Objects.equals(owner, Files.getAttribute(Path.of("/proc/self"), "unix:uid")))
             {
                 throw new DriverRefusedException(
-                    path + " belongs to another user (uid " + owner + "): choose another --dir");
+                    path + " belongs to another user (uid " + owner + "): " + CHOOSE_ANOTHER);
             }
         }
         catch (final IOException | UnsupportedOperationException ex)
@@ -279,7 +282,7 @@ final class DriverDirectory
             if (stranger.isPresent())
             {
                 throw new DriverRefusedException(path + " holds files that no driver made, as " + stranger.get() +
-                    ", and a driver deletes its directory: choose another --dir");
+                    ", and a driver deletes its directory: " + CHOOSE_ANOTHER);
             }
         }
         catch (final IOException | UncheckedIOException ex)

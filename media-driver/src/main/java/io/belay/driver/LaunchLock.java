@@ -53,7 +53,7 @@ final class LaunchLock
                 if (null == lock)
                 {
                     throw new DriverRefusedException("another process has been starting a media driver in " + directory +
-                        " for 30 s: see what holds it up ('fuser " + path + "' names it), or choose another --dir");
+                        " for 30 s: see what holds it up ('fuser " + path + "' names it), or " + DriverDirectory.CHOOSE_ANOTHER);
                 }
 
                 if (isStill(path, lock.channel()))

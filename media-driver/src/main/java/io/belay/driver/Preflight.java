@@ -113,7 +113,7 @@ final class Preflight
             findings.add(Finding.warning(
                 config.directory() + " is on " + machine.fileSystem() +
                     ", so the kernel writes messages to a disk and stalls on it now and then",
-                "--dir below /dev/shm, or mount -t tmpfs -o size=1g tmpfs " + config.directory()));
+                "aeron.dir (--dir) below /dev/shm, or mount -t tmpfs -o size=1g tmpfs " + config.directory()));
         }
     }
 
@@ -125,7 +125,7 @@ final class Preflight
                 " (a container: --shm-size), or smaller terms: aeron.term.buffer.length, aeron.ipc.term.buffer.length";
         }
 
-        return "free " + mib(bytes) + " MiB there, or --dir on another file system";
+        return "free " + mib(bytes) + " MiB there, or aeron.dir (--dir) on another file system";
     }
 
     private void checkSockets()

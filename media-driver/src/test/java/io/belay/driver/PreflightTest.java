@@ -117,7 +117,7 @@ class PreflightTest
         assertEquals(List.of(), check(config, Machines.withFree(unknown, 0, 16_384L * MIB)));
         final Finding full = only(check(config, Machines.withFree(unknown, 0, MIB)));
         assertTrue(full.refused());
-        assertTrue(full.mend().contains("--dir on another file system"), full.mend());
+        assertTrue(full.mend().contains("aeron.dir (--dir) on another file system"), full.mend());
     }
 
     @Test
