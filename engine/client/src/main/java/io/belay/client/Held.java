@@ -11,6 +11,7 @@ public final class Held
     private long txid;
     private long appendTimeNs;
     private long receiveTimeNs;
+    private boolean isEarly;
 
     Held()
     {
@@ -22,7 +23,8 @@ public final class Held
         final long ofEpoch,
         final long ofTxid,
         final long appendedNs,
-        final long receivedNs)
+        final long receivedNs,
+        final boolean early)
     {
         market = ofMarket;
         clientSequence = sequence;
@@ -30,6 +32,7 @@ public final class Held
         txid = ofTxid;
         appendTimeNs = appendedNs;
         receiveTimeNs = receivedNs;
+        isEarly = early;
 
         return this;
     }
@@ -82,9 +85,17 @@ public final class Held
         return receiveTimeNs;
     }
 
+    /**
+     * @return whether the node has sent this word. If not, the append is DURABLE already, maybe at W=1, and its outcome is next.
+     */
+    public boolean isEarly()
+    {
+        return isEarly;
+    }
+
     @Override
     public String toString()
     {
-        return "HELD market=" + market.name() + " sequence=" + clientSequence + " txid=" + txid;
+        return "HELD market=" + market.name() + " clientSequence=" + clientSequence + " txid=" + txid + " early=" + isEarly;
     }
 }

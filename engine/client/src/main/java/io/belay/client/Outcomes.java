@@ -105,7 +105,7 @@ final class Outcomes
         if (null == retry ? inFlight.hold(sequence) : retry.hold())
         {
             tell(held.of(market, sequence, decoder.epoch(), decoder.txid(),
-                null == retry ? inFlight.appendTimeNs(sequence) : retry.timeNs(), nowNs));
+                null == retry ? inFlight.appendTimeNs(sequence) : retry.timeNs(), nowNs, /* early= */ true));
         }
 
         return true;
@@ -340,8 +340,8 @@ final class Outcomes
         }
         if (isHeldUntold)
         {
-            tell(held.of(
-                outcome.market(), sequence, outcome.epoch(), outcome.txid(), outcome.appendTimeNs(), outcome.receiveTimeNs()));
+            tell(held.of(outcome.market(), sequence, outcome.epoch(), outcome.txid(),
+                outcome.appendTimeNs(), outcome.receiveTimeNs(), /* early= */ false));
         }
 
         delivered++;

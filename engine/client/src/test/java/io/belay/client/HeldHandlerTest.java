@@ -127,6 +127,20 @@ class HeldHandlerTest
     }
 
     @Test
+    void shouldSayWhetherTheWordIsTheNodes()
+    {
+        final List<Boolean> early = new ArrayList<>();
+        rig.context.heldHandler((held) -> early.add(held.isEarly()));
+        final Market market = rig.connect().market();
+
+        node.durable(rig.append(market, 1), BTC);
+        node.held(rig.append(market, 1), BTC);
+        rig.client.poll();
+
+        assertEquals(List.of(false, true), early);
+    }
+
+    @Test
     void shouldTellARetryAsAnAppend()
     {
         final Market market = connect();

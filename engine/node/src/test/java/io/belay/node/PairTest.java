@@ -18,6 +18,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 
 import io.belay.client.BelayClient;
 import io.belay.client.BelayException;
@@ -129,15 +130,16 @@ class PairTest
         final String plain = CommandRun.of(Arrays.copyOf(append, append.length - 1)).out();
         assertTrue(plain.matches("(DURABLE txid=\\d+ w=2 us=\\d+\\R){50}"), plain);
 
+        final AtomicLong shown = new AtomicLong();
         Await.until("an early word", () -> // The replicas hear by a heartbeat that it is wanted.
         {
             final String both = CommandRun.of(append).out();
-            assertTrue(both.matches("(DURABLE txid=\\d+ w=2 us=\\d+ held-us=\\d+\\R){50}"), both);
+            assertTrue(both.matches("(DURABLE txid=\\d+ w=2 us=\\d+( held-us=\\d+)?\\R){50}"), both);
 
-            return alpha.status().value(NodeField.HELD) > 0;
+            return shown.addAndGet(both.lines().filter((line) -> line.contains("held-us")).count()) > 0;
         });
 
-        assertTrue(alpha.status().value(NodeField.HELD) <= alpha.status().value(NodeField.ACKS) - 50);
+        Await.until("status counts as many", () -> shown.get() == alpha.status().value(NodeField.HELD), alpha::status);
     }
 
     @Test

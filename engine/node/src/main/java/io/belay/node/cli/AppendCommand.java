@@ -74,7 +74,7 @@ public final class AppendCommand implements Callable<Integer>
 
     @Option(names = "--held",
         description = "Also prints, as held-us or heldNs, after how long both machines held a line that was not yet on their " +
-            "disks.")
+            "disks. No line has that at W=1, nor before the next heartbeat has told the standby that it is wanted.")
     private boolean isHeldShown;
 
     @Option(names = "--format", defaultValue = "text", description = "text or json (default: ${DEFAULT-VALUE}).")

@@ -33,7 +33,7 @@ final class OutcomePrinter implements HeldHandler
     @Override
     public void onHeld(final Held held)
     {
-        isHeld = true;
+        isHeld = held.isEarly();
         heldTimeNs = held.receiveTimeNs();
     }
 
