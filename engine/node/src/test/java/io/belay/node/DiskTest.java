@@ -12,6 +12,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -101,9 +102,15 @@ class DiskTest
         }
     }
 
+    /** A node that is making its next file meets the full disk too, and gives that room back. */
     private static void fill(final Path ballast)
     {
-        try (var out = Files.newOutputStream(ballast))
+        Await.until("the disk is full", () -> isFullWithMore(ballast));
+    }
+
+    private static boolean isFullWithMore(final Path ballast)
+    {
+        try (var out = Files.newOutputStream(ballast, StandardOpenOption.CREATE, StandardOpenOption.APPEND))
         {
             final byte[] bytes = new byte[4096];
             while (true)
@@ -113,7 +120,7 @@ class DiskTest
         }
         catch (final IOException full)
         {
-            assertTrue(ballast.getParent().toFile().getUsableSpace() < 4096, full::toString);
+            return ballast.getParent().toFile().getUsableSpace() < 4096;
         }
     }
 
