@@ -25,6 +25,7 @@ final class Volume implements AutoCloseable
     private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final String SWITCH = "power-switch";
     private static final String BALLAST = "ballast";
+    private static final int FILL_ATTEMPTS = 5;
 
     private final Path image;
     private final Path mountPoint;
@@ -125,26 +126,35 @@ final class Volume implements AutoCloseable
         mount();
     }
 
-    /** Takes every free block. */
+    /** Takes every free block, also those that a node gives back when its next file meets the full disk. */
     void fill() throws IOException
     {
         final Path ballast = mountPoint.resolve(BALLAST);
-        final long free = Files.getFileStore(mountPoint).getUsableSpace();
-        try (RandomAccessFile file = new RandomAccessFile(ballast.toFile(), "rw"))
+        for (int attempt = 1; ; attempt++)
         {
-            Program.run("fallocate", "-l", String.valueOf(Math.max(4096, free - (1 << 20))), ballast.toString());
-            final byte[] block = new byte[4096];
-            file.seek(file.length());
-            while (true)
+            final long free = Files.getFileStore(mountPoint).getUsableSpace();
+            try (RandomAccessFile file = new RandomAccessFile(ballast.toFile(), "rw"))
             {
-                file.write(block);
+                final long length = file.length() + Math.max(4096, free - (1 << 20));
+                Program.run("fallocate", "-l", String.valueOf(length), ballast.toString());
+                final byte[] block = new byte[4096];
+                file.seek(file.length());
+                while (true)
+                {
+                    file.write(block);
+                }
             }
-        }
-        catch (final IOException ex)
-        {
-            if (Files.getFileStore(mountPoint).getUsableSpace() >= (1 << 20))
+            catch (final IOException ex)
             {
-                throw ex; // Not for want of room.
+                if (Files.getFileStore(mountPoint).getUsableSpace() < (1 << 20))
+                {
+                    return;
+                }
+
+                if (FILL_ATTEMPTS == attempt)
+                {
+                    throw ex; // Not for want of room.
+                }
             }
         }
     }
