@@ -175,7 +175,7 @@ class BadInputTest
         throwDefects(appends(), AppendDecoder.SCHEMA_ID, AppendDecoder.TEMPLATE_ID, AppendDecoder.BLOCK_LENGTH,
             OutcomeDecoder.TEMPLATE_ID, OutcomeDecoder.SCHEMA_ID, OutcomeDecoder.BLOCK_LENGTH);
         Await.until("9 requests", () -> 27 == alpha.status().defects(), () -> alpha.status());
-        assertEquals(27, alpha.status().errorCount());
+        Await.until("each is an error", () -> 27 == alpha.status().errorCount(), () -> alpha.status());
 
         for (final String sender : new String[]{"an owner", "a replica", "a client"})
         {

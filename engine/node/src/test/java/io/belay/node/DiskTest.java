@@ -165,6 +165,12 @@ class DiskTest
         return CommandRun.of(args.toArray(new String[0]));
     }
 
+    /** A node shows its figures some time after it has said or done something. */
+    private static void awaitWell(final RunningNode node)
+    {
+        Await.until("status finds it well", () -> 0 == status(node).code(), () -> status(node));
+    }
+
     /** What an operator sees of a node whose disk is full, and that it ends. */
     private static void assertSaysThatItWaits(final RunningNode node)
     {
@@ -222,7 +228,7 @@ class DiskTest
             Await.until("it takes appends", () -> append(market, ++next[0]).isDurable(), alpha::err);
             Await.until("it says so", () -> 1 == linesWith(alpha, GOES_ON), alpha::err);
             assertEquals(1, linesWith(alpha, WAITS), alpha::err);
-            assertEquals(0, status(alpha).code());
+            awaitWell(alpha);
             client.close();
             alpha.close();
             assertNothingIsLost();
@@ -268,7 +274,7 @@ class DiskTest
             trader.join();
             Await.until("it says so", () -> 1 == linesWith(beta, GOES_ON), beta::err);
             assertEquals(1, linesWith(beta, WAITS), beta::err);
-            assertEquals(0, status(beta).code());
+            awaitWell(beta);
             assertNull(beta.failure());
             assertNull(alpha.failure());
         });
