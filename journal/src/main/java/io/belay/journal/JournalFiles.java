@@ -117,6 +117,18 @@ public final class JournalFiles
     }
 
     /**
+     * For a process that closes a journal and opens it again: in between no other process can open it, and
+     * {@link #writerPid} names this one.
+     *
+     * @param directory of the journal, as its configuration has it.
+     * @return what ends that.
+     */
+    public static AutoCloseable keepForThisProcess(final Path directory)
+    {
+        return JournalLock.keep(directory);
+    }
+
+    /**
      * Lists the files anew.
      *
      * @throws IOException when they cannot be read.

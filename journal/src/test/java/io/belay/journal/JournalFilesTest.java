@@ -17,7 +17,6 @@ import java.util.concurrent.atomic.AtomicReference;
 
 import io.belay.journal.cycle.JournalLock;
 import io.belay.journal.cycle.JournalPaths;
-import io.belay.wire.lock.LifeLocks;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -116,7 +115,7 @@ class JournalFilesTest
     void shouldWaitForTheRestOfAWriteThatIsUnderWay() throws Exception
     {
         final Path file = journalWithATornEnd(7);
-        try (LifeLocks.Held writer = JournalLock.acquire(directory);
+        try (JournalLock writer = JournalLock.acquire(directory);
             JournalReader reader = JournalFiles.open(directory).newReader(1))
         {
             assertEquals(ProcessHandle.current().pid(), JournalFiles.writerPid(directory), writer::toString);

@@ -16,7 +16,6 @@ import java.nio.file.attribute.FileTime;
 
 import io.belay.journal.cycle.JournalPaths;
 import io.belay.journal.cycle.JournalLock;
-import io.belay.wire.lock.LifeLocks;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -35,7 +34,7 @@ class JournalLockTest
     @TempDir
     private Path root;
     private Path directory;
-    private LifeLocks.Held lock;
+    private JournalLock lock;
 
     @BeforeAll
     static void startOutsider() throws IOException
@@ -151,6 +150,25 @@ class JournalLockTest
         lock = JournalLock.acquire(directory);
 
         assertStillHeld();
+    }
+
+    @Test
+    void shouldKeepOthersOutBetweenTwoWritersWhileItIsKept() throws Exception
+    {
+        final AutoCloseable kept = JournalLock.keep(directory);
+        lock.close();
+        assertStillHeld();
+
+        lock = JournalLock.acquire(directory);
+        assertRefused(directory);
+        lock.close();
+        Files.delete(directory.resolve(JournalPaths.LOCK));
+        lock = JournalLock.acquire(directory);
+        assertStillHeld();
+
+        lock.close();
+        kept.close();
+        assertEquals(LockOutsider.TAKEN, outsider.tryToTake(directory));
     }
 
     @Test

@@ -8,7 +8,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 
 import io.belay.journal.cycle.JournalLock;
-import io.belay.wire.lock.LifeLocks;
 
 /**
  * Another process, which asks for the lock of a journal when it is told to.
@@ -45,7 +44,7 @@ final class LockOutsider implements AutoCloseable
 
     private static String take(final Path directory) throws IOException
     {
-        try (LifeLocks.Held lock = JournalLock.acquire(directory))
+        try (JournalLock lock = JournalLock.acquire(directory))
         {
             return null == lock ? "" : TAKEN;
         }

@@ -13,6 +13,7 @@ import io.aeron.logbuffer.FrameDescriptor;
 import io.belay.coordination.cluster.GroupMembers;
 import io.belay.driver.DriverProfile;
 import io.belay.journal.JournalConfig;
+import io.belay.journal.JournalFiles;
 import io.belay.journal.SnapshotConfig;
 import io.belay.journal.SnapshotFiles;
 import io.belay.journal.WriteMode;
@@ -394,6 +395,16 @@ public record NodeConfig(
         {
             throw settings.wrong("aeron.timer.interval", beat, "cannot be read: " + ex.getMessage());
         }
+    }
+
+    /**
+     * For a process that closes its node and begins again.
+     *
+     * @return until it is closed, the journal stays locked between one node and the next.
+     */
+    public AutoCloseable keepJournal()
+    {
+        return JournalFiles.keepForThisProcess(journalIn(directory));
     }
 
     static Path journalIn(final Path nodeDirectory)

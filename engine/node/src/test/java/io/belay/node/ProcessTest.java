@@ -19,6 +19,7 @@ import java.util.regex.Pattern;
 
 import io.aeron.Aeron;
 import io.belay.client.BelayClient;
+import io.belay.journal.JournalFiles;
 import io.belay.transport.Await;
 import io.belay.transport.NodeCounter;
 import org.agrona.CloseHelper;
@@ -102,7 +103,14 @@ class ProcessTest
         assertEquals(0, append.awaitExit(), append::output);
         assertEquals(20, append.output().lines().filter((line) -> line.startsWith("DURABLE txid=")).count());
 
+        final long instance = NodeMarkFile.instanceIn(cluster.directoryOf(ALPHA));
         driver.kill();
+        while (instance == NodeMarkFile.instanceIn(cluster.directoryOf(ALPHA)))
+        {
+            assertEquals(node.pid(), JournalFiles.writerPid(NodeConfig.journalIn(cluster.directoryOf(ALPHA))),
+                "its journal is never free, and so it is never taken for dead");
+        }
+
         node.awaitLine(
             "belay: the media driver in " + aeronDirectory + " is gone or stands still; the node begins again by itself");
         Await.until("it is said", () -> NodeStatus.read(cluster.directoryOf(ALPHA)).starting());

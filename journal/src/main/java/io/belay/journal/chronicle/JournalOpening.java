@@ -27,7 +27,6 @@ import io.belay.journal.cycle.JournalPaths;
 import io.belay.journal.cycle.MarkFile;
 import io.belay.journal.disk.Disk;
 import io.belay.journal.disk.MachineClock;
-import io.belay.wire.lock.LifeLocks;
 import org.agrona.CloseHelper;
 
 /**
@@ -40,7 +39,7 @@ public final class JournalOpening
     private final Disk disk;
     private final JournalPaths paths;
     private final CycleCatalog catalog = new CycleCatalog();
-    private LifeLocks.Held lock;
+    private JournalLock lock;
     private JournalScan scan;
     private CyclePreparer preparer;
     private CycleWriter writer;
@@ -238,7 +237,7 @@ public final class JournalOpening
         catalog.clientsKeptBeside(scan.clientsCycle());
     }
 
-    public LifeLocks.Held lock()
+    public JournalLock lock()
     {
         return lock;
     }

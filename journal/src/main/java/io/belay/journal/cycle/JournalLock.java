@@ -5,28 +5,90 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 import io.belay.journal.JournalInUseException;
 import io.belay.journal.disk.RegularFile;
 import io.belay.wire.lock.LifeLocks;
+import org.agrona.CloseHelper;
 
 /**
  * Keeps a second writer off a journal. The locked file holds the pid of the process that has it, or had it last.
  */
-public final class JournalLock
+public final class JournalLock implements AutoCloseable
 {
     /** Who looks whether a lock is held has a share of it for a moment. */
     private static final long LOOK_NS_MAX = TimeUnit.MILLISECONDS.toNanos(100);
     private static final LifeLocks LOCKS = new LifeLocks();
+    /** The journals that this process keeps, each with its lock while no writer has that. */
+    private static final Map<Path, LifeLocks.Held> KEPT = new HashMap<>();
 
-    private JournalLock()
+    private final Path directory;
+    private LifeLocks.Held held;
+
+    private JournalLock(final Path directory, final LifeLocks.Held held)
     {
+        this.directory = directory;
+        this.held = held;
     }
 
-    public static LifeLocks.Held acquire(final Path directory) throws IOException
+    public static JournalLock acquire(final Path directory) throws IOException
     {
         final Path path = fileIn(directory);
+        final LifeLocks.Held kept;
+        synchronized (KEPT)
+        {
+            kept = KEPT.replace(directory, null);
+        }
+
+        if (null != kept && kept.isAt(path))
+        {
+            return new JournalLock(directory, kept);
+        }
+
+        CloseHelper.close(kept);
+
+        return new JournalLock(directory, take(directory, path));
+    }
+
+    /**
+     * From now on the lock of a journal stays with this process between one writer and the next.
+     *
+     * @return what ends that.
+     */
+    public static AutoCloseable keep(final Path directory)
+    {
+        synchronized (KEPT)
+        {
+            KEPT.putIfAbsent(directory, null);
+        }
+
+        return () ->
+        {
+            synchronized (KEPT)
+            {
+                CloseHelper.close(KEPT.remove(directory));
+            }
+        };
+    }
+
+    @Override
+    public void close()
+    {
+        synchronized (KEPT)
+        {
+            if (null != held)
+            {
+                CloseHelper.close(KEPT.containsKey(directory) ? KEPT.put(directory, held) : held);
+                held = null;
+            }
+        }
+    }
+
+    private static LifeLocks.Held take(final Path directory, final Path path) throws IOException
+    {
         final LifeLocks.Held lock = LOCKS.isHeld(path) ? null : LOCKS.tryHold(path, LOOK_NS_MAX);
         if (null == lock)
         {

@@ -54,6 +54,12 @@ public final class LifeLocks
             return channel;
         }
 
+        /** Whether a path still leads to it. */
+        public boolean isAt(final Path path) throws IOException
+        {
+            return file.equals(fileAt(path));
+        }
+
         @Override
         public void close()
         {
@@ -85,7 +91,7 @@ public final class LifeLocks
             FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
         final Object file = Objects.requireNonNullElse(fileAt(path), channel);
         final Held held = lock(file, channel, false);
-        if (null != held && !file.equals(fileAt(path)))
+        if (null != held && !held.isAt(path))
         {
             held.close(); // Who had it before has deleted it.
 

@@ -57,6 +57,7 @@ public final class NodeCommand implements Callable<Integer>
     private CommandSpec spec;
 
     @Override
+    @SuppressWarnings("try") // Keeping the journal is all that it is for.
     public Integer call() throws Exception
     {
         final Settings settings = Settings.load(files, System.getenv(), System.getProperties(), defines.values());
@@ -74,7 +75,8 @@ public final class NodeCommand implements Callable<Integer>
         TimerSlack.setNs(1);
         NodeCoordinator.keepStacksOffStandardError();
         try (StopSignal stop = new StopSignal();
-            NodeCoordinator coordinator = coordinator(config))
+            NodeCoordinator coordinator = coordinator(config);
+            AutoCloseable kept = config.keepJournal())
         {
             final long timeoutNs = config.driverTimeoutNs();
             NodeFailure failure = run(config, coordinator, stop, (waitedNs) -> !stop.isProcessEnding() && waitedNs <= timeoutNs);
