@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 import io.belay.bench.audit.History;
 import io.belay.bench.audit.Span;
 import io.belay.bench.audit.Violations.Kind;
+import io.belay.node.NodeStatus;
 import io.belay.node.cli.ExitCodes;
 import org.agrona.IoUtil;
 
@@ -114,6 +115,11 @@ final class DiskFaults
             return Fault.missed(name + " found " + machine.name() + " dead");
         }
 
+        if (!Pair.await(SYNC_TIMEOUT_MS, () -> !isWaiting(machine)))
+        {
+            return Fault.missed(name + " found " + machine.name() + " waiting for its disk");
+        }
+
         machine.excuseEnd();
         final String before = housekeepingAwaited(machine); // After a full disk there is one already.
         machine.control().disk(mode, REFUSAL_DELAY_US);
@@ -144,6 +150,19 @@ final class DiskFaults
         machine.control().disk(FaultControl.Mode.WELL, 0);
 
         return Fault.over(name + " of " + machine.name() + ", ended with " + machine.node().exitCode());
+    }
+
+    /** A node says once that it waits: of a sync of its next file that fails meanwhile there is no word to go by. */
+    private static boolean isWaiting(final Machine machine)
+    {
+        try
+        {
+            return NodeStatus.read(machine.directory()).isJournalWaiting();
+        }
+        catch (final RuntimeException ex)
+        {
+            return false; // It is being made, or its driver just went.
+        }
     }
 
     /** Nothing that was acknowledged rests on a summary or the next file: when one sync of those fails, the node goes on. */
