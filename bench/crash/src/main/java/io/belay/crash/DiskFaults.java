@@ -155,14 +155,7 @@ final class DiskFaults
     /** A node says once that it waits: of a sync of its next file that fails meanwhile there is no word to go by. */
     private static boolean isWaiting(final Machine machine)
     {
-        try
-        {
-            return NodeStatus.read(machine.directory()).isJournalWaiting();
-        }
-        catch (final RuntimeException ex)
-        {
-            return false; // It is being made, or its driver just went.
-        }
+        return machine.status().filter(NodeStatus::isJournalWaiting).isPresent();
     }
 
     /** Nothing that was acknowledged rests on a summary or the next file: when one sync of those fails, the node goes on. */

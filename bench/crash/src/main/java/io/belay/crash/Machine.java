@@ -4,11 +4,13 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 import io.belay.bench.audit.Span;
 import io.belay.bench.process.ChildProcess;
 import io.belay.bench.process.RunProcesses;
+import io.belay.node.NodeStatus;
 
 /**
  * One machine of a pair: a disk, perhaps a driver, a node, and its trading processes.
@@ -107,6 +109,19 @@ final class Machine implements AutoCloseable
     boolean isNodeAlive()
     {
         return null != node && node.isAlive();
+    }
+
+    /** What its node shows now, if that can be read. */
+    Optional<NodeStatus> status()
+    {
+        try
+        {
+            return Optional.of(NodeStatus.read(directory()));
+        }
+        catch (final RuntimeException ex)
+        {
+            return Optional.empty(); // It is being made, or its driver just went.
+        }
     }
 
     /** Whether its node runs and has said so. */

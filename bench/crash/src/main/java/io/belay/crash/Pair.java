@@ -544,14 +544,7 @@ final class Pair implements AutoCloseable
 
     private static List<NodeStatus.Market> markets(final Machine machine)
     {
-        try
-        {
-            return NodeStatus.read(machine.directory()).markets();
-        }
-        catch (final RuntimeException ex)
-        {
-            return List.of(); // It is being made, or its driver just went.
-        }
+        return machine.status().map(NodeStatus::markets).orElse(List.of());
     }
 
     /** Waits until no trading process has anything in flight; they make no more appends then. */
