@@ -18,7 +18,8 @@ import org.agrona.CloseHelper;
 final class NodeGauges implements AutoCloseable
 {
     private final Map<NodeField, Counter> counters = new EnumMap<>(NodeField.class);
-    private final ThreadAllocation allocation = new ThreadAllocation();
+    private final ThreadAllocation ownerAllocation = new ThreadAllocation();
+    private final ThreadAllocation journalAllocation = new ThreadAllocation();
     private volatile long replicaDefects;
 
     NodeGauges(final NodeCounters nodeCounters)
@@ -46,7 +47,7 @@ final class NodeGauges implements AutoCloseable
         set(NodeField.APPENDS_REFUSED, agent.refusedCount());
         set(NodeField.DEFECTS, agent.defectCount() + replicaDefects);
         set(NodeField.ERRORS, errors.count());
-        set(NodeField.OWNER_ALLOCATED, allocation.bytes());
+        set(NodeField.OWNER_ALLOCATED, ownerAllocation.bytes());
         if (second.isOver())
         {
             final TimeBuckets times = totals.outcomeTimes();
@@ -74,7 +75,7 @@ final class NodeGauges implements AutoCloseable
         set(NodeField.JOURNAL_WAITS, isWaiting ? 1 : 0);
         set(NodeField.JOURNAL_BYTES, sink.appliedBytes());
         set(NodeField.FORCES, forces.count());
-        set(NodeField.JOURNAL_ALLOCATED, allocation.bytes());
+        set(NodeField.JOURNAL_ALLOCATED, journalAllocation.bytes());
         if (second.isOver())
         {
             final TimeBuckets times = forces.times();

@@ -8,19 +8,19 @@ import io.belay.wake.Sleeper;
  */
 final class NodeNetwork implements OneThread.Network
 {
-    private final Sleeper sleeper;
+    private final NodeSleepers sleepers;
     private final LentDriver driver;
 
     /**
      * @param driver to be borrowed until this is closed; null where it runs by itself.
      */
-    NodeNetwork(final Sleeper sleeper, final LentDriver driver, final int mtuBytes)
+    NodeNetwork(final NodeSleepers sleepers, final LentDriver driver, final int mtuBytes)
     {
-        this.sleeper = sleeper;
+        this.sleepers = sleepers;
         this.driver = driver;
         if (null != driver)
         {
-            driver.borrow(sleeper, mtuBytes);
+            driver.borrow(sleepers.owner(), mtuBytes);
         }
     }
 
@@ -31,7 +31,18 @@ final class NodeNetwork implements OneThread.Network
     }
 
     @Override
-    public boolean send()
+    public boolean sendForOwner()
+    {
+        return send(sleepers.owner());
+    }
+
+    @Override
+    public boolean sendForJournal()
+    {
+        return send(sleepers.journal());
+    }
+
+    private boolean send(final Sleeper sleeper)
     {
         final boolean hasReceived = sleeper.hasWrittenForDriver() && receive();
         sleeper.ring();

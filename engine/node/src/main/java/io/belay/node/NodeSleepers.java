@@ -19,9 +19,9 @@ record NodeSleepers(Sleeper owner, Sleeper journal, Sleeper snapshots) implement
     {
         final Path directory = Path.of(aeronDirectory);
         final Sleeper owner = Sleeper.ofAgent(directory);
+        final Sleeper journal = Threading.SHARED == config.threading() ? owner.ofLodger() : Sleeper.ofAgent(directory);
 
-        return new NodeSleepers(
-            owner, Threading.SHARED == config.threading() ? owner : Sleeper.ofAgent(directory), Sleeper.ofCaller(directory));
+        return new NodeSleepers(owner, journal, Sleeper.ofCaller(directory));
     }
 
     @Override

@@ -29,6 +29,7 @@ import io.belay.replication.JournalFrameSink;
 import io.belay.replication.MarketDefinition;
 import io.belay.replication.OwnerAgent;
 import io.belay.replication.Replication;
+import io.belay.replication.log.OwnDisk;
 import io.belay.replication.log.OwnerConfig;
 import io.belay.sbe.group.FileFate;
 import io.belay.transport.AeronStreams;
@@ -345,7 +346,9 @@ final class NodeWiring implements AutoCloseable
 
         if (NodeConfig.Threading.SHARED == config.threading())
         {
-            threads.start(oneThread(gaugedOwner, gaugedJournal, driver), idleStrategy(sleepers.owner()));
+            final OneThread both = oneThread(gaugedOwner, gaugedJournal, driver);
+            threads.start(both, idleStrategy(sleepers.owner()));
+            threads.start(both.standIn(), both.standIn());
         }
         else
         {
@@ -354,7 +357,7 @@ final class NodeWiring implements AutoCloseable
         }
     }
 
-    private Agent oneThread(final Agent owner, final Agent journalAgent, final LentDriver driver)
+    private OneThread oneThread(final Agent owner, final Agent journalAgent, final LentDriver driver)
     {
         final Runnable yielding = YieldingIdleStrategy.INSTANCE::idle;
 
@@ -362,8 +365,9 @@ final class NodeWiring implements AutoCloseable
             owner,
             new HeldWait(
                 journalAgent, replication.journal()::ownHeldCount, replication.owner()::standbyHeldCount, yielding, nanoClock),
-            new NodeNetwork(sleepers.owner(), driver, config.walMtuBytes()),
-            new AwakeWait(nanoClock, yielding));
+            new NodeNetwork(sleepers, driver, config.walMtuBytes()),
+            new AwakeWait(nanoClock, yielding),
+            config.heartbeatIntervalNs() / OwnDisk.LOOKS_A_BEAT);
     }
 
     /** Before housekeeping starts, so that this deletes nothing that is needed. */

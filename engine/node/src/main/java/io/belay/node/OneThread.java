@@ -19,6 +19,7 @@ final class OneThread implements Agent
     private final Agent both;
     private final Network network;
     private final AwakeWait awake;
+    private final OwnerStandIn standIn;
 
     /** The way of messages to other threads and machines. */
     interface Network extends AutoCloseable
@@ -26,20 +27,33 @@ final class OneThread implements Agent
         /** Takes what has come, and answers whether there was something. */
         boolean receive();
 
-        /** What this thread has written leaves, and its readers are woken. Answers whether something has come meanwhile. */
-        boolean send();
+        /** What the owner has written leaves, and its readers are woken. Answers whether something has come meanwhile. */
+        boolean sendForOwner();
+
+        /** The same for the journal. */
+        boolean sendForJournal();
 
         @Override
         void close();
     }
 
-    OneThread(final Agent owner, final Agent journal, final Network network, final AwakeWait awake)
+    /**
+     * @param lookNs of the owner's stand-in.
+     */
+    OneThread(final Agent owner, final Agent journal, final Network network, final AwakeWait awake, final long lookNs)
     {
         this.owner = owner;
         this.journal = journal;
         this.network = network;
         this.awake = awake;
         both = new CompositeAgent(owner, journal);
+        standIn = new OwnerStandIn(this::ownersTurn, lookNs);
+    }
+
+    /** For another thread. */
+    OwnerStandIn standIn()
+    {
+        return standIn;
     }
 
     @Override
@@ -52,6 +66,15 @@ final class OneThread implements Agent
     @Override
     public int doWork() throws Exception
     {
+        int work = ownersTurn();
+        work += standIn.offerDuring(journal);
+        work += network.sendForJournal() ? 1 : 0;
+
+        return awake.after(work);
+    }
+
+    private int ownersTurn() throws Exception
+    {
         int work = network.receive() ? 1 : 0;
         int taken = OwnerAgent.APPEND_LIMIT;
         for (int i = 0; i < OWNER_CYCLES_MAX && taken >= OwnerAgent.APPEND_LIMIT; i++)
@@ -60,11 +83,7 @@ final class OneThread implements Agent
             work += taken;
         }
 
-        work += network.send() ? 1 : 0;
-        work += journal.doWork();
-        work += network.send() ? 1 : 0;
-
-        return awake.after(work);
+        return work + (network.sendForOwner() ? 1 : 0);
     }
 
     @Override

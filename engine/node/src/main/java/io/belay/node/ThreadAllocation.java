@@ -4,11 +4,13 @@ import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 
 /**
- * How much the calling thread has allocated. Asking allocates nothing.
+ * How much the thread has allocated that asks first. Asking allocates nothing.
  */
 final class ThreadAllocation
 {
     private final com.sun.management.ThreadMXBean threads;
+    private Thread counted;
+    private long bytes;
 
     ThreadAllocation()
     {
@@ -17,9 +19,15 @@ final class ThreadAllocation
             counting.isThreadAllocatedMemorySupported() && counting.isThreadAllocatedMemoryEnabled() ? counting : null;
     }
 
-    /** Bytes since the calling thread began; 0 where the JVM does not count them. */
+    /** Bytes since that thread began; 0 where the JVM does not count them. Its stand-in gets the last answer. */
     long bytes()
     {
-        return null == threads ? 0 : Math.max(0, threads.getCurrentThreadAllocatedBytes());
+        counted = null == counted ? Thread.currentThread() : counted;
+        if (null != threads && Thread.currentThread().equals(counted))
+        {
+            bytes = Math.max(0, threads.getCurrentThreadAllocatedBytes());
+        }
+
+        return bytes;
     }
 }

@@ -5,8 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 
 import io.belay.client.BelayClient;
@@ -31,26 +34,90 @@ class OneThreadTest
 
     private final List<String> steps = new ArrayList<>();
     private boolean isComing;
+    private Sync inJournal = () -> {};
+
+    private interface Sync
+    {
+        void run() throws Exception;
+    }
 
     @Test
     void shouldNotSleepOnWhatHasComeWhileItSent() throws Exception
     {
         isComing = true;
 
-        assertTrue(new OneThread(agent("owner", 0), agent("journal", 0), new Wire(), new AwakeWait(() -> 0, () -> {}))
-            .doWork() > 0);
+        assertTrue(thread(agent("owner", 0), agent("journal", 0)).doWork() > 0);
     }
 
     @Test
     void shouldSendAllThatWaitedBeforeItWaitsForTheDisk() throws Exception
     {
-        final OneThread thread = new OneThread(
-            agent("owner", OwnerAgent.APPEND_LIMIT, 3), agent("journal", 1), new Wire(), new AwakeWait(() -> 0, () -> {}));
+        final OneThread thread = thread(agent("owner", OwnerAgent.APPEND_LIMIT, 3), agent("journal", 1));
 
         assertEquals(OwnerAgent.APPEND_LIMIT + 3 + 1, thread.doWork());
         thread.onClose();
 
-        assertEquals(List.of("receive", "owner", "owner", "send", "journal", "send", "give back"), steps);
+        assertEquals(List.of("receive", "owner", "owner", "send", "journal", "acknowledge", "give back"), steps);
+    }
+
+    @Test
+    void shouldLeaveTheOwnerAloneWhileSyncsAreShort() throws Exception
+    {
+        final OneThread thread = thread(agent("owner", 0, 0, 0), agent("journal", 1, 1, 1));
+        inJournal = () -> assertEquals(0, thread.standIn().doWork());
+
+        for (int i = 0; i < 3; i++)
+        {
+            thread.doWork();
+        }
+
+        assertEquals(0, thread.standIn().doWork() + thread.standIn().doWork(), "nor while the node's thread sleeps");
+        assertEquals(3, Collections.frequency(steps, "owner"));
+    }
+
+    @Test
+    void shouldHaveAStandInRunTheOwnerDuringALongSync() throws Exception
+    {
+        final OneThread thread = thread(agent("owner", 0, 0, 0), agent("journal", 1));
+        inJournal = () -> assertEquals(
+            List.of(0, 1, 1), List.of(thread.standIn().doWork(), thread.standIn().doWork(), thread.standIn().doWork()));
+
+        thread.doWork();
+
+        assertEquals(List.of("receive", "owner", "send", "journal", "receive", "owner", "send", "receive", "owner", "send",
+            "acknowledge"), steps);
+        assertEquals(0, thread.standIn().doWork());
+    }
+
+    @Test
+    void shouldNeverRunTheOwnerOnTwoThreads() throws Exception
+    {
+        final Thread node = Thread.currentThread();
+        final CountDownLatch taken = new CountDownLatch(1);
+        final OwnerStandIn standIn = new OwnerStandIn(() ->
+        {
+            taken.countDown();
+            while (Thread.State.TIMED_WAITING != node.getState())
+            {
+                Thread.onSpinWait();
+            }
+
+            steps.add("the stand-in is done");
+
+            return 0;
+        }, 1);
+        final FutureTask<Integer> looks = new FutureTask<>(() -> standIn.doWork() + standIn.doWork());
+        inJournal = () ->
+        {
+            new Thread(looks).start();
+            taken.await();
+        };
+
+        standIn.offerDuring(agent("journal", 1));
+        steps.add("the node goes on");
+
+        assertEquals(1, looks.get());
+        assertEquals(List.of("journal", "the stand-in is done", "the node goes on"), steps);
     }
 
     @Test
@@ -92,6 +159,11 @@ class OneThreadTest
         }
     }
 
+    private OneThread thread(final Agent owner, final Agent journal)
+    {
+        return new OneThread(owner, journal, new Wire(), new AwakeWait(() -> 0, () -> {}), 1);
+    }
+
     private Agent agent(final String name, final Integer... works)
     {
         final Iterator<Integer> left = List.of(works).iterator();
@@ -99,9 +171,13 @@ class OneThreadTest
         return new Agent()
         {
             @Override
-            public int doWork()
+            public int doWork() throws Exception
             {
                 steps.add(name);
+                if ("journal".equals(name))
+                {
+                    inJournal.run();
+                }
 
                 return left.next();
             }
@@ -125,7 +201,15 @@ class OneThreadTest
         }
 
         @Override
-        public boolean send()
+        public boolean sendForJournal()
+        {
+            steps.add("acknowledge");
+
+            return false;
+        }
+
+        @Override
+        public boolean sendForOwner()
         {
             steps.add("send");
 

@@ -46,7 +46,8 @@ public final class Sleeper implements IdleStrategy, AutoCloseable
     private final int line;
     private final Bell bell;
     /** What this thread reads though no writer has said that it rings: one of an earlier version, or not yet. */
-    private final List<Route> silent = new CopyOnWriteArrayList<>();
+    private final List<Route> silent;
+    private final boolean isLodger;
     private final Predicate<Route> hasWriter;
     private Route[] written = new Route[8];
     private int writtenCount;
@@ -102,8 +103,11 @@ public final class Sleeper implements IdleStrategy, AutoCloseable
         final WakeTable table,
         final long id,
         final int line,
-        final Bell bell)
+        final Bell bell,
+        final Sleeper host)
     {
+        isLodger = null != host;
+        silent = isLodger ? host.silent : new CopyOnWriteArrayList<>();
         this.ringsAtOnce = ringsAtOnce;
         this.sleepMsMin = sleepMsMin;
         sleepMs = sleepMsMin;
@@ -151,7 +155,7 @@ public final class Sleeper implements IdleStrategy, AutoCloseable
             final int line = table.take(id);
             if (line >= 0)
             {
-                return new Sleeper(ringsAtOnce, sleepMsMin, table, id, line, bell);
+                return new Sleeper(ringsAtOnce, sleepMsMin, table, id, line, bell, null);
             }
         }
         catch (final IOException | RuntimeException ignore)
@@ -165,7 +169,18 @@ public final class Sleeper implements IdleStrategy, AutoCloseable
             table.removeBell(id);
         }
 
-        return new Sleeper(ringsAtOnce, sleepMsMin, table, 0, -1, null);
+        return new Sleeper(ringsAtOnce, sleepMsMin, table, 0, -1, null, null);
+    }
+
+    /**
+     * For a second agent of this thread: the thread is woken for what that reads. What it writes is noted apart, and rung for by
+     * {@link #ring()}, so either agent may run on another thread for a while.
+     *
+     * @return a sleeper that is never idle.
+     */
+    public Sleeper ofLodger()
+    {
+        return new Sleeper(ringsAtOnce, sleepMsMin, table, id, line, bell, this);
     }
 
     /** Whether the driver sleeps, as it does where processor time is capped. */
@@ -472,11 +487,12 @@ public final class Sleeper implements IdleStrategy, AutoCloseable
     @Override
     public void close()
     {
-        if (null != bell)
+        if (null != bell && !isLodger)
         {
             table.free(line, id);
+            CloseHelper.quietClose(bell);
         }
 
-        CloseHelper.quietCloseAll(bell, ringer);
+        CloseHelper.quietClose(ringer);
     }
 }

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
@@ -78,6 +79,37 @@ class SleeperTest
 
         other.join();
         assertEquals(ROUNDS, pong.get());
+    }
+
+    @Test
+    void shouldWakeAThreadForWhatItsLodgerReadsAndLetTheLodgerRingByItself() throws Exception
+    {
+        final AtomicLong written = new AtomicLong();
+        final Sleeper.Route route = Sleeper.Route.toNetwork(1, 10);
+        try (Sleeper reader = agent(); Sleeper writer = agent(); Sleeper writersLodger = writer.ofLodger())
+        {
+            try (Sleeper lodger = reader.ofLodger())
+            {
+                lodger.reads(route);
+            }
+
+            final AtomicLong looks = new AtomicLong();
+            final FutureTask<Void> reading =
+                new FutureTask<>(() -> await(reader, () -> 1 == written.getAcquire() || looks.incrementAndGet() < 0), null);
+            new Thread(reading).start();
+            while (looks.get() < 3) // The flag is raised, and the bell for the new stream has rung.
+            {
+                Thread.onSpinWait();
+            }
+
+            written.setRelease(1);
+            writersLodger.wrote(route);
+            assertTrue(writersLodger.hasWrittenForDriver());
+            assertFalse(writer.hasWrittenForDriver());
+            writersLodger.ring();
+
+            reading.get(MINUTE_MS / 2, TimeUnit.MILLISECONDS);
+        }
     }
 
     /** What nobody announces is found by a look every few milliseconds. */
