@@ -66,7 +66,7 @@ public final class BelaySystem
         final Loader loader = new Loader(processes, "load", JavaCommand.ofThisProcess().running(BelayTarget.class, List.of()),
             processes.spec(name, round, settings.clientIdle(), most(plans, LoadPlan::bytes), options));
 
-        return new WatchedLoad(name, round, loader, site, settings);
+        return new WatchedLoad(name, round, plans, loader, site, settings);
     }
 
     private static int most(final List<LoadPlan> plans, final ToIntFunction<LoadPlan> value)

@@ -27,6 +27,8 @@ final class WatchedLoad implements LoadedSystem
 
     private final boolean isVariant;
     private final boolean isCompared;
+    /** Then allocations are counted there: in an open loop the looks would be the tail, and no peer is looked at. */
+    private final boolean hasClosedLoop;
     private final int round;
     private final Loader loader;
     private final Site site;
@@ -34,8 +36,15 @@ final class WatchedLoad implements LoadedSystem
     private final Allocations allocations;
     private final List<Figure> switches = new ArrayList<>();
 
-    WatchedLoad(final String name, final int round, final Loader loader, final Site site, final BelaySettings settings)
+    WatchedLoad(
+        final String name,
+        final int round,
+        final List<LoadPlan> plans,
+        final Loader loader,
+        final Site site,
+        final BelaySettings settings)
     {
+        hasClosedLoop = plans.stream().anyMatch((plan) -> plan.windowNs() > 0 && LoadPlan.Kind.CLOSED == plan.kind());
         isVariant = Goals.VARIANT.equals(name);
         isCompared = isVariant || Goals.BELAY.equals(name);
         this.round = round;
@@ -51,7 +60,7 @@ final class WatchedLoad implements LoadedSystem
         final long switchesBefore = ContextSwitches.of(site.processes().pids());
         final long lookNs = Math.max(LOOK_INTERVAL_NS_MIN, plan.windowNs() / LOOKS_A_WINDOW);
         loader.begin(plan);
-        allocations.begin(plan.windowNs() > 0);
+        allocations.begin(plan.windowNs() > 0 && !(hasClosedLoop && LoadPlan.Kind.OPEN == plan.kind()));
         for (final long startNs = System.nanoTime(); System.nanoTime() - startNs + lookNs <= plan.lengthNs(); )
         {
             TimeUnit.NANOSECONDS.sleep(lookNs);
