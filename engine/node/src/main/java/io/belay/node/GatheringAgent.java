@@ -1,8 +1,5 @@
 package io.belay.node;
 
-import java.util.function.IntSupplier;
-import java.util.function.LongSupplier;
-
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.NanoClock;
 
@@ -20,47 +17,43 @@ final class GatheringAgent implements Agent
     static final long REFILL_NS = 100_000;
 
     private final Agent owner;
-    private final LongSupplier takenCount;
-    private final IntSupplier awaitedCount;
-    private final Gate gate;
+    private final Intake intake;
     private final Runnable yielding;
     private final NanoClock clock;
     private final long gatherNs;
     private final VainWaits waits = new VainWaits();
     private boolean isGathering;
+    private boolean isSynced;
     private long sinceNs;
     private long lastBatch;
     private long seenCount;
+    private long seenSyncs;
 
-    /** Lets appends in, or lets them gather. */
-    @FunctionalInterface
-    interface Gate
+    /** The appends of an owner. */
+    interface Intake
     {
-        void let(boolean isToGather);
+        long takenCount();
+
+        /** Of those that were taken, how many await their outcome. */
+        int awaitedCount();
+
+        /** How often the owner's thread has waited for the disk. */
+        long syncCount();
+
+        /** Lets appends in, or lets them gather: said in each duty cycle for as long as they do. */
+        void letGather(boolean isToGather);
     }
 
     /**
-     * @param owner        who takes appends.
-     * @param takenCount   how many it has taken.
-     * @param awaitedCount how many of them await their outcome.
-     * @param gate         before them.
-     * @param yielding     lets others run for a moment.
-     * @param clock        monotonic time.
-     * @param gatherNs     for how long appends gather at the most, when outcomes stay out.
+     * @param owner    who takes appends.
+     * @param yielding lets others run for a moment.
+     * @param gatherNs for how long appends gather at the most, when outcomes stay out. It counts from the end of the batch's sync
+     *                 where this thread makes that: else the standby's answer would come during the next one, and wait for it.
      */
-    GatheringAgent(
-        final Agent owner,
-        final LongSupplier takenCount,
-        final IntSupplier awaitedCount,
-        final Gate gate,
-        final Runnable yielding,
-        final NanoClock clock,
-        final long gatherNs)
+    GatheringAgent(final Agent owner, final Intake intake, final Runnable yielding, final NanoClock clock, final long gatherNs)
     {
         this.owner = owner;
-        this.takenCount = takenCount;
-        this.awaitedCount = awaitedCount;
-        this.gate = gate;
+        this.intake = intake;
         this.yielding = yielding;
         this.clock = clock;
         this.gatherNs = gatherNs;
@@ -75,15 +68,27 @@ final class GatheringAgent implements Agent
     @Override
     public int doWork() throws Exception
     {
-        if (isGathering && (0 == awaitedCount.getAsInt() || clock.nanoTime() - sinceNs >= gatherNs))
+        if (isGathering)
         {
-            gather(false);
+            gather(intake.awaitedCount() > 0 && hasTimeLeft());
         }
 
         final int work = owner.doWork();
         final long first = taken();
 
         return 0 == first ? work : work + fill(first);
+    }
+
+    private boolean hasTimeLeft()
+    {
+        final long nowNs = clock.nanoTime();
+        if (!isSynced && intake.syncCount() != seenSyncs)
+        {
+            isSynced = true;
+            sinceNs = nowNs;
+        }
+
+        return nowNs - sinceNs < gatherNs;
     }
 
     /** Takes the rest of a batch, and lets the next one gather. */
@@ -114,6 +119,8 @@ final class GatheringAgent implements Agent
 
         lastBatch = batch;
         sinceNs = clock.nanoTime();
+        seenSyncs = intake.syncCount();
+        isSynced = false;
         gather(true);
 
         return work;
@@ -122,13 +129,13 @@ final class GatheringAgent implements Agent
     private void gather(final boolean isToGather)
     {
         isGathering = isToGather;
-        gate.let(isToGather);
+        intake.letGather(isToGather);
     }
 
     private long taken()
     {
         final long before = seenCount;
-        seenCount = takenCount.getAsLong();
+        seenCount = intake.takenCount();
 
         return seenCount - before;
     }

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongSupplier;
 
 import io.belay.clock.HybridLogicalClock;
 import io.belay.coordination.FileReports;
@@ -388,16 +389,11 @@ final class NodeWiring implements AutoCloseable
     private Agent gatheringOwner()
     {
         final OwnerAgent owner = replication.owner();
+        final LongSupplier ownSyncs = NodeConfig.Threading.SHARED == config.threading() ? forces::count : () -> 0;
 
         return 0 == config.gatherNs() ? owner : new GatheringAgent(
-            owner, owner::requestCount, owner::awaitedCount, this::letAppendsGather, YieldingIdleStrategy.INSTANCE::idle,
-            nanoClock, config.gatherNs());
-    }
-
-    private void letAppendsGather(final boolean isToGather)
-    {
-        replication.owner().takesRequests(!isToGather);
-        sleepers.owner().letCallersWait(isToGather);
+            owner, new OwnerIntake(owner, sleepers.owner(), ownSyncs), YieldingIdleStrategy.INSTANCE::idle, nanoClock,
+            config.gatherNs());
     }
 
     private IdleStrategy idleStrategy(final Sleeper sleeper)

@@ -19,6 +19,7 @@ class GatheringAgentTest
     private boolean isGathering;
     private long nowNs;
     private int yields;
+    private long syncs;
     private final GatheringAgent gathering = new GatheringAgent(new Agent()
     {
         @Override
@@ -42,7 +43,34 @@ class GatheringAgentTest
         {
             return "owner";
         }
-    }, () -> taken, () -> awaited, (isToGather) -> isGathering = isToGather, () -> yields++, () -> nowNs += 1000, GATHER_NS);
+    }, new Stream(), () -> yields++, () -> nowNs += 1000, GATHER_NS);
+
+    private final class Stream implements GatheringAgent.Intake
+    {
+        @Override
+        public long takenCount()
+        {
+            return taken;
+        }
+
+        @Override
+        public int awaitedCount()
+        {
+            return awaited;
+        }
+
+        @Override
+        public long syncCount()
+        {
+            return syncs;
+        }
+
+        @Override
+        public void letGather(final boolean isToGather)
+        {
+            isGathering = isToGather;
+        }
+    }
 
     private int work(final int arrivals) throws Exception
     {
@@ -72,6 +100,19 @@ class GatheringAgentTest
         nowNs += GATHER_NS;
         assertEquals(1, work(0));
         assertEquals(2, awaited);
+    }
+
+    @Test
+    void shouldGiveTheStandbyItsTimeBehindASlowSyncOfTheSameThreadButNotBehindLaterOnes() throws Exception
+    {
+        work(1);
+        nowNs += 4 * GATHER_NS;
+        syncs++;
+        assertEquals(0, work(1));
+
+        nowNs += GATHER_NS;
+        syncs++;
+        assertEquals(1, work(0));
     }
 
     @Test
