@@ -49,7 +49,7 @@ record Layout(
     /** Where a media driver runs. */
     enum Driver
     {
-        /** In its node. */
+        /** In its node, where owner, journal and driver have a thread each. */
         EMBEDDED,
         /** In its node, on the one thread of owner and journal. */
         LENT,

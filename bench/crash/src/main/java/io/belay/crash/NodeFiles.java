@@ -145,6 +145,11 @@ final class NodeFiles
             embedDriver(lines);
         }
 
+        if (Layout.Driver.EMBEDDED == pair.layout().driver())
+        {
+            lines.put("belay.threading", "DEDICATED"); // As on many cores, on whichever machine this runs.
+        }
+
         if (Layout.Driver.LENT == pair.layout().driver())
         {
             lines.put("belay.threading", "SHARED");

@@ -27,7 +27,8 @@ import picocli.CommandLine.Option;
     mixinStandardHelpOptions = true,
     sortOptions = false,
     description = "Measures Belay beside the floor of this machine (disk, network, shared memory), Aeron's echo, a bare " +
-        "pair of Java processes, Aeron Cluster and BookKeeper: all up at once on one disk, and loaded in turn.",
+        "pair of Java processes, Aeron Cluster and BookKeeper: all up at once on one disk, and loaded in turn. With the " +
+        "profile frugal each node has its driver inside, unless a node option says belay.driver.embedded=false.",
     footerHeading = "%nExit codes:%n",
     footer = {
         "  0 every `must` was met, 1 one was missed or could not be measured, 2 usage,",
@@ -113,7 +114,7 @@ public final class CompareCommand implements Callable<Integer>
     private List<Contender> contenders()
     {
         final Contenders contenders =
-            new Contenders(system.settings(clientIdle, 1), sizes, inFlight, isQuick ? QUICK_WINDOW_NS : WINDOW_NS);
+            new Contenders(system.settings(clientIdle, 1).advised(), sizes, inFlight, isQuick ? QUICK_WINDOW_NS : WINDOW_NS);
         final List<Contender> all = contenders.all(clusterLevels);
         for (final String name : only)
         {

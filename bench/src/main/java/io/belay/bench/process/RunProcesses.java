@@ -56,8 +56,13 @@ public final class RunProcesses implements AutoCloseable
             arguments.add("--force");
         }
 
-        // The driver outlives the others, so it deletes what they share when nobody else can.
-        return start("driver", List.of("--delete", directories.shared().toString()), arguments, "READY driver", IGNORE);
+        return start("driver", deletion(), arguments, "READY driver", IGNORE);
+    }
+
+    /** The driver outlives the others, so it deletes what they share when nobody else can. */
+    private List<String> deletion()
+    {
+        return List.of("--delete", directories.shared().toString());
     }
 
     /**
@@ -68,7 +73,18 @@ public final class RunProcesses implements AutoCloseable
      */
     public ChildProcess startNode(final String name, final Path file) throws RunException
     {
-        return start(name, List.of(), List.of("node", file.toString()), "READY node=" + name, IGNORE);
+        return startNode(name, file, List.of());
+    }
+
+    /** The same with its driver inside, which takes the place of the common one: nothing of the run outlives it. */
+    public ChildProcess startNodeWithDriver(final String name, final Path file) throws RunException
+    {
+        return startNode(name, file, deletion());
+    }
+
+    private ChildProcess startNode(final String name, final Path file, final List<String> guardOptions) throws RunException
+    {
+        return start(name, guardOptions, List.of("node", file.toString()), "READY node=" + name, IGNORE);
     }
 
     /**

@@ -5,6 +5,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
+import io.belay.bench.process.NodeFile;
+import io.belay.driver.DriverProfile;
+
 /**
  * How Belay is set up for a run.
  *
@@ -28,6 +31,13 @@ public record BelaySettings(String profile, String clientIdle, int markets, List
     public BelaySettings withMarkets(final int count)
     {
         return new BelaySettings(profile, clientIdle, count, nodeLines);
+    }
+
+    /** As the manual advises for the profile: on few cores each node has its driver inside, unless a line says otherwise. */
+    public BelaySettings advised()
+    {
+        return DriverProfile.FRUGAL.profileName().equals(profile) ?
+            new BelaySettings(profile, clientIdle, markets, List.of(NodeFile.EMBEDDED)).with(nodeLines) : this;
     }
 
     /** The same settings with more lines, which take the place of those with the same key. */

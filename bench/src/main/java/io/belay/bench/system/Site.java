@@ -73,7 +73,8 @@ public final class Site implements AutoCloseable
     {
         for (final String name : names)
         {
-            nodes.put(name, processes.startNode(name, files.get(name)));
+            final Path file = files.get(name);
+            nodes.put(name, null == driver ? processes.startNodeWithDriver(name, file) : processes.startNode(name, file));
         }
 
         for (final String name : names)

@@ -24,6 +24,20 @@ class SystemOptionsTest
     }
 
     @Test
+    void shouldAdviseADriverInsideTheNodeOnFewCoresOnlyAndYieldToAnOption()
+    {
+        assertEquals(List.of("belay.driver.profile=dev"), advised("--profile", "dev"));
+        assertEquals(List.of("belay.driver.embedded=true", "belay.driver.profile=frugal"), advised("--profile", "frugal"));
+        assertEquals(List.of("belay.driver.embedded=false", "belay.driver.profile=frugal"),
+            advised("--profile", "frugal", "--node-option", "belay.driver.embedded=false"));
+    }
+
+    private static List<String> advised(final String... args)
+    {
+        return parsed(args).settings("wait", 1).advised().nodeLines();
+    }
+
+    @Test
     void shouldHaveFrugalNodesBesideAFrugalDriver()
     {
         assertEquals(

@@ -32,7 +32,7 @@ import org.agrona.SystemUtil;
  * @param aeron               keys of Aeron, among them {@code aeron.dir}, passed on.
  * @param driverEmbedded      whether the node starts its own driver.
  * @param driverTimeoutNs     without a sign of the driver, at the start or later, before it counts as gone.
- * @param driverProfile       of the driver; frugal also decides how the node's own threads wait, unless that is said.
+ * @param driverProfile       of the driver; frugal also decides on the node's own threads, unless that is said.
  * @param threading           how agents are laid out on threads.
  * @param idle                what a thread does when there is nothing to do.
  * @param gatherNs            for how long appends gather at the most while others are on their way, 0 for not at all.
@@ -109,7 +109,7 @@ public record NodeConfig(
     {
         /** Owner and journal on a thread each. */
         DEDICATED,
-        /** Both on one thread: for tests and very small boxes; a sync then holds up acks. */
+        /** Both on one thread, with a driver that is inside the node and has the profile frugal: for few cores. */
         SHARED
     }
 
@@ -208,6 +208,7 @@ public record NodeConfig(
         final DriverProfile profile = settings.choice("belay.driver.profile", DriverProfile.class, DriverProfile.ofMachine());
         if (DriverProfile.FRUGAL == profile)
         {
+            settings.setDefault("belay.threading", Threading.SHARED.name(), "profile " + profile);
             settings.setDefault("belay.idle.strategy", Idle.WAKE.name(), "profile " + profile);
             settings.setDefault("belay.append.gather", "500us", "profile " + profile);
         }

@@ -15,9 +15,10 @@ import com.sun.management.ThreadMXBean;
 import io.belay.client.BelayClient;
 import io.belay.client.Market;
 import org.agrona.concurrent.UnsafeBuffer;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * What the agents of a live pair allocate once they are warm.
@@ -60,8 +61,7 @@ class AllocationTest
         for (final long id : threads.getAllThreadIds())
         {
             final var info = threads.getThreadInfo(id);
-            if (null != info && (info.getThreadName().equals("belay-owner") ||
-                info.getThreadName().equals("belay-journal")))
+            if (null != info && info.getThreadName().matches("belay-(owner|journal|node|owner-stand-in)"))
             {
                 agents.put(id, info.getThreadName());
             }
@@ -70,14 +70,15 @@ class AllocationTest
         return agents;
     }
 
-    @Test
-    void shouldAllocateNothingPerAppendOnAnyAgentsThread()
+    @ParameterizedTest
+    @EnumSource(NodeConfig.Threading.class)
+    void shouldAllocateNothingPerAppendOnAnyAgentsThread(final NodeConfig.Threading threading)
     {
         // No file ends while it is measured: preparing the next one is not what an append costs.
         try (Cluster cluster = Cluster.withDriver(directory)
             .with("belay.journal.cycle.length", "64m").with("belay.replica.timeout", "30s")
             // Java's selector makes an object of each file descriptor above 127, and a process of tests has many.
-            .with("belay.idle.strategy", "ADAPTIVE"))
+            .with("belay.idle.strategy", "ADAPTIVE").with("belay.threading", threading.name()))
         {
             final RunningNode alpha = cluster.start(ALPHA);
             cluster.start(BETA);

@@ -401,12 +401,13 @@ class NodeConfigTest
     }
 
     @Test
-    void shouldLetItsThreadsSleepWhenFrugalUnlessItIsToldOtherwise()
+    void shouldHaveOneThreadThatSleepsWhenFrugalUnlessItIsToldOtherwise()
     {
         final ConfigText frugal = new ConfigText().with("belay.driver.profile", "frugal");
-        assertEquals(NodeConfig.Threading.DEDICATED, frugal.read().threading());
+        assertEquals(NodeConfig.Threading.SHARED, frugal.read().threading());
         assertEquals(NodeConfig.Idle.WAKE, frugal.read().idle());
         assertEquals(NodeConfig.Idle.YIELD, frugal.with("belay.idle.strategy", "yield").read().idle());
+        assertEquals(NodeConfig.Threading.DEDICATED, frugal.with("belay.threading", "dedicated").read().threading());
     }
 
     @Test

@@ -224,7 +224,7 @@ class NodeCoordinatorTest
             .with("aeron.dir", directory.resolve("aeron").toString()).with("belay.driver.timeout", "1h");
         final Child driver = belay("driver", "--dir", cluster.get("aeron.dir")).awaitLine("READY");
         final Child node = belay("node", cluster.file(ALPHA).toString()).awaitLine("READY");
-        assertTrue(node.output().contains(" coordinator=c1"), node::output);
+        assertTrue(node.output().matches("(?s).* coordinator=c1 threading=[A-Z]+ driver=separate.*"), node::output);
         awaitDecisions(cluster);
         final Path shared = aeronDirectoryOf(cluster.directoryOf(ALPHA)).resolve("cnc.dat");
         final Object identity = Files.readAttributes(shared, BasicFileAttributes.class).fileKey();

@@ -140,7 +140,8 @@ class OwnerChangeTest
     @Test
     void shouldGoOnWithoutAnOperatorWhereThatIsConfigured()
     {
-        cluster.with("belay.market.failover.after", "500ms");
+        // Who is late with taking over has given alpha up as a standby before, and without a word.
+        cluster.with("belay.market.failover.after", "500ms").with("belay.replica.timeout", "4s");
         startPair();
         appendDurably(cluster.connect(ALPHA).market(BTC), "a", 2);
         alpha.crash();

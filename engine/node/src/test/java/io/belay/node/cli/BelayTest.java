@@ -306,7 +306,8 @@ class BelayTest
         for (final String line : List.of(
             "belay.node=alpha +# -D", "belay.dir=/nowhere +# " + file, "aeron.dir=/nowhere/aeron +# " + file,
             "belay.idle.strategy=WAKE +# profile frugal", "belay.append.gather=500us +# profile frugal",
-            "belay.retry.interval=1s +# default", "belay.driver.embedded=false +# default"))
+            "belay.threading=SHARED +# profile frugal", "belay.retry.interval=1s +# default",
+            "belay.driver.embedded=false +# default"))
         {
             assertTrue(run.out().lines().anyMatch((text) -> text.matches(line)), () -> line + " in " + run.out());
         }
