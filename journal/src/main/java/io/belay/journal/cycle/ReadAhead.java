@@ -22,6 +22,8 @@ public final class ReadAhead implements JournalReader
     private static final int POLL_LIMIT = 64;
     private static final int YIELDS = 16;
     private static final long PARK_NS = 50_000;
+    /** While all batches are full. A capped host charges a sleep of less than 200 µs as if the thread ran. */
+    private static final long AHEAD_PARK_NS = 500_000;
 
     private final JournalReader source;
     private final OneToOneConcurrentArrayQueue<Batch> full = new OneToOneConcurrentArrayQueue<>(BATCHES);
@@ -119,7 +121,7 @@ public final class ReadAhead implements JournalReader
                 }
                 else if (++idle > YIELDS)
                 {
-                    LockSupport.parkNanos(PARK_NS);
+                    LockSupport.parkNanos(null == batch ? AHEAD_PARK_NS : PARK_NS);
                 }
                 else
                 {
