@@ -16,6 +16,7 @@ final class AwakeWait
     private boolean hasWorked;
     private boolean isWaiting;
     private long sinceNs;
+    private long waitedNs;
 
     /**
      * @param yielding lets others run for a moment.
@@ -29,10 +30,10 @@ final class AwakeWait
     /** Answers what to tell the idle strategy of a duty cycle: its work, or 1 while the thread is to stay awake. */
     int after(final int work)
     {
-        if (isWaiting && (work > 0 || clock.nanoTime() - sinceNs >= WAIT_NS))
+        if (isWaiting && (work > 0 || waitedNs >= WAIT_NS))
         {
             isWaiting = false;
-            waits.ended(work > 0);
+            waits.ended(work > 0, waitedNs);
         }
         else if (hasWorked && 0 == work)
         {
@@ -44,6 +45,7 @@ final class AwakeWait
         if (isWaiting)
         {
             yielding.run();
+            waitedNs = clock.nanoTime() - sinceNs; // Not later: the work that ends a wait may be a sync.
         }
 
         return isWaiting ? 1 : work;

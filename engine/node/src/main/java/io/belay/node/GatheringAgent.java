@@ -99,22 +99,28 @@ final class GatheringAgent implements Agent
         long batch = first;
         long more = first;
         long lastNs = clock.nanoTime();
-        while (more > 0 || (mayWait && batch < lastBatch && clock.nanoTime() - lastNs < REFILL_NS))
+        long waitedNs = 0;
+        while (more > 0 || (mayWait && batch < lastBatch && waitedNs < REFILL_NS))
         {
             if (0 == more)
             {
                 yielding.run();
+                waitedNs = clock.nanoTime() - lastNs;
             }
 
             work += owner.doWork();
             more = taken();
             batch += more;
-            lastNs = more > 0 ? clock.nanoTime() : lastNs;
+            if (more > 0 && waitedNs < VainWaits.LATE_NS)
+            {
+                lastNs = clock.nanoTime();
+                waitedNs = 0;
+            }
         }
 
         if (mayWait)
         {
-            waits.ended(batch >= lastBatch);
+            waits.ended(batch >= lastBatch, waitedNs);
         }
 
         lastBatch = batch;

@@ -57,14 +57,15 @@ final class HeldWait implements Agent
         if (isWaiting)
         {
             final boolean hasSpoken = standbyWords.getAsLong() >= awaitedWords;
-            if (!hasSpoken && clock.nanoTime() - sinceNs < WAIT_NS)
+            final long waitedNs = clock.nanoTime() - sinceNs;
+            if (!hasSpoken && waitedNs < WAIT_NS)
             {
                 yielding.run();
 
                 return 1;
             }
 
-            waits.ended(hasSpoken);
+            waits.ended(hasSpoken, waitedNs);
         }
 
         final long saidBefore = ownWords.getAsLong();

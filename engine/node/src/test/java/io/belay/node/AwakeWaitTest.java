@@ -12,7 +12,8 @@ class AwakeWaitTest
     private static final long YIELD_NS = AwakeWait.WAIT_NS / 3;
 
     private long nowNs;
-    private final AwakeWait awake = new AwakeWait(() -> nowNs, () -> nowNs += YIELD_NS);
+    private long yieldNs = YIELD_NS;
+    private final AwakeWait awake = new AwakeWait(() -> nowNs, () -> nowNs += yieldNs);
 
     @Test
     void shouldLetAThreadSleepThatHasHadNoWork()
@@ -52,6 +53,19 @@ class AwakeWaitTest
         assertEquals(3, yieldsAfterWork());
         assertEquals(0, yieldsAfterWork());
         assertEquals(3, yieldsAfterWork(), "one wait in vain costs one, whatever came before");
+    }
+
+    @Test
+    void shouldNotGoOnYieldingWhereEachYieldCostsATimeSlice()
+    {
+        yieldNs = 3_000_000;
+        for (int i = 0; i < 1000; i++)
+        {
+            awake.after(1);
+            awake.after(0);
+        }
+
+        assertEquals(6 * yieldNs, nowNs, "though work had come after each");
     }
 
     private int yieldsAfterWork()

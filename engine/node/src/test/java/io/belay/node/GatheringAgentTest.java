@@ -19,6 +19,7 @@ class GatheringAgentTest
     private boolean isGathering;
     private long nowNs;
     private int yields;
+    private long yieldNs;
     private long syncs;
     private final GatheringAgent gathering = new GatheringAgent(new Agent()
     {
@@ -43,7 +44,7 @@ class GatheringAgentTest
         {
             return "owner";
         }
-    }, new Stream(), () -> yields++, () -> nowNs += 1000, GATHER_NS);
+    }, new Stream(), this::giveWay, () -> nowNs += 1000, GATHER_NS);
 
     private final class Stream implements GatheringAgent.Intake
     {
@@ -70,6 +71,12 @@ class GatheringAgentTest
         {
             isGathering = isToGather;
         }
+    }
+
+    private void giveWay()
+    {
+        yields++;
+        nowNs += yieldNs;
     }
 
     private int work(final int arrivals) throws Exception
@@ -142,6 +149,20 @@ class GatheringAgentTest
         awaited = 0;
         work(1);
         assertTrue(yields > 0);
+    }
+
+    /** Appends that come by themselves are there after each time slice. */
+    @Test
+    void shouldNotYieldAgainWhereThatHasCostATimeSlice() throws Exception
+    {
+        work(10);
+        yieldNs = 3_000_000;
+        awaited = 0;
+        refills = 100;
+
+        work(1);
+
+        assertEquals(1, yields);
     }
 
     @Test
