@@ -10,7 +10,7 @@ import io.belay.sbe.wal.Claim;
  * Brings the second copy of a market up while that is alone, and begins the term with two disks once both hold all.
  * <p>
  * Appends go on meanwhile. They wait only for the last entries, as soon as those can be sent in no time; and every now
- * and then when the other disk does not come nearer by itself, so that it comes under any load.
+ * and then when the other disk has not come nearer for half a second, so that it comes under any load.
  */
 final class StandbyJoin
 {
@@ -31,6 +31,8 @@ final class StandbyJoin
     private long positionSeen;
     private long lastSeen;
     private int slowLooks;
+    private long leastLag;
+    private int vainLooks;
 
     StandbyJoin(
         final PlacedMarket market,
@@ -56,6 +58,8 @@ final class StandbyJoin
         positionSeen = 0;
         lastSeen = Long.MAX_VALUE;
         slowLooks = 0;
+        leastLag = Long.MAX_VALUE;
+        vainLooks = 0;
     }
 
     /** Whether nothing is to be done until a message comes. */
@@ -126,9 +130,15 @@ final class StandbyJoin
         {
             admission.hold(nowNs + Changes.HOLD_NS);
         }
-        else if (!isNear && lag >= lagSeen)
+        else if (!isNear && lag >= lagSeen && vainLooks >= SLOW_LOOKS_MAX)
         {
             admission.hold(nowNs + LOOK_NS);
+        }
+
+        if (vainLooks < SLOW_LOOKS_MAX) // From then on the load is to blame, and no moment of the standby.
+        {
+            vainLooks = lag < leastLag ? 0 : vainLooks + 1;
+            leastLag = Math.min(leastLag, lag);
         }
 
         lagSeen = lag;

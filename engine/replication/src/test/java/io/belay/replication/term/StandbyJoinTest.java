@@ -40,6 +40,35 @@ class StandbyJoinTest
         return 2 == alpha.view(BTC).w() && OwnerState.LIVE == alpha.view(BTC).state();
     }
 
+    @Test
+    void shouldHoldNoAppendForAStandbyThatStandsStillForAMomentFarBehind()
+    {
+        for (int i = 0; i < 12_000; i++)
+        {
+            alpha.append(BTC, "missed");
+        }
+
+        beta.start();
+        nodes.runUntil(() -> !beta.frames(BTC).isEmpty());
+        beta.isDiskBusy = true;
+        for (int i = 0; i < 20; i++)
+        {
+            final int answered = alpha.client.outcomes.size();
+            nodes.nowNs += 21_000_000L;
+            nodes.step();
+            alpha.client.append(BTC, "a");
+            for (int step = 0; step < 5; step++)
+            {
+                nodes.step();
+            }
+
+            assertEquals(answered + 1, alpha.client.outcomes.size(), "append " + i);
+        }
+
+        beta.isDiskBusy = false;
+        nodes.runUntil(this::isPair);
+    }
+
     /** Each duty cycle takes longer than it should, and brings more appends. */
     @Test
     void shouldCountTheStandbyAgainOnAMachineThatIsOverloaded()
