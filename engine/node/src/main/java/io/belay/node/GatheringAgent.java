@@ -1,5 +1,6 @@
 package io.belay.node;
 
+import io.belay.replication.OwnerAgent;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.NanoClock;
 
@@ -91,16 +92,21 @@ final class GatheringAgent implements Agent
         return nowNs - sinceNs < gatherNs;
     }
 
-    /** Takes the rest of a batch, and lets the next one gather. */
+    /**
+     * Takes the rest of a batch, and lets the next one gather. Appends that trickle in prolong it for a limited time: where the
+     * owner's duty cycles are long, as during a catch-up, each of them finds some.
+     */
     private int fill(final long first) throws Exception
     {
         final boolean mayWait = waits.isToWait();
         int work = 0;
         long batch = first;
         long more = first;
-        long lastNs = clock.nanoTime();
+        final long firstNs = clock.nanoTime();
+        long lastNs = firstNs;
         long waitedNs = 0;
-        while (more > 0 || (mayWait && batch < lastBatch && waitedNs < REFILL_NS))
+        while (more >= OwnerAgent.APPEND_LIMIT ||
+            (lastNs - firstNs < gatherNs && (more > 0 || (mayWait && batch < lastBatch && waitedNs < REFILL_NS))))
         {
             if (0 == more)
             {

@@ -364,6 +364,7 @@ final class NodeWiring implements AutoCloseable
 
         return new OneThread(
             owner,
+            replication.owner()::requestCount,
             new HeldWait(
                 journalAgent, replication.journal()::ownHeldCount, replication.owner()::standbyHeldCount, yielding, nanoClock),
             new NodeNetwork(sleepers, driver, config.walMtuBytes()),

@@ -1,5 +1,7 @@
 package io.belay.node;
 
+import java.util.function.LongSupplier;
+
 import io.belay.replication.OwnerAgent;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.Agent;
@@ -11,10 +13,11 @@ import org.agrona.concurrent.CompositeAgent;
  */
 final class OneThread implements Agent
 {
-    /** Of the owner's duty cycles before one sync, while each finds as much as it takes at once. */
+    /** Of the owner's duty cycles before one sync, while each takes as many appends as it can. Other work does not count. */
     private static final int OWNER_CYCLES_MAX = 8;
 
     private final Agent owner;
+    private final LongSupplier takenCount;
     private final Agent journal;
     private final Agent both;
     private final Network network;
@@ -38,11 +41,19 @@ final class OneThread implements Agent
     }
 
     /**
-     * @param lookNs of the owner's stand-in.
+     * @param takenCount how many appends the owner has taken.
+     * @param lookNs     of the owner's stand-in.
      */
-    OneThread(final Agent owner, final Agent journal, final Network network, final AwakeWait awake, final long lookNs)
+    OneThread(
+        final Agent owner,
+        final LongSupplier takenCount,
+        final Agent journal,
+        final Network network,
+        final AwakeWait awake,
+        final long lookNs)
     {
         this.owner = owner;
+        this.takenCount = takenCount;
         this.journal = journal;
         this.network = network;
         this.awake = awake;
@@ -76,11 +87,12 @@ final class OneThread implements Agent
     private int ownersTurn() throws Exception
     {
         int work = network.receive() ? 1 : 0;
-        int taken = OwnerAgent.APPEND_LIMIT;
+        long taken = OwnerAgent.APPEND_LIMIT;
         for (int i = 0; i < OWNER_CYCLES_MAX && taken >= OwnerAgent.APPEND_LIMIT; i++)
         {
-            taken = owner.doWork();
-            work += taken;
+            final long before = takenCount.getAsLong();
+            work += owner.doWork();
+            taken = takenCount.getAsLong() - before;
         }
 
         return work + (network.sendForOwner() ? 1 : 0);

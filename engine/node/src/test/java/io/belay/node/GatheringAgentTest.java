@@ -19,6 +19,7 @@ class GatheringAgentTest
     private boolean isGathering;
     private long nowNs;
     private int yields;
+    private long cycleNs;
     private long yieldNs;
     private long syncs;
     private final GatheringAgent gathering = new GatheringAgent(new Agent()
@@ -30,6 +31,8 @@ class GatheringAgentTest
             taken += count;
             awaited += count;
             arrived -= count;
+            nowNs += cycleNs;
+            arrived += cycleNs > 0 && !isGathering && taken < 100 ? 1 : 0;
             if (refills > 0 && 0 == count)
             {
                 refills--;
@@ -149,6 +152,15 @@ class GatheringAgentTest
         awaited = 0;
         work(1);
         assertTrue(yields > 0);
+    }
+
+    @Test
+    void shouldEndABatchThoughEachSlowDutyCycleFindsAnotherAppend() throws Exception
+    {
+        cycleNs = GATHER_NS / 2;
+
+        assertEquals(3, work(1));
+        assertTrue(isGathering);
     }
 
     /** Appends that come by themselves are there after each time slice. */

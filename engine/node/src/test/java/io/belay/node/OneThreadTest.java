@@ -34,6 +34,8 @@ class OneThreadTest
 
     private final List<String> steps = new ArrayList<>();
     private boolean isComing;
+    private boolean isCatchingUp;
+    private long workDone;
     private Sync inJournal = () -> {};
 
     private interface Sync
@@ -58,6 +60,16 @@ class OneThreadTest
         thread.onClose();
 
         assertEquals(List.of("receive", "owner", "owner", "send", "journal", "acknowledge", "give back"), steps);
+    }
+
+    @Test
+    void shouldNotPutASyncOffForAStandbyThatIsCaughtUp() throws Exception
+    {
+        isCatchingUp = true;
+
+        thread(agent("owner", 1000, 1000), agent("journal", 1)).doWork();
+
+        assertEquals(List.of("receive", "owner", "send", "journal", "acknowledge"), steps);
     }
 
     @Test
@@ -161,7 +173,7 @@ class OneThreadTest
 
     private OneThread thread(final Agent owner, final Agent journal)
     {
-        return new OneThread(owner, journal, new Wire(), new AwakeWait(() -> 0, () -> {}), 1);
+        return new OneThread(owner, () -> isCatchingUp ? 0 : workDone, journal, new Wire(), new AwakeWait(() -> 0, () -> {}), 1);
     }
 
     private Agent agent(final String name, final Integer... works)
@@ -179,7 +191,10 @@ class OneThreadTest
                     inJournal.run();
                 }
 
-                return left.next();
+                final int work = left.next();
+                workDone += work;
+
+                return work;
             }
 
             @Override
