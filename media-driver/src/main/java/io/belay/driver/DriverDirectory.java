@@ -87,7 +87,8 @@ final class DriverDirectory
         {
             throw new DriverRefusedException(
                 "a media driver with pid " + pid + " is alive in " + path +
-                ": use it, stop it, or " + CHOOSE_ANOTHER);
+                ": use it, stop it, or " + CHOOSE_ANOTHER + ". If it is inside a node (belay.driver.embedded), start no " +
+                "'belay driver' there, and give other nodes directories of their own: they would stand still with that node");
         }
     }
 

@@ -300,7 +300,8 @@ final class Owners
     static String elsewhere(final String market, final String owner, final boolean isRemote)
     {
         return "node '" + owner + "' owns market '" + market + "', and is not at this machine's media driver. When it is dead," +
-            " start it again, or make another one the owner by 'belay promote'; when it runs on another machine, " +
+            " start it again, or make another one the owner by 'belay promote'; when it has a driver of its own here, " +
+            "name that one's directory; when it runs on another machine, " +
             (isRemote ? "say where: set belay.node." + owner + ".clients=HOST:PORT at the nodes, or name it to this client" :
                 "go on in a process beside it, with the same client id, or let this client reach other machines");
     }

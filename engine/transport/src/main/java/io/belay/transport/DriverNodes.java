@@ -285,6 +285,7 @@ public final class DriverNodes implements Nodes
     private static String noDriver(final String directory)
     {
         return "no media driver runs in " + directory +
-            "; start one with 'belay driver', or name the directory of the one that the node uses";
+            "; start one with 'belay driver', or name the directory of the one that the node uses. A node with " +
+            "belay.driver.embedded brings its own: start that node";
     }
 }

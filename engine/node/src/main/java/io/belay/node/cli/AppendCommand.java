@@ -65,7 +65,8 @@ public final class AppendCommand implements Callable<Integer>
 
     @Option(names = "--timeout", paramLabel = "DURATION", defaultValue = "2s",
         description = "After which an outcome counts as UNKNOWN, with its unit: 500ms, 2s (default: ${DEFAULT-VALUE}). Until " +
-            "then a line is sent again when its node was away, and is stored once: with 10m there is time to start that again.")
+            "then a line is sent again when its node was away, and is stored once: with 10m there is time to start that again. " +
+            "The end of the media driver ends this command, also of one inside the node.")
     private String timeout;
 
     @Option(names = "--stop",

@@ -128,7 +128,8 @@ final class ChangeOptions
         if (!BelayDriver.isAliveIn(directory))
         {
             throw new UnreachableException("no media driver runs in " + directory +
-                "; start one with 'belay driver', or name the directory of the one that the node uses with --aeron-dir");
+                "; start one with 'belay driver', or name the directory of the one that the node uses with --aeron-dir. " +
+                "A node with belay.driver.embedded brings its own: start that node");
         }
 
         final BelayClient.Context context =

@@ -214,7 +214,8 @@ final class LineAppender
                 " UNKNOWN, " + count(OutcomeKind.REFUSED) + " REFUSED; " + (isEnd ? "no line is left" :
                 "nothing from line " + (isLineSent ? lineNumber + 1 : lineNumber) + " on was sent") +
                 (0 == count(OutcomeKind.UNKNOWN) ? "" : ". An UNKNOWN line may be stored: look with 'belay dump' before you " +
-                "append it again. With a longer --timeout append sends it again itself, and it is stored once"));
+                "append it again. With a longer --timeout append sends it again itself, and it is stored once, unless " +
+                "the media driver has ended"));
         }
 
         isTold = true;
