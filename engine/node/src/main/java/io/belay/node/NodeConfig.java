@@ -109,7 +109,7 @@ public record NodeConfig(
     {
         /** Owner and journal on a thread each. */
         DEDICATED,
-        /** Both on one thread, with a driver that is inside the node and has the profile frugal: for few cores. */
+        /** Both on one thread, for few cores. It also runs a driver with the profile frugal, if that is inside the node. */
         SHARED
     }
 
