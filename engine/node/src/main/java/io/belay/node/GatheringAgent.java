@@ -117,10 +117,10 @@ final class GatheringAgent implements Agent
             work += owner.doWork();
             more = taken();
             batch += more;
-            if (more > 0 && waitedNs < VainWaits.LATE_NS)
+            if (more > 0)
             {
                 lastNs = clock.nanoTime();
-                waitedNs = 0;
+                waitedNs = waitedNs < VainWaits.LATE_NS ? 0 : waitedNs; // A late wait is the last one.
             }
         }
 

@@ -21,6 +21,7 @@ class GatheringAgentTest
     private int yields;
     private long cycleNs;
     private long yieldNs;
+    private Runnable onYield = () -> {};
     private long syncs;
     private final GatheringAgent gathering = new GatheringAgent(new Agent()
     {
@@ -80,6 +81,7 @@ class GatheringAgentTest
     {
         yields++;
         nowNs += yieldNs;
+        onYield.run();
     }
 
     private int work(final int arrivals) throws Exception
@@ -161,6 +163,21 @@ class GatheringAgentTest
 
         assertEquals(3, work(1));
         assertTrue(isGathering);
+    }
+
+    @Test
+    void shouldEndSuchABatchAfterAYieldThatHasCostATimeSliceToo() throws Exception
+    {
+        work(10);
+        awaited = 0;
+        onYield = () ->
+        {
+            nowNs += 3_000_000;
+            cycleNs = GATHER_NS / 2;
+            arrived++;
+        };
+
+        assertEquals(2, work(1));
     }
 
     /** Appends that come by themselves are there after each time slice. */
