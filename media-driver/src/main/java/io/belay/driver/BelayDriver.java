@@ -1,5 +1,10 @@
 package io.belay.driver;
 
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.ThreadFactory;
+
 import io.aeron.driver.Configuration;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
@@ -11,11 +16,6 @@ import io.belay.transport.PropertyLoan;
 import io.belay.transport.SteadyEpochClock;
 import io.belay.wire.lock.LifeLocks;
 import org.agrona.CloseHelper;
-
-import java.nio.file.Path;
-import java.util.List;
-import java.util.Objects;
-import java.util.concurrent.ThreadFactory;
 
 /**
  * A running media driver, embedded in this process or the whole purpose of it. Closing it removes its directory;
@@ -36,6 +36,7 @@ public final class BelayDriver implements AutoCloseable
     private final MediaDriver mediaDriver;
     private final WokenThread wokenThread;
     private final LentDriver lent;
+    private final Link link;
     private final LifeLocks.Held lifeLock;
     private final DirectoryWatch directoryWatch;
     private volatile Throwable failure;
@@ -56,6 +57,7 @@ public final class BelayDriver implements AutoCloseable
         final MediaDriver mediaDriver,
         final WokenThread wokenThread,
         final LentDriver lent,
+        final Link link,
         final LifeLocks.Held lifeLock,
         final DirectoryWatch directoryWatch)
     {
@@ -64,6 +66,7 @@ public final class BelayDriver implements AutoCloseable
         this.mediaDriver = mediaDriver;
         this.wokenThread = wokenThread;
         this.lent = lent;
+        this.link = link;
         this.lifeLock = lifeLock;
         this.directoryWatch = directoryWatch;
     }
@@ -99,11 +102,19 @@ public final class BelayDriver implements AutoCloseable
         {
             final Preflight preflight = preflight(config, machine);
             requireNoRefusal(preflight.findings());
-
-            return LaunchLock.whileHeld(
-                directory.path(),
-                () -> PropertyLoan.whileLent(
-                    preflight.fitted().loan(), () -> start(directory, machine, preflight, onTermination, use)));
+            final Link link = Link.open(config.link());
+            try
+            {
+                return LaunchLock.whileHeld(
+                    directory.path(),
+                    () -> PropertyLoan.whileLent(
+                        preflight.fitted().loan(), () -> start(directory, machine, preflight, link, onTermination, use)));
+            }
+            catch (final RuntimeException ex)
+            {
+                CloseHelper.close(link);
+                throw ex;
+            }
         }
     }
 
@@ -120,13 +131,18 @@ public final class BelayDriver implements AutoCloseable
      * The program may end without closing it.
      *
      * @param directoryName that the program names, or null.
+     * @param link          that the program names; null for what its process is told, as by {@code BELAY_LINK_SECRET_FILE}.
      * @return the driver, which the program closes last; null where it is to use the one that is there.
-     * @throws DriverRefusedException if it cannot start here.
+     * @throws DriverRefusedException if it cannot start here, or the one that is there does not seal as the program asks.
      */
-    public static BelayDriver launchWhereNoneRuns(final String directoryName)
+    public static BelayDriver launchWhereNoneRuns(final String directoryName, final LinkConfig link)
     {
-        if (null != directoryName || isAliveIn(DriverNodes.driverDirectory(null)))
+        final DriverConfig config = DriverConfig.embedded().withLink(null == link ? LinkConfig.ofProcess() : link);
+        final String directory = DriverNodes.driverDirectory(directoryName);
+        if (null != directoryName || isAliveIn(directory))
         {
+            RunningLink.require(Path.of(directory), config.link());
+
             return null;
         }
 
@@ -134,8 +150,6 @@ public final class BelayDriver implements AutoCloseable
         {
             DriverDirectory.deleteLeft();
         }
-
-        final DriverConfig config = DriverConfig.embedded();
 
         return launch(config, Machine.probe(Path.of(config.directory())), () -> {}, Use.FORGETFUL_PROGRAM);
     }
@@ -187,6 +201,12 @@ public final class BelayDriver implements AutoCloseable
         return lent;
     }
 
+    /** Its secrets; null where it has no secret file. */
+    public Link link()
+    {
+        return link;
+    }
+
     /** Why it has ended by itself, null if it has not. */
     Throwable failure()
     {
@@ -214,7 +234,7 @@ public final class BelayDriver implements AutoCloseable
             mediaDriver.context().dirDeleteOnShutdown(false); // What is there now belongs to the next driver.
         }
 
-        CloseHelper.closeAll(directoryWatch, lent, mediaDriver, wokenThread, lifeLock);
+        CloseHelper.closeAll(directoryWatch, link, lent, mediaDriver, wokenThread, lifeLock);
     }
 
     private static DriverNeeds needs(final DriverConfig config)
@@ -233,6 +253,7 @@ public final class BelayDriver implements AutoCloseable
         final DriverDirectory directory,
         final Machine machine,
         final Preflight preflight,
+        final Link link,
         final Runnable onTermination,
         final Use use)
     {
@@ -246,7 +267,8 @@ public final class BelayDriver implements AutoCloseable
             final boolean isWoken = isWoken(preflight.fitted());
             final LentDriver lent = isWoken && Use.BORROWER == use ? new LentDriver(context) : null;
             final WokenThread wokenThread = isWoken && null == lent ? WokenThread.of(context) : null;
-            final MediaDriver mediaDriver = DriverLaunch.of(context);
+            final MediaDriver mediaDriver =
+                DriverLaunch.of(context, link, null == lent ? wokenThread : lent, null == link ? (counters) -> {} : link::showBy);
             directory.makePrivate();
             if (null != wokenThread)
             {
@@ -259,8 +281,8 @@ public final class BelayDriver implements AutoCloseable
             }
 
             final BelayDriver driver = new BelayDriver(
-                preflight.fitted(), preflight.findings(), mediaDriver, wokenThread, lent, DriverLife.hold(directory.path()),
-                new DirectoryWatch(directory.path()));
+                preflight.fitted(), preflight.findings(), mediaDriver, wokenThread, lent, link,
+                DriverLife.hold(directory.path()), new DirectoryWatch(directory.path()));
             threads.onDeath((cause) -> driver.end(cause, onTermination));
             driver.directoryWatch.onGone(() -> driver.end(gone(directory.path()), onTermination));
             if (isForgettable)

@@ -1,20 +1,22 @@
 package io.belay.driver;
 
-import io.aeron.CommonContext;
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
-
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
+
+import io.aeron.CommonContext;
+import io.belay.driver.seal.Secret;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /** Runs a media driver until it is told to stop. */
 @Command(
@@ -28,6 +30,9 @@ import java.util.concurrent.Callable;
         "  Aeron's default, then the profile, then each file in its order, then",
         "  BELAY_AERON_DIR, then -D, then --dir. (With Aeron's own launcher files win",
         "  over -D.)",
+        "",
+        "With belay.link.secret.file, by a file, BELAY_LINK_SECRET_FILE or -D, it seals",
+        "all datagrams: see 'belay link'.",
         "",
         "When it is up it prints: READY driver dir=... pid=... profile=... cores=...",
         "SIGTERM and SIGINT end it and remove its directory.",
@@ -55,7 +60,7 @@ public final class DriverCommand implements Callable<Integer>
             "BELAY_DRIVER_PROFILE or a file, else frugal on less than 4 cores, and dev")
     private String profile;
 
-    @Option(names = "-D", paramLabel = "KEY=VALUE", mapFallbackValue = "", description = "Set one aeron.* key.")
+    @Option(names = "-D", paramLabel = "KEY=VALUE", mapFallbackValue = "", description = "Set one aeron.* or belay.link key.")
     private Map<String, String> defines = new LinkedHashMap<>();
 
     @Option(
@@ -91,6 +96,7 @@ public final class DriverCommand implements Callable<Integer>
         try
         {
             final DriverConfig config = config();
+            config.link(); // Refuses a secret that stands in the place of its file, before anything is listed.
 
             return isPrintConfig ? print(config) : run(config);
         }
@@ -121,6 +127,15 @@ public final class DriverCommand implements Callable<Integer>
         {
             config = config.with(
                 CommonContext.AERON_DIR_PROP_NAME, ofEnvironment, "environment variable BELAY_AERON_DIR");
+        }
+
+        for (final String key : LinkConfig.KEYS)
+        {
+            final String variable = LinkConfig.variableOf(key);
+            if (null != System.getenv(variable))
+            {
+                config = config.with(key, System.getenv(variable), "environment variable " + variable);
+            }
         }
 
         config = config.withSystemProperties(System.getProperties());
@@ -175,11 +190,13 @@ public final class DriverCommand implements Callable<Integer>
                 config, Machine.probe(Path.of(config.directory())), stop::raise))
         {
             warn(driver.warnings());
+            Optional.ofNullable(driver.link()).ifPresent(Link::warmUp);
             System.gc(); // Later ones are short then, and rare.
             final PrintWriter out = spec.commandLine().getOut();
             out.println("READY driver dir=" + driver.aeronDirectoryName() +
                 " pid=" + ProcessHandle.current().pid() + " profile=" + config.profile() +
-                " cores=" + Runtime.getRuntime().availableProcessors());
+                " cores=" + Runtime.getRuntime().availableProcessors() +
+                (null == driver.link() ? "" : " secret=" + Secret.nameOf(driver.link().keyring().sealingId())));
             out.flush();
             ServiceManager.tellReady(System.getenv(), spec.commandLine().getErr());
             stop.await();

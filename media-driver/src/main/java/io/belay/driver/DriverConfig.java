@@ -1,7 +1,5 @@
 package io.belay.driver;
 
-import io.aeron.CommonContext;
-
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
@@ -10,6 +8,8 @@ import java.util.Objects;
 import java.util.Properties;
 import java.util.SortedMap;
 import java.util.TreeMap;
+
+import io.aeron.CommonContext;
 
 /**
  * What a driver is launched with: a profile, what was laid over it, and a directory. Immutable; each {@code with…}
@@ -67,7 +67,7 @@ public final class DriverConfig
     }
 
     /**
-     * Lay a properties file over what is here. A node's keys may stand in it too.
+     * Lay a properties file over what is here. A node's keys may stand in it too: those of its links count here.
      *
      * @param name a path, or the name of a bundled file ({@code low-latency.properties}, or one of Aeron's own).
      * @throws DriverRefusedException if it cannot be read.
@@ -75,18 +75,18 @@ public final class DriverConfig
     public DriverConfig withFile(final String name)
     {
         final Properties properties = PropertiesSource.named(name);
-        properties.keySet().removeIf((key) -> ((String)key).startsWith("belay."));
+        properties.keySet().removeIf((key) -> ((String)key).startsWith("belay.") && !LinkConfig.isMeantBy((String)key));
 
         return withAll(properties, "file " + name);
     }
 
-    /** Lay those of the given system properties over what is here that are Aeron's. */
+    /** Lay those of the given system properties over what is here that are Aeron's, or of links. */
     public DriverConfig withSystemProperties(final Properties system)
     {
         final Properties aeron = new Properties();
         for (final String key : system.stringPropertyNames())
         {
-            if (key.startsWith("aeron."))
+            if (key.startsWith("aeron.") || LinkConfig.isMeantBy(key))
             {
                 aeron.setProperty(key, system.getProperty(key));
             }
@@ -98,6 +98,41 @@ public final class DriverConfig
     public DriverConfig withDirectory(final String directory)
     {
         return with(DIRECTORY_KEY, directory, "--dir");
+    }
+
+    /** With these links in place of what was said of them before. */
+    public DriverConfig withLink(final LinkConfig link)
+    {
+        final Properties values = new Properties();
+        values.putAll(link.values());
+
+        return withAll(values, "the program");
+    }
+
+    /**
+     * How its datagrams are protected.
+     *
+     * @throws DriverRefusedException if a key of that is wrong: a misspelled one must not leave them plain.
+     */
+    public LinkConfig link()
+    {
+        for (final DriverSetting setting : settings.values())
+        {
+            if (LinkConfig.isMeantBy(setting.key()) && !LinkConfig.KEYS.contains(setting.key()))
+            {
+                throw new DriverRefusedException("unknown key '" + setting.key() + "' (" + setting.origin() + "); those of " +
+                    "links are " + String.join(", ", LinkConfig.KEYS));
+            }
+        }
+
+        try
+        {
+            return LinkConfig.from((key) -> settings.containsKey(key) ? settings.get(key).value() : "");
+        }
+        catch (final IllegalArgumentException ex)
+        {
+            throw new DriverRefusedException(ex.getMessage(), ex);
+        }
     }
 
     /** Start although the checks advise against it. Never takes a directory from a live driver. */
@@ -156,7 +191,7 @@ public final class DriverConfig
     {
         AeronKeys.readWith(loan());
 
-        return settings.keySet().stream().filter((key) -> !AeronKeys.isKnown(key)).toList();
+        return settings.keySet().stream().filter((key) -> !AeronKeys.isKnown(key) && !LinkConfig.isMeantBy(key)).toList();
     }
 
     /** What Aeron is to see as properties while it starts; the directory is handed over by itself. */
@@ -165,7 +200,7 @@ public final class DriverConfig
         final Map<String, String> loan = new TreeMap<>();
         for (final DriverSetting setting : settings.values())
         {
-            if (!setting.key().equals(DIRECTORY_KEY))
+            if (!setting.key().equals(DIRECTORY_KEY) && !LinkConfig.isMeantBy(setting.key()))
             {
                 loan.put(setting.key(), setting.value());
             }

@@ -1,7 +1,15 @@
 package io.belay.driver;
 
+import java.net.InetAddress;
+import java.util.function.Consumer;
+
+import io.aeron.CounterProvider;
+import io.aeron.driver.Configuration;
 import io.aeron.driver.MediaDriver;
+import io.aeron.driver.NameResolverAgent;
+import io.belay.driver.seal.Datagram;
 import io.belay.transport.PatientNames;
+import org.agrona.concurrent.status.CountersReader;
 
 /**
  * Starts each media driver of Belay, those of coordinators too. How they reach other machines is set here, alike for all.
@@ -14,10 +22,71 @@ public final class DriverLaunch
 
     /**
      * @param context with all else.
+     * @param link    that seals its datagrams; null for none.
      * @return the running driver.
+     * @throws DriverRefusedException when something of it cannot be sealed.
      */
-    public static MediaDriver of(final MediaDriver.Context context)
+    public static MediaDriver of(final MediaDriver.Context context, final Link link)
     {
-        return MediaDriver.launch(context.nameResolver(new PatientNames()));
+        return of(context, link, null, (counters) -> {});
+    }
+
+    /**
+     * @param watch      told of its sockets; null for none.
+     * @param onCounters may make counters, which are there for its first client.
+     */
+    static MediaDriver of(
+        final MediaDriver.Context context,
+        final Link link,
+        final WatchedSockets watch,
+        final Consumer<CounterProvider> onCounters)
+    {
+        if (null != link)
+        {
+            requireSealable(context);
+        }
+
+        Endpoints.install(context, watch, link);
+
+        return MediaDriver.launch(context.nameResolver(new Names(onCounters)));
+    }
+
+    private static void requireSealable(final MediaDriver.Context context)
+    {
+        if (null != context.resolverInterface())
+        {
+            throw new DriverRefusedException("Aeron's name resolver between drivers cannot be sealed: remove " +
+                Configuration.RESOLVER_INTERFACE_PROP_NAME + ", or " + LinkConfig.FILE_KEY);
+        }
+
+        if (context.mtuLength() > Datagram.MTU_MAX)
+        {
+            throw new DriverRefusedException(Configuration.MTU_LENGTH_PROP_NAME + "=" + context.mtuLength() + " leaves no room " +
+                "for the seal: set " + Datagram.MTU_MAX + " at most");
+        }
+    }
+
+    /** A resolver is all that Aeron offers its counters to before a client can look at them. */
+    private static final class Names implements NameResolverAgent
+    {
+        private final PatientNames names = new PatientNames();
+        private final Consumer<CounterProvider> onCounters;
+
+        Names(final Consumer<CounterProvider> onCounters)
+        {
+            this.onCounters = onCounters;
+        }
+
+        @Override
+        public void init(final CountersReader reader, final CounterProvider provider)
+        {
+            onCounters.accept(provider);
+        }
+
+        @Override
+        public InetAddress resolve(final String name, final String uriParamName, final boolean isReResolution)
+        {
+            return names.resolve(name, uriParamName, isReResolution);
+        }
     }
 }

@@ -55,7 +55,7 @@ public final class LentDriver extends WatchedSockets implements AutoCloseable
     LentDriver(final MediaDriver.Context context)
     {
         directory = Path.of(context.aeronDirectoryName());
-        listenTo(context.threadingMode(ThreadingMode.INVOKER));
+        context.threadingMode(ThreadingMode.INVOKER);
     }
 
     void start(final AgentInvoker invoker, final ThreadFactory threads)

@@ -93,7 +93,7 @@ public final class PropertyFile
         return escaped.toString();
     }
 
-    private static String decode(final byte[] bytes)
+    static String decode(final byte[] bytes)
     {
         final String text = new String(bytes, charsetOf(bytes));
 
@@ -130,7 +130,14 @@ public final class PropertyFile
 
     private String nextLine()
     {
-        return withoutComment(PlainText.stripped(lines[index++]));
+        final String line = withoutComment(PlainText.stripped(lines[index++]));
+        if (SecretFile.holdsSecret(line))
+        {
+            throw new IllegalArgumentException("line " + index + " holds a secret: keep that in a file of its own, and name " +
+                "the file in " + LinkConfig.FILE_KEY);
+        }
+
+        return line;
     }
 
     /** A folder may have " #" in its name: one that is there was meant. */

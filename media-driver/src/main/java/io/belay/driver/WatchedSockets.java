@@ -1,16 +1,6 @@
 package io.belay.driver;
 
-import java.net.InetSocketAddress;
 import java.nio.channels.DatagramChannel;
-
-import io.aeron.driver.DataPacketDispatcher;
-import io.aeron.driver.MediaDriver;
-import io.aeron.driver.media.ReceiveChannelEndpoint;
-import io.aeron.driver.media.SendChannelEndpoint;
-import io.aeron.driver.media.UdpChannel;
-import io.aeron.protocol.DataHeaderFlyweight;
-import org.agrona.concurrent.UnsafeBuffer;
-import org.agrona.concurrent.status.AtomicCounter;
 
 /**
  * Hears of the sockets of a driver, and of what comes to them: for a thread that runs the driver and sleeps in between. It is
@@ -18,11 +8,23 @@ import org.agrona.concurrent.status.AtomicCounter;
  */
 abstract class WatchedSockets
 {
-    /** Before the driver starts. */
-    final void listenTo(final MediaDriver.Context context)
+    static final WatchedSockets NOBODY = new WatchedSockets()
     {
-        context.sendChannelEndpointSupplier(this::sendEndpoint).receiveChannelEndpointSupplier(this::receiveEndpoint);
-    }
+        @Override
+        void onOpened(final DatagramChannel socket)
+        {
+        }
+
+        @Override
+        void onClosed()
+        {
+        }
+
+        @Override
+        void onData(final int sessionId, final int streamId, final int length)
+        {
+        }
+    };
 
     abstract void onOpened(DatagramChannel socket);
 
@@ -31,65 +33,4 @@ abstract class WatchedSockets
 
     /** A datagram of so many bytes has come, with something for the readers of a stream. */
     abstract void onData(int sessionId, int streamId, int length);
-
-    private SendChannelEndpoint sendEndpoint(
-        final UdpChannel channel, final AtomicCounter status, final MediaDriver.Context context)
-    {
-        return new SendChannelEndpoint(channel, status, context)
-        {
-            @Override
-            public void openDatagramChannel(final AtomicCounter statusIndicator)
-            {
-                super.openDatagramChannel(statusIndicator);
-                onOpened(receiveDatagramChannel());
-            }
-
-            @Override
-            public void close()
-            {
-                super.close();
-                onClosed();
-            }
-        };
-    }
-
-    private ReceiveChannelEndpoint receiveEndpoint(
-        final UdpChannel channel,
-        final DataPacketDispatcher dispatcher,
-        final AtomicCounter status,
-        final MediaDriver.Context context)
-    {
-        return new ReceiveChannelEndpoint(channel, dispatcher, status, context)
-        {
-            @Override
-            public void openDatagramChannel(final AtomicCounter statusIndicator)
-            {
-                super.openDatagramChannel(statusIndicator);
-                onOpened(receiveDatagramChannel());
-            }
-
-            @Override
-            public int onDataPacket(
-                final DataHeaderFlyweight header,
-                final UnsafeBuffer buffer,
-                final int length,
-                final InetSocketAddress source,
-                final int transportIndex)
-            {
-                if (length > DataHeaderFlyweight.HEADER_LENGTH) // Else it only says that the sender lives.
-                {
-                    onData(header.sessionId(), header.streamId(), length);
-                }
-
-                return super.onDataPacket(header, buffer, length, source, transportIndex);
-            }
-
-            @Override
-            public void close()
-            {
-                super.close();
-                onClosed();
-            }
-        };
-    }
 }

@@ -38,7 +38,7 @@ public final class WokenThread extends WatchedSockets implements IdleStrategy, A
     static WokenThread of(final MediaDriver.Context context)
     {
         final WokenThread thread = new WokenThread(Path.of(context.aeronDirectoryName()));
-        thread.listenTo(context.sharedIdleStrategy(thread));
+        context.sharedIdleStrategy(thread);
 
         return thread;
     }

@@ -1,13 +1,10 @@
 package io.belay.driver;
 
-import io.aeron.CncFileDescriptor;
-import io.belay.transport.DriverLife;
-import io.belay.wire.lock.LifeLocks;
-import org.agrona.concurrent.CachedEpochClock;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -19,11 +16,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import io.aeron.CncFileDescriptor;
+import io.belay.transport.DriverLife;
+import io.belay.wire.lock.LifeLocks;
+import org.agrona.concurrent.CachedEpochClock;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class DriverDirectoryTest
 {
@@ -201,7 +201,7 @@ class DriverDirectoryTest
 
         public static void main(final String[] args) throws IOException
         {
-            System.out.println(BelayDriver.launchWhereNoneRuns(null).aeronDirectoryName());
+            System.out.println(BelayDriver.launchWhereNoneRuns(null, null).aeronDirectoryName());
             if (args.length > 0)
             {
                 System.in.read();

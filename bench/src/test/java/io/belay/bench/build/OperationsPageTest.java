@@ -1,13 +1,7 @@
 package io.belay.bench.build;
 
-import io.belay.driver.DriverConfig;
-import io.belay.driver.DriverProfile;
-import io.belay.driver.DriverSetting;
-import io.belay.node.NodeConfig;
-import io.belay.node.Settings;
-import io.belay.node.cli.Belay;
-import org.junit.jupiter.api.Test;
-import picocli.CommandLine;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,8 +15,14 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import io.belay.driver.DriverConfig;
+import io.belay.driver.DriverProfile;
+import io.belay.driver.DriverSetting;
+import io.belay.node.NodeConfig;
+import io.belay.node.Settings;
+import io.belay.node.cli.Belay;
+import org.junit.jupiter.api.Test;
+import picocli.CommandLine;
 
 /** Operators believe the tables of OPERATIONS.md, so each must say what the code says. */
 class OperationsPageTest
@@ -98,7 +98,7 @@ class OperationsPageTest
     void shouldListEachCommand()
     {
         // They are left out of the list that 'belay' shows, which fills a screen.
-        final Set<String> expected = new TreeSet<>(Set.of("crash", "completion", "coordinator", "cluster"));
+        final Set<String> expected = new TreeSet<>(Set.of("crash", "completion", "coordinator", "cluster", "link"));
         Belay.commandLine().getSubcommands().forEach((name, command) ->
         {
             if (!command.getCommandSpec().usageMessage().hidden())

@@ -11,6 +11,7 @@ import java.util.function.LongConsumer;
 
 import io.belay.driver.BelayDriver;
 import io.belay.driver.DriverRefusedException;
+import io.belay.driver.LinkConfig;
 import io.belay.transport.AeronStreams;
 import io.belay.transport.DriverNodes;
 import io.belay.transport.HostAddress;
@@ -114,7 +115,7 @@ public final class BelayClient implements AutoCloseable
     {
         try
         {
-            final BelayDriver driver = BelayDriver.launchWhereNoneRuns(context.aeronDirectoryName);
+            final BelayDriver driver = BelayDriver.launchWhereNoneRuns(context.aeronDirectoryName, context.link);
             context.aeronDirectoryName = null == driver ? context.aeronDirectoryName : driver.aeronDirectoryName();
 
             return driver;
@@ -411,6 +412,7 @@ public final class BelayClient implements AutoCloseable
         String node;
         boolean isRemote;
         final Map<String, String> remoteNodes = new TreeMap<>();
+        LinkConfig link;
         long clientId;
         boolean isNewClient;
         String clientName = "client-" + ProcessHandle.current().pid();
@@ -487,6 +489,20 @@ public final class BelayClient implements AutoCloseable
             }
             remoteNodes.put(Objects.requireNonNull(name, "name"), endpoint);
             return remote(true);
+        }
+
+        /**
+         * Names the cluster's secret, where its links are sealed. The client's own media driver seals with it, and one that runs
+         * already is refused unless it does. By default as the system property {@code belay.link.secret.file} says, or the
+         * variable {@code BELAY_LINK_SECRET_FILE}.
+         *
+         * @param config as {@code LinkConfig.of(secretFile)}; counts with {@link #remoteNode} only.
+         * @return this.
+         */
+        public Context link(final LinkConfig config)
+        {
+            link = config;
+            return this;
         }
 
         /**
@@ -623,6 +639,7 @@ public final class BelayClient implements AutoCloseable
                 .streams(streams)
                 .node(node)
                 .remote(isRemote)
+                .link(link)
                 .clientId(0 == clientId ? randomId() : clientId)
                 .clientName(clientName)
                 .window(window)

@@ -139,7 +139,8 @@ final class Session implements ResponseAdapter.Listener
 
         return "node '" + nodeName() + "' " + (null != openingCode() ? "refuses this client: " + openingCode() : isRemote() ?
             "does not answer: it is down, or does not listen for other machines there (belay.node." + nodeName() +
-                ".clients), or UDP does not get through, both ways" : "does not answer");
+                ".clients), or UDP does not get through, both ways, or it seals with another secret (belay.link.secret.file)" :
+            "does not answer");
     }
 
     /** Asks whether the node owns a market; somebody waits for the answer to a question of a number of its own. */

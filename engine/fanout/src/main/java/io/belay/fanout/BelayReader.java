@@ -8,6 +8,7 @@ import java.util.Objects;
 
 import io.belay.driver.BelayDriver;
 import io.belay.driver.DriverRefusedException;
+import io.belay.driver.LinkConfig;
 import io.belay.wire.MarketId;
 import org.agrona.CloseHelper;
 
@@ -65,7 +66,7 @@ public final class BelayReader implements AutoCloseable
     {
         try
         {
-            final BelayDriver driver = BelayDriver.launchWhereNoneRuns(context.aeronDirectoryName);
+            final BelayDriver driver = BelayDriver.launchWhereNoneRuns(context.aeronDirectoryName, context.link);
             context.aeronDirectoryName = null == driver ? context.aeronDirectoryName : driver.aeronDirectoryName();
 
             return driver;
@@ -190,6 +191,7 @@ public final class BelayReader implements AutoCloseable
         String aeronDirectoryName;
         String node;
         String server;
+        LinkConfig link;
         String name = "";
         boolean isLiveOnly;
         /** Control entries come, too, and the last entry of each market once more. */
@@ -208,6 +210,7 @@ public final class BelayReader implements AutoCloseable
             aeronDirectoryName = other.aeronDirectoryName;
             node = other.node;
             server = other.server;
+            link = other.link;
             name = other.name;
             isLiveOnly = other.isLiveOnly;
             isWhole = other.isWhole;
@@ -247,6 +250,20 @@ public final class BelayReader implements AutoCloseable
         public Context from(final String endpoint)
         {
             server = endpoint;
+            return this;
+        }
+
+        /**
+         * Names the cluster's secret, where its links are sealed. The reader's own media driver seals with it, and one that runs
+         * already is refused unless it does. By default as the system property {@code belay.link.secret.file} says, or the
+         * variable {@code BELAY_LINK_SECRET_FILE}.
+         *
+         * @param config as {@code LinkConfig.of(secretFile)}; counts with {@link #from} only.
+         * @return this.
+         */
+        public Context link(final LinkConfig config)
+        {
+            link = config;
             return this;
         }
 

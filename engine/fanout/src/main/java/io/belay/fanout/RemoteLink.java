@@ -109,7 +109,8 @@ final class RemoteLink implements FrameSource
             if (System.nanoTime() - startNs > servers.size() * CONNECT_NS)
             {
                 throw new ReaderException(ReaderException.Code.NO_NODE, "no server answers at " + String.join(" or ", servers) +
-                    ". Start it beside a node there with 'belay serve', and let UDP through, both ways");
+                    ". Start it beside a node there with 'belay serve', and let UDP through, both ways. Where links are " +
+                    "sealed, it answers only who has the same secret (belay.link.secret.file), and a clock within 5 minutes");
             }
 
             idle.idle(IDLE_NS);

@@ -7,7 +7,7 @@ import io.belay.node.NodeCounters.NodeField;
 /**
  * What is seen of a node or of a market, declared once for all formats.
  *
- * @param name  in JSON; "journal." before it is the object that it is in.
+ * @param name  in JSON; "journal." or "link." before it is the object that it is in.
  * @param unit  of the value.
  * @param help  what it says, for people.
  * @param value of what is looked at: text, a number, or whether it is so; null while it is not known.

@@ -16,6 +16,7 @@ import java.util.function.LongPredicate;
 import io.aeron.ErrorCode;
 import io.aeron.exceptions.RegistrationException;
 import io.belay.driver.DriverRefusedException;
+import io.belay.driver.LinkCounters;
 import io.belay.fanout.ReaderDirectory;
 import io.belay.journal.ChronicleJournal;
 import io.belay.journal.JournalException;
@@ -211,6 +212,8 @@ public final class Node implements AutoCloseable
             new NodeCounters(streams.aeron(), config.self().id(), config.self().name(), instance);
         final NodeGauges gauges = opened(new NodeGauges(counters)); // The first that the driver has to answer.
         CloseHelper.close(wait);
+        final NodeLink link = new NodeLink(config, aeronDirectory, new LinkCounters(streams.aeron().countersReader()), errors);
+        link.warn(err);
         new Namesakes(streams.aeron(), config.self(), instance, err, () -> mark.touch(epochClock.time()))
             .settle(predecessor, gauges.registrationId());
 
@@ -218,7 +221,7 @@ public final class Node implements AutoCloseable
         failures.watch(pulse);
         final NodeWiring agents =
             opened(new NodeWiring(config, roles, instance, streams, journal, forces, errors, failures));
-        agents.run(gauges, pulse, driver.lent());
+        agents.run(gauges, pulse, link, driver.lent());
         wiring = agents;
     }
 

@@ -12,6 +12,7 @@ import java.util.TreeSet;
 import io.aeron.logbuffer.FrameDescriptor;
 import io.belay.coordination.cluster.GroupMembers;
 import io.belay.driver.DriverProfile;
+import io.belay.driver.LinkConfig;
 import io.belay.journal.JournalConfig;
 import io.belay.journal.JournalFiles;
 import io.belay.journal.SnapshotConfig;
@@ -50,6 +51,7 @@ import org.agrona.SystemUtil;
  * @param readersKeepBytes    of sealed journal files that stay beyond that for readers who still need them.
  * @param walTermBytes        of a WAL or append stream's buffer.
  * @param walMtuBytes         of a WAL stream's datagrams.
+ * @param link                how datagrams are protected; a driver inside and a coordinator inside seal by it.
  * @param group               that decides which node goes on alone, null where there is none.
  * @param coordinator         of that group which this node runs itself, null when it runs none.
  */
@@ -79,6 +81,7 @@ public record NodeConfig(
     long readersKeepBytes,
     int walTermBytes,
     int walMtuBytes,
+    LinkConfig link,
     GroupMembers group,
     CoordinatorConfig coordinator)
 {
@@ -239,6 +242,7 @@ public record NodeConfig(
             settings.sizeBytes("belay.readers.keep.bytes", "0", 0, Long.MAX_VALUE),
             termBytes,
             settings.count("belay.wal.mtu", "8192", 1408, 65504),
+            LinkSettings.from(settings),
             CoordinatorConfig.membersIn(settings),
             CoordinatorConfig.inside(settings, settings.path("belay.dir")));
         config.check(settings);

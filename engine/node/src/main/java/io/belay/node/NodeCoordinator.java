@@ -3,6 +3,7 @@ package io.belay.node;
 import java.io.PrintStream;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 
 import io.aeron.CommonContext;
 import io.aeron.exceptions.AeronException;
@@ -10,6 +11,9 @@ import io.belay.coordination.cluster.GroupLog;
 import io.belay.coordination.cluster.GroupMember;
 import io.belay.coordination.cluster.GroupRefusedException;
 import io.belay.driver.DriverLaunch;
+import io.belay.driver.Link;
+import io.belay.driver.LinkConfig;
+import org.agrona.CloseHelper;
 
 /**
  * The coordinator inside a node, on threads and a media driver of its own. It goes on while the node waits for another driver, if
@@ -21,7 +25,9 @@ public final class NodeCoordinator implements AutoCloseable
     private static final long RETRY_NS = TimeUnit.SECONDS.toNanos(5);
 
     private final CoordinatorConfig config;
+    private final LinkConfig linkConfig;
     private final PrintStream err;
+    private Link link;
     private NodeErrors errors;
     private Thread thread;
     private volatile boolean hasEnded;
@@ -35,6 +41,7 @@ public final class NodeCoordinator implements AutoCloseable
     public NodeCoordinator(final NodeConfig config, final PrintStream err)
     {
         this.config = config.coordinator();
+        linkConfig = config.link();
         this.err = err;
     }
 
@@ -56,6 +63,7 @@ public final class NodeCoordinator implements AutoCloseable
             return;
         }
 
+        openLink();
         final GroupMember member;
         try
         {
@@ -72,6 +80,17 @@ public final class NodeCoordinator implements AutoCloseable
         thread.start();
     }
 
+    /** For all lives of the coordinator: a file that has become bad meanwhile keeps none from starting. */
+    private void openLink()
+    {
+        link = null == link ? Link.open(linkConfig) : link;
+        if (null != link)
+        {
+            final Consumer<String> notes = (text) -> err.println("belay: coordinator " + config.name() + ": " + text);
+            link.reportTo(notes, notes);
+        }
+    }
+
     /** From now on to this node, or to nobody but a person when it is null. */
     synchronized void reportTo(final NodeErrors ofTheNode)
     {
@@ -82,8 +101,8 @@ public final class NodeCoordinator implements AutoCloseable
     {
         hasEnded = false;
 
-        return GroupMember.prepare(
-            config.members(), config.name(), config.directory(), DriverLaunch::of, this::onOwnError, this::onEnd);
+        return GroupMember.prepare(config.members(), config.name(), config.directory(),
+            (context) -> DriverLaunch.of(context, link), this::onOwnError, this::onEnd);
     }
 
     private void run(final GroupMember first)
@@ -195,6 +214,7 @@ public final class NodeCoordinator implements AutoCloseable
     public void close()
     {
         isClosing = true;
+        CloseHelper.close(link);
         if (null != thread)
         {
             if (null != present)

@@ -58,6 +58,20 @@ public final class NodeCounters
         JOURNAL_ALLOCATED(21, "allocated-bytes-of-journal-thread", "journalAllocatedBytes", Unit.TOTAL,
             "bytes that the journal agent's thread has allocated; the owner's where the node runs on one"),
         ERRORS(6, "errors", "errorCount", Unit.TOTAL, "errors observed"),
+        LINK_SECRETS(26, "link-secrets", "link.secrets", Unit.COUNT, "secrets that the media driver opens datagrams with"),
+        LINK_TAKES_PLAIN(27, "link-takes-plain", "link.takesPlain", Unit.FLAG, "it takes datagrams that are not sealed"),
+        LINK_FILE_REFUSED(28, "link-file-refused", "link.fileRefused", Unit.FLAG,
+            "its secret file has become bad, and it goes on with what that held before"),
+        LINK_PLAIN(29, "link-refused-plain", "link.refusedPlain", Unit.TOTAL, "datagrams refused that were not sealed"),
+        LINK_FOREIGN(30, "link-refused-foreign", "link.refusedForeign", Unit.TOTAL,
+            "datagrams refused that were sealed with another secret, or altered"),
+        LINK_REPEATED(31, "link-refused-repeated", "link.refusedRepeated", Unit.TOTAL, "datagrams refused that had come before"),
+        LINK_STALE(32, "link-refused-stale", "link.refusedStale", Unit.TOTAL,
+            "datagrams refused of a new sender whose time was more than 5 minutes off"),
+        /** Of the secret that seals; -1 while all is sent plain. */
+        LINK_SEALING_ID(33, "link-sealing-id"),
+        /** The code of a {@link SeenLink.Network}. */
+        LINK_NETWORK(34, "link-network"),
         /** 1 once each market of the node has its row in the table, and its values have been set. */
         STARTED(7, "started"),
         /** Number of the coordinator that leads, from 1 on; -1 when none answers, 0 when neither is known. */

@@ -49,13 +49,18 @@ final class NodeDriver implements AutoCloseable
         final BelayDriver driver = NodeConfig.Threading.SHARED == config.threading() ?
             BelayDriver.launchToLend(embeddedConfig(config)) : BelayDriver.launch(embeddedConfig(config));
         driver.warnings().forEach((finding) -> err.println("belay: " + finding));
+        if (null != driver.link())
+        {
+            driver.link().reportTo((change) -> err.println("belay: " + change), (refusals) -> {}); // The node has those.
+            driver.link().warmUp();
+        }
 
         return new NodeDriver(config, driver, driver.aeronDirectoryName());
     }
 
     private static DriverConfig embeddedConfig(final NodeConfig config)
     {
-        DriverConfig driver = DriverConfig.of(config.driverProfile());
+        DriverConfig driver = DriverConfig.of(config.driverProfile()).withLink(config.link());
         if (!config.aeron().containsKey("aeron.dir"))
         {
             driver = driver.withDirectory(embeddedDirectory(config));

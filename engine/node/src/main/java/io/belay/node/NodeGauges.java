@@ -2,6 +2,7 @@ package io.belay.node;
 
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.function.ObjLongConsumer;
 
 import io.aeron.Counter;
 import io.belay.clock.TimeBuckets;
@@ -20,6 +21,7 @@ final class NodeGauges implements AutoCloseable
     private final Map<NodeField, Counter> counters = new EnumMap<>(NodeField.class);
     private final ThreadAllocation ownerAllocation = new ThreadAllocation();
     private final ThreadAllocation journalAllocation = new ThreadAllocation();
+    private final ObjLongConsumer<NodeField> setter = this::set;
     private volatile long replicaDefects;
 
     NodeGauges(final NodeCounters nodeCounters)
@@ -86,6 +88,15 @@ final class NodeGauges implements AutoCloseable
         }
 
         replicaDefects = agent.defectCount();
+    }
+
+    /** On the owner's thread. */
+    void link(final NodeLink link, final LastSecond second)
+    {
+        if (!counters.get(NodeField.LINK_NETWORK).isClosed())
+        {
+            link.show(setter, second.isOver());
+        }
     }
 
     /** On the thread that asks the coordinators. */

@@ -182,7 +182,7 @@ final class NodeWiring implements AutoCloseable
     }
 
     /** Opens the streams, starts the threads, and shows the node to clients when all listen. */
-    void run(final NodeGauges gauges, final NodePulse pulse, final LentDriver driver)
+    void run(final NodeGauges gauges, final NodePulse pulse, final NodeLink link, final LentDriver driver)
     {
         connect();
         ownerGauges.add(() ->
@@ -203,6 +203,7 @@ final class NodeWiring implements AutoCloseable
         ownerGauges.add(() ->
         {
             pulse.ownerBeats();
+            gauges.link(link, ownerSecond);
             gauges.owner(replication.owner(), ownerTotals, ownerSecond, errors);
         });
         final WaitingJournal waiting = new WaitingJournal(journal, errors);

@@ -170,7 +170,7 @@ final class Cluster implements AutoCloseable
     static GroupMember coordinator(final GroupMembers members, final String name, final Path directory)
     {
         final GroupMember member =
-            GroupMember.prepare(members, name, directory, DriverLaunch::of, (error) -> {}, () -> {});
+            GroupMember.prepare(members, name, directory, (context) -> DriverLaunch.of(context, null), (error) -> {}, () -> {});
         member.start(GroupLog.Listener.NONE);
 
         return member;

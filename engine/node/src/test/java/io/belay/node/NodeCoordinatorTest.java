@@ -25,9 +25,9 @@ import java.util.concurrent.TimeUnit;
 import io.aeron.Aeron;
 import io.aeron.CommonContext;
 import io.aeron.cluster.ClusterControl;
+import io.aeron.driver.MediaDriver;
 import io.belay.coordination.cluster.GroupMember;
 import io.belay.coordination.cluster.GroupMembers;
-import io.belay.driver.DriverLaunch;
 import io.belay.transport.Await;
 import io.belay.transport.UdpPorts;
 import org.agrona.CloseHelper;
@@ -122,7 +122,7 @@ class NodeCoordinatorTest
 
         final Path ofAnother = directory.resolve("c9");
         final GroupMembers others = GroupMembers.parse("c9@127.0.0.1:" + UdpPorts.free(GroupMembers.PORT_COUNT));
-        GroupMember.prepare(others, "c9", ofAnother, DriverLaunch::of, (error) -> {}, () -> {}).close();
+        GroupMember.prepare(others, "c9", ofAnother, MediaDriver::launch, (error) -> {}, () -> {}).close();
         cluster.with(DIRECTORY, ofAnother.toString());
         assertRefused(ofAnother + " is the directory of member c9 of c9, and not of c1 of c1", cluster);
 

@@ -9,6 +9,7 @@ import io.aeron.exceptions.AeronException;
 import org.agrona.BufferUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.ringbuffer.ManyToOneRingBuffer;
+import org.agrona.concurrent.status.CountersReader;
 
 /** A driver's command and control file, mapped to read: who wrote it, and its heartbeat. */
 public final class CncFile implements AutoCloseable
@@ -88,6 +89,16 @@ public final class CncFile implements AutoCloseable
     public long heartbeatMs()
     {
         return toDriver.consumerHeartbeatTime();
+    }
+
+    /**
+     * @return the driver's counters, for as long as this is open.
+     */
+    public CountersReader counters()
+    {
+        return new CountersReader(
+            CncFileDescriptor.createCountersMetaDataBuffer(mapped, metaData),
+            CncFileDescriptor.createCountersValuesBuffer(mapped, metaData));
     }
 
     @Override

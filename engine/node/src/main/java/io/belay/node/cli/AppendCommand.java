@@ -12,6 +12,7 @@ import java.util.concurrent.Callable;
 import io.belay.client.BelayClient;
 import io.belay.journal.tools.base.Format;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -63,6 +64,9 @@ public final class AppendCommand implements Callable<Integer>
             "no running driver.")
     private Map<String, String> remoteNodes = Map.of();
 
+    @Mixin
+    private LinkOptions link;
+
     @Option(names = "--timeout", paramLabel = "DURATION", defaultValue = "2s",
         description = "After which an outcome counts as UNKNOWN, with its unit: 500ms, 2s (default: ${DEFAULT-VALUE}). Until " +
             "then a line is sent again when its node was away, and is stored once: with 10m there is time to start that again. " +
@@ -94,6 +98,7 @@ public final class AppendCommand implements Callable<Integer>
         ChangeOptions.checkMarketName(spec, marketName);
         final BelayClient.Context context = new BelayClient.Context()
             .clientName("belay-append")
+            .aeronDirectoryName(aeronDirectory)
             .outcomeTimeoutNs(ChangeOptions.timeoutNs(spec, timeout, "leaves no time for an outcome"));
         if (null != nodeName)
         {
@@ -108,7 +113,7 @@ public final class AppendCommand implements Callable<Integer>
         }
 
         try (InputStream input = open();
-            BelayClient client = BelayClient.connect(context.aeronDirectoryName(aeronDirectory)))
+            BelayClient client = BelayClient.connect(context))
         {
             return new LineAppender(client, printer, spec.commandLine().getErr(), isToStop)
                 .run(marketName, new ByteLines(input, client.frameLengthMax()));
@@ -118,6 +123,11 @@ public final class AppendCommand implements Callable<Integer>
     private void nameRemoteNodes(final BelayClient.Context context)
     {
         context.remote(isRemote);
+        if (!remoteNodes.isEmpty())
+        {
+            context.link(link.config()).aeronDirectoryName(link.driverOrOwn(aeronDirectory));
+        }
+
         try
         {
             remoteNodes.forEach(context::remoteNode);

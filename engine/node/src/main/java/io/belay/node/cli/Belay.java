@@ -62,7 +62,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
     mixinStandardHelpOptions = true,
     version = "belay 0.2.0",
     footer = {
-        "More: 'belay help COMMAND', also for coordinator, cluster, crash, exit-codes."})
+        "'belay help COMMAND' also for: coordinator, cluster, link, crash, exit-codes."})
 public final class Belay implements Callable<Integer>
 {
     private static final List<Class<?>> COMMANDS = List.of(
@@ -80,6 +80,7 @@ public final class Belay implements Callable<Integer>
         DriverCommand.class,
         CoordinatorCommand.class,
         ClusterCommand.class,
+        LinkCommand.class,
         DumpCommand.class,
         TailCommand.class,
         ReplayCommand.class,

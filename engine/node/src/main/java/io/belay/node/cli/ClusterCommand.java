@@ -78,6 +78,10 @@ public final class ClusterCommand implements Callable<Integer>
                 out.println(2 * findings.reached().size() > members().all().size() ?
                     "no leader answers: they are about to choose one, so look again in some seconds" :
                     "no leader answers: nothing is decided until more than half of the members are there");
+                if (findings.reached().isEmpty())
+                {
+                    out.println("coordinators that seal their links answer only who has their secret (--secret-file)");
+                }
             }
             else if (!members().all().stream().allMatch(findings::takesPart))
             {

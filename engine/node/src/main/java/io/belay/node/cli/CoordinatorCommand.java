@@ -12,10 +12,13 @@ import io.belay.coordination.cluster.GroupMember;
 import io.belay.coordination.cluster.GroupMembers;
 import io.belay.coordination.cluster.GroupUnreachableException;
 import io.belay.driver.DriverLaunch;
+import io.belay.driver.Link;
+import io.belay.driver.LinkConfig;
 import io.belay.driver.ServiceManager;
 import io.belay.driver.StopSignal;
 import io.belay.driver.TimerSlack;
 import io.belay.node.CoordinatorConfig;
+import io.belay.node.LinkSettings;
 import io.belay.node.NodeCoordinator;
 import io.belay.node.Settings;
 import picocli.CommandLine.Command;
@@ -36,13 +39,13 @@ import picocli.CommandLine.Spec;
         "Keys: belay.coordination.members=c1@HOST:PORT,c2@HOST:PORT,c3@HOST:PORT, the same for all coordinators and nodes; " +
             "belay.coordination.member=c1; belay.coordination.directory=DIR. Each member uses " + GroupMembers.PORT_COUNT +
             " UDP ports, from PORT on: open them between coordinators and nodes, and to nobody else. They answer nodes at " +
-            "their endpoints.",
+            "their endpoints. With belay.link.secret.file all that is sealed: see 'belay link'.",
         "A node that has belay.coordination.member runs that member itself."},
     footerHeading = "%nExit codes:%n",
     footer = {
-        "  2 wrong command line or configuration, 6 directory or port in use, 70 it has",
-        "  ended by itself: start it again, 130 interrupted (Ctrl-C), 143 terminated",
-        "  (SIGTERM)."
+        "  2 wrong command line or configuration, 6 directory or port in use, or a bad",
+        "  secret file, 70 it has ended by itself: start it again, 130 interrupted",
+        "  (Ctrl-C), 143 terminated (SIGTERM)."
     },
     mixinStandardHelpOptions = true)
 public final class CoordinatorCommand implements Callable<Integer>
@@ -66,6 +69,7 @@ public final class CoordinatorCommand implements Callable<Integer>
     {
         final Settings settings = Settings.load(files, System.getenv(), System.getProperties(), defines.values());
         final CoordinatorConfig config = CoordinatorConfig.from(settings);
+        final LinkConfig linkConfig = LinkSettings.from(settings);
         final PrintWriter out = spec.commandLine().getOut();
         if (printConfig)
         {
@@ -79,8 +83,9 @@ public final class CoordinatorCommand implements Callable<Integer>
         NodeCoordinator.keepStacksOffStandardError();
         final AtomicBoolean hasEnded = new AtomicBoolean();
         try (StopSignal stop = new StopSignal();
-            GroupMember member = GroupMember.prepare(
-                config.members(), config.name(), config.directory(), DriverLaunch::of, this::say, () -> end(hasEnded, stop)))
+            Link link = Link.open(linkConfig);
+            GroupMember member = GroupMember.prepare(config.members(), config.name(), config.directory(),
+                (context) -> DriverLaunch.of(context, link), this::say, () -> end(hasEnded, stop)))
         {
             member.start(new Others());
             out.println("READY coordinator member=" + member + " pid=" + ProcessHandle.current().pid() +

@@ -13,9 +13,12 @@ import io.belay.coordination.cluster.GroupInquiry;
 import io.belay.coordination.cluster.GroupMembers;
 import io.belay.driver.BelayDriver;
 import io.belay.driver.DriverConfig;
+import io.belay.driver.LinkConfig;
 import io.belay.node.CoordinatorConfig;
+import io.belay.node.LinkSettings;
 import io.belay.node.Settings;
 import picocli.CommandLine.ArgGroup;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -32,11 +35,15 @@ abstract class GroupCommand implements Callable<Integer>
     @ArgGroup(multiplicity = "1")
     private Place place;
 
+    @Mixin
+    private LinkOptions linkOptions;
+
     @Spec
     private CommandSpec spec;
 
     private Settings settings;
     private GroupMembers members;
+    private LinkConfig link;
 
     /** Where the group is, by one of two options. */
     private static final class Place
@@ -53,9 +60,16 @@ abstract class GroupCommand implements Callable<Integer>
     @Override
     public final Integer call()
     {
-        settings = Settings.load(null == place.file ? List.of() : List.of(place.file), System.getenv(), System.getProperties(),
-            null == place.text ? Map.of() : Map.of(CoordinatorConfig.MEMBERS, place.text));
+        final Map<String, String> defines = linkOptions.defines(null == place.file);
+        if (null != place.text)
+        {
+            defines.put(CoordinatorConfig.MEMBERS, place.text);
+        }
+
+        settings = Settings.load(
+            null == place.file ? List.of() : List.of(place.file), System.getenv(), System.getProperties(), defines);
         members = CoordinatorConfig.requireMembersIn(settings);
+        link = LinkSettings.from(settings);
         final PrintWriter out = spec.commandLine().getOut();
         final int code = run(out);
         out.flush();
@@ -103,7 +117,7 @@ abstract class GroupCommand implements Callable<Integer>
     /** By a media driver that lives as long as the question. */
     <T> T ask(final Function<GroupInquiry, T> question)
     {
-        try (BelayDriver driver = BelayDriver.launch(DriverConfig.embedded());
+        try (BelayDriver driver = BelayDriver.launch(DriverConfig.embedded().withLink(link));
             GroupInquiry inquiry = new GroupInquiry(members, driver.aeronDirectoryName()))
         {
             return question.apply(inquiry);

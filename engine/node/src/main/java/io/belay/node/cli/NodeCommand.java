@@ -35,8 +35,9 @@ import picocli.CommandLine.Spec;
     footer = {
         "  0 told to stop, 2 wrong command line or configuration, 3 the journal is",
         "  damaged, 4 no media driver is there at the start (one that is lost later is",
-        "  waited for), 6 directory, port or name in use, 70 a defect or a disk that",
-        "  refused: start it again, 130 interrupted (Ctrl-C), 143 terminated (SIGTERM)."
+        "  waited for), 6 directory, port or name in use, a bad secret file, or links",
+        "  that must be sealed and are not, 70 a defect or a disk that refused: start it",
+        "  again, 130 interrupted (Ctrl-C), 143 terminated (SIGTERM)."
     },
     mixinStandardHelpOptions = true)
 public final class NodeCommand implements Callable<Integer>

@@ -17,6 +17,7 @@ import io.belay.journal.tools.base.OutputReader;
 import io.belay.journal.tools.base.Stop;
 import io.belay.journal.tools.print.Payload;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -90,6 +91,9 @@ public final class ReadCommand implements Callable<Integer>
         description = "Directory of the media driver that the node uses (default: Aeron's own default). With --from it is one " +
             "of this machine, and not needed.")
     private String aeronDirectory;
+
+    @Mixin
+    private LinkOptions link;
 
     @Option(names = "--node", paramLabel = "NAME",
         description = "Node to read from (default: the one that owns most of the markets).")
@@ -215,6 +219,11 @@ public final class ReadCommand implements Callable<Integer>
     {
         final BelayReader.Context context = new BelayReader.Context()
             .aeronDirectoryName(aeronDirectory).node(nodeName).from(server).name(name).liveOnly(!isFromFirst).journal(journal);
+        if (null != server)
+        {
+            context.link(link.config()).aeronDirectoryName(link.driverOrOwn(aeronDirectory));
+        }
+
         try
         {
             return context.positions(known).markets(markets);

@@ -11,6 +11,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.belay.driver.DriverSetting;
+import io.belay.driver.LinkConfig;
 import io.belay.node.ConfigException;
 import io.belay.node.Settings;
 import picocli.CommandLine;
@@ -23,16 +24,18 @@ import picocli.CommandLine.Model.UsageMessageSpec;
 import picocli.CommandLine.ParameterException;
 
 /**
- * Which driver, node and directory a command means when it is not told: as the environment says, else the user's own
+ * Which driver, node, directory and secret a command means when it is not told: as the environment says, else the user's own
  * file, else the configuration of the node that is installed here.
  */
 final class SavedDefaults implements IDefaultValueProvider
 {
+    static final String DRIVER_OPTION = "--aeron-dir";
+
     private static final Path INSTALLED = Path.of("/etc/belay/belay.properties");
     private static final String DRIVER_KEY = "aeron.dir";
-    private static final String DRIVER_OPTION = "--aeron-dir";
     private static final Map<String, String> KEY_BY_OPTION = Map.of(
-        DRIVER_OPTION, DRIVER_KEY, "--default-dir", DRIVER_KEY, "--node", "belay.node");
+        DRIVER_OPTION, DRIVER_KEY, "--default-dir", DRIVER_KEY, "--node", "belay.node",
+        LinkOptions.FILE_OPTION, LinkConfig.FILE_KEY, LinkOptions.CLUSTER_OPTION, LinkConfig.CLUSTER_KEY);
     private static final String SECTION = "savedDefaults";
 
     private final Settings environment;
@@ -130,7 +133,7 @@ final class SavedDefaults implements IDefaultValueProvider
         return found;
     }
 
-    private static boolean isGiven(final CommandSpec command, final String name)
+    static boolean isGiven(final CommandSpec command, final String name)
     {
         final OptionSpec option = command.findOption(name);
 
@@ -142,7 +145,7 @@ final class SavedDefaults implements IDefaultValueProvider
         final CommandSpec command = help.commandSpec();
         final String lines = Stream.concat(command.positionalParameters().stream(), command.options().stream())
             .filter((arg) -> null != keyOf(arg) && !arg.hidden())
-            .map((arg) -> String.format("  %-12s %s%n",
+            .map((arg) -> String.format("  %-14s %s%n",
                 arg instanceof OptionSpec option ? option.longestName() : arg.paramLabel(), words(arg)))
             .collect(Collectors.joining());
 
@@ -159,7 +162,7 @@ final class SavedDefaults implements IDefaultValueProvider
             final DriverSetting setting = find(arg);
 
             return null == setting ? "nothing yet: " + key + ", or the variable " + variable :
-                setting.value() + String.format("%n%15sfrom %s", "", setting.origin());
+                setting.value() + String.format("%n%17sfrom %s", "", setting.origin());
         }
         catch (final ConfigException ex)
         {

@@ -21,7 +21,8 @@ import picocli.CommandLine.Spec;
         "Reads the nodes of this machine as 'belay read' does, and sends what readers elsewhere ask for with " +
             "'belay read --from HOST:PORT'. It is a process of its own, so that no node notices it or its end; readers go on " +
             "where they were when it is back.",
-        "Whoever can reach the port can read all markets: open it on closed networks only."},
+        "Where the media driver seals, only who has its secret is heard: see 'belay link'. Else whoever can reach the port " +
+            "can read all markets."},
     footerHeading = "%nExit codes:%n",
     footer = {
         "  2 wrong command line, 4 no media driver there, 6 cannot listen there,",

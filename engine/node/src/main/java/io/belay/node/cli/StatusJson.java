@@ -1,6 +1,7 @@
 package io.belay.node.cli;
 
 import java.util.List;
+import java.util.Locale;
 import java.util.function.Consumer;
 
 import io.belay.journal.tools.base.JsonLine;
@@ -10,6 +11,7 @@ import io.belay.node.MarketField;
 import io.belay.node.NodeCounters.NodeField;
 import io.belay.node.NodeStatus;
 import io.belay.node.SeenCoordinators;
+import io.belay.node.SeenLink;
 import io.belay.wire.MarketId;
 
 /**
@@ -97,9 +99,10 @@ final class StatusJson
         line.number("startMs", status.startMs());
         line.text("aeronDir", status.aeronDirectory());
         line.beginObject("journal");
-        figures(true);
+        figures("journal.");
         line.endObject();
-        figures(false);
+        figures("");
+        link();
         coordinators();
         if (null != rates)
         {
@@ -107,16 +110,30 @@ final class StatusJson
         }
     }
 
-    /** But for the number of errors, which stands before their list. */
-    private void figures(final boolean areOfJournal)
+    /** Those whose names have this before them, but for the number of errors, which stands before their list. */
+    private void figures(final String object)
     {
         for (final NodeField field : NodeField.values())
         {
             final Figure<NodeStatus> figure = Figure.of(field);
-            if (null != figure && NodeField.ERRORS != field && areOfJournal == figure.name().startsWith("journal."))
+            if (null != figure && NodeField.ERRORS != field && object.equals(figure.name().replaceFirst("\\w+$", "")))
             {
                 figure(figure, status);
             }
+        }
+    }
+
+    private void link()
+    {
+        final SeenLink seen = SeenLink.of(status);
+        if (null != seen)
+        {
+            line.beginObject("link");
+            line.flag("sealed", seen.isSealing());
+            textOrNull("secret", seen.secret());
+            line.text("network", seen.network().name().toLowerCase(Locale.ROOT));
+            figures("link.");
+            line.endObject();
         }
     }
 

@@ -8,10 +8,12 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 import io.belay.journal.tools.base.TerminalText;
 import io.belay.node.NodeCounters.NodeField;
 import io.belay.node.NodeStatus;
+import io.belay.node.SeenLink;
 
 /**
  * One picture of a node that is watched: figures in short, in at most so many columns and rows.
@@ -96,6 +98,12 @@ final class StatusScreen
             rate(NodeField.OWNER_ALLOCATED), rate(NodeField.JOURNAL_ALLOCATED)));
         line(String.format(Locale.ROOT, "errors   %5s  %5s/s  unreadable messages %s  %s", ShortFigure.count(status.errorCount()),
             rate(NodeField.ERRORS), ShortFigure.count(status.defects()), StatusText.figures(status)));
+        if (null != SeenLink.of(status))
+        {
+            line("links    " + StatusText.link(status) + "  refused " + ShortFigure.count(
+                Stream.of(NodeField.LINK_PLAIN, NodeField.LINK_FOREIGN, NodeField.LINK_REPEATED, NodeField.LINK_STALE)
+                    .mapToLong(status::value).sum()));
+        }
     }
 
     /** Who goes on when an owner is silent, once for all markets of which the same is true; most of them first. */

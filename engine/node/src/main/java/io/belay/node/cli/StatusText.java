@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.StringJoiner;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -16,6 +17,7 @@ import io.belay.node.MayGoAlone;
 import io.belay.node.NodeCounters.NodeField;
 import io.belay.node.NodeStatus;
 import io.belay.node.SeenCoordinators;
+import io.belay.node.SeenLink;
 import io.belay.wire.Epoch;
 import org.agrona.SystemUtil;
 
@@ -59,6 +61,11 @@ final class StatusText
                 figures(status, NodeField.APPENDS, NodeField.ACKS, NodeField.UNKNOWN, NodeField.FORCES),
                 time(status, NodeField.ACK_P50_NS), time(status, NodeField.ACK_P99_NS),
                 time(status, NodeField.FORCE_P50_NS), time(status, NodeField.FORCE_P99_NS));
+        }
+
+        if (status.alive() && null != SeenLink.of(status))
+        {
+            out.println("links " + link(status) + "  " + refusals(status));
         }
 
         if (status.alive() && !status.coordinators().names().isEmpty())
@@ -127,6 +134,44 @@ final class StatusText
     private static String number(final long value)
     {
         return String.format(Locale.ROOT, "%,d", value);
+    }
+
+    /** Whether strangers are kept out, and by what. */
+    static String link(final NodeStatus status)
+    {
+        final SeenLink link = SeenLink.of(status);
+        final long secrets = status.value(NodeField.LINK_SECRETS);
+        final boolean takesPlain = 0 != status.value(NodeField.LINK_TAKES_PLAIN);
+        final StringJoiner words = new StringJoiner(", ");
+        if (0 != status.value(NodeField.LINK_FILE_REFUSED))
+        {
+            words.add("SECRET FILE REFUSED (see the driver's log)");
+        }
+
+        words.add(link.isSealing() ? "sealed with " + link.secret() : "plain");
+        if (secrets > (link.isSealing() ? 1 : 0))
+        {
+            words.add(secrets + (1 == secrets ? " secret opens" : " secrets open"));
+        }
+
+        if (link.isSealing() && takesPlain)
+        {
+            words.add("plain is taken");
+        }
+
+        return words + (!takesPlain ? "" : switch (link.network())
+        {
+            case LOOPBACK -> ", on this machine only";
+            case TRUSTED -> ", on a trusted network";
+            case OPEN -> ": OPEN TO WHOEVER REACHES THE PORTS";
+        });
+    }
+
+    private static String refusals(final NodeStatus status)
+    {
+        return String.format(Locale.ROOT, "refused: plain %,d  foreign %,d  repeated %,d  stale %,d",
+            status.value(NodeField.LINK_PLAIN), status.value(NodeField.LINK_FOREIGN), status.value(NodeField.LINK_REPEATED),
+            status.value(NodeField.LINK_STALE));
     }
 
     /** Who they are, whether they decide, and what follows when they do not. */

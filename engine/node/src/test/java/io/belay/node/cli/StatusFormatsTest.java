@@ -42,6 +42,10 @@ class StatusFormatsTest
             values.put(field, value(field, steps));
         }
 
+        values.put(NodeField.LINK_SECRETS, 2L);
+        values.put(NodeField.LINK_FILE_REFUSED, isAlive ? 0L : 1L);
+        values.put(NodeField.LINK_SEALING_ID, isAlive ? 0xA1B2C3L : -1L);
+        values.put(NodeField.LINK_NETWORK, isAlive ? 3L : 2L);
         values.put(NodeField.JOURNAL_FAILED, isAlive ? 0L : 1L);
         values.put(NodeField.JOURNAL_WAITS, isAlive ? 1L : 0L);
 

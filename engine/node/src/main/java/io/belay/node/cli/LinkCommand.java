@@ -1,0 +1,122 @@
+package io.belay.node.cli;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Set;
+import java.util.concurrent.Callable;
+
+import io.belay.driver.LinkConfig;
+import io.belay.driver.SecretFile;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** Makes and checks the secrets that links are sealed with. */
+@Command(
+    name = "link",
+    header = "Makes and checks the secrets that links are sealed with.",
+    hidden = true, // The list of commands fills a screen: its last line names this one.
+    description = {
+        "With belay.link.secret.file=FILE a media driver seals each datagram, and takes none that was not sealed with a " +
+            "secret of that file. All machines of a cluster need the same file, and so do readers and trading processes " +
+            "elsewhere.",
+        "The first line seals, each line opens, and 'plain' may be a line. Drivers read the file again within two seconds " +
+            "of a change. To replace a secret without a pause, make each change on all machines before the next: the new " +
+            "one behind the old one, then before it, then alone."},
+    subcommands = {LinkCommand.New.class, LinkCommand.Check.class},
+    mixinStandardHelpOptions = true)
+public final class LinkCommand implements Callable<Integer>
+{
+    @Spec
+    private CommandSpec spec;
+
+    @Override
+    public Integer call()
+    {
+        throw new ParameterException(spec.commandLine(), "say what to do: new, or check");
+    }
+
+    /** Prints a secret. */
+    @Command(
+        name = "new",
+        description = "Prints a new secret: 'belay link new > FILE', or '>> FILE' for one more. A file that gets it is closed " +
+            "to other users first.",
+        footer = "Exit codes: 0 printed, 6 the file stays open to others, 74 it cannot be written.",
+        mixinStandardHelpOptions = true)
+    static final class New implements Callable<Integer>
+    {
+        private static final Path STANDARD_OUTPUT = Path.of("/dev/stdout");
+
+        @Spec
+        private CommandSpec spec;
+
+        @Override
+        public Integer call()
+        {
+            try
+            {
+                if (Files.isRegularFile(STANDARD_OUTPUT))
+                {
+                    closeToOthers(STANDARD_OUTPUT);
+                }
+            }
+            catch (final IOException ex)
+            {
+                throw new UncheckedIOException("the file that would get the secret is open to other users, and this one cannot " +
+                    "change that: run 'chmod o=' on it first", ex);
+            }
+
+            spec.commandLine().getOut().println(SecretFile.newSecret());
+            spec.commandLine().getOut().flush();
+
+            return ExitCodes.OK;
+        }
+
+        /** A shell makes files as its umask has it. */
+        private static void closeToOthers(final Path file) throws IOException
+        {
+            final Set<PosixFilePermission> permissions = Files.getPosixFilePermissions(file);
+            if (permissions.removeAll(PosixFilePermissions.fromString("------rwx")))
+            {
+                Files.setPosixFilePermissions(file, permissions);
+            }
+        }
+    }
+
+    /** Says what a driver would do with a file. */
+    @Command(
+        name = "check",
+        description = "Says what a driver would seal with and take, by ids that give no secret away. Equal ids on two " +
+            "machines are equal secrets of the same cluster; 'belay status' shows the one in use.",
+        footer = "Exit codes: 0 the file is good, 2 wrong command line, 6 a driver refuses it.",
+        mixinStandardHelpOptions = true)
+    static final class Check implements Callable<Integer>
+    {
+        @Mixin
+        private LinkOptions link;
+
+        @Spec
+        private CommandSpec spec;
+
+        @Override
+        public Integer call()
+        {
+            final LinkConfig config = link.config();
+            if (null == config.secretFile())
+            {
+                throw new ParameterException(spec.commandLine(), "which file? Name it with " + LinkOptions.FILE_OPTION);
+            }
+
+            spec.commandLine().getOut().println(config.secretFile() + ": " + new SecretFile(config).read());
+            spec.commandLine().getOut().flush();
+
+            return ExitCodes.OK;
+        }
+    }
+}

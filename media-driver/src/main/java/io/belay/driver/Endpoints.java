@@ -1,0 +1,225 @@
+package io.belay.driver;
+
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+
+import io.aeron.CommonContext;
+import io.aeron.driver.DataPacketDispatcher;
+import io.aeron.driver.MediaDriver;
+import io.aeron.driver.exceptions.InvalidChannelException;
+import io.aeron.driver.media.ImageConnection;
+import io.aeron.driver.media.ReceiveChannelEndpoint;
+import io.aeron.driver.media.SendChannelEndpoint;
+import io.aeron.driver.media.UdpChannel;
+import io.aeron.exceptions.AeronException;
+import io.aeron.protocol.DataHeaderFlyweight;
+import io.belay.driver.seal.Datagram;
+import io.belay.driver.seal.Opener;
+import io.belay.driver.seal.Sealer;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.agrona.concurrent.status.AtomicCounter;
+
+/**
+ * Makes the ends of a driver's sockets. They tell a thread that sleeps of what comes, and they seal and open each datagram: one
+ * kind does both, since a driver has one supplier. Spies and shared memory lie above them.
+ * <p>
+ * Aeron's sender runs the sending ends and its receiver the others, maybe on two threads: each has a sealer and an opener.
+ */
+final class Endpoints
+{
+    private final WatchedSockets watch;
+    private final Link link;
+    private final Sealer sendersSealer;
+    private final Opener sendersOpener;
+    private final Sealer receiversSealer;
+    private final Opener receiversOpener;
+
+    private Endpoints(final WatchedSockets watch, final Link link)
+    {
+        this.watch = null == watch ? WatchedSockets.NOBODY : watch;
+        this.link = link;
+        sendersSealer = null == link ? null : link.newSealer();
+        sendersOpener = null == link ? null : link.newOpener();
+        receiversSealer = null == link ? null : link.newSealer();
+        receiversOpener = null == link ? null : link.newOpener();
+    }
+
+    /**
+     * Before the driver starts. With neither of the two it keeps Aeron's own.
+     *
+     * @param watch null where no thread sleeps.
+     * @param link  null where there is no secret file.
+     */
+    static void install(final MediaDriver.Context context, final WatchedSockets watch, final Link link)
+    {
+        if (null != watch || null != link)
+        {
+            final Endpoints endpoints = new Endpoints(watch, link);
+            context.sendChannelEndpointSupplier(endpoints::sending).receiveChannelEndpointSupplier(endpoints::receiving);
+        }
+    }
+
+    private SendChannelEndpoint sending(final UdpChannel channel, final AtomicCounter status, final MediaDriver.Context context)
+    {
+        if (null != link && channel.isChannelSendTimestampEnabled())
+        {
+            throw new InvalidChannelException("a media driver with a secret cannot write timestamps into what it has sealed: " +
+                "remove " + CommonContext.CHANNEL_SEND_TIMESTAMP_OFFSET_PARAM_NAME + " from " + channel.originalUriString());
+        }
+
+        return new Sending(channel, status, context);
+    }
+
+    private ReceiveChannelEndpoint receiving(
+        final UdpChannel channel,
+        final DataPacketDispatcher dispatcher,
+        final AtomicCounter status,
+        final MediaDriver.Context context)
+    {
+        return new Receiving(channel, dispatcher, status, context);
+    }
+
+    /** Sends data, setups and heartbeats; hears status messages and NAKs. */
+    private final class Sending extends SendChannelEndpoint
+    {
+        private final Opener.Socket socket = null == link ? null : sendersOpener.newSocket();
+        private boolean isMtuReported;
+
+        Sending(final UdpChannel channel, final AtomicCounter status, final MediaDriver.Context context)
+        {
+            super(channel, status, context);
+        }
+
+        @Override
+        public void openDatagramChannel(final AtomicCounter statusIndicator)
+        {
+            super.openDatagramChannel(statusIndicator);
+            watch.onOpened(receiveDatagramChannel());
+        }
+
+        /** Also to each destination of a publication with several. */
+        @Override
+        public int send(final ByteBuffer frame)
+        {
+            return null == link ? super.send(frame) : sendSealed(frame, null);
+        }
+
+        @Override
+        public int send(final ByteBuffer frame, final InetSocketAddress address)
+        {
+            return null == link ? super.send(frame, address) : sendSealed(frame, address);
+        }
+
+        /** Answers the frame's length: for any other the driver sends it again. */
+        private int sendSealed(final ByteBuffer frame, final InetSocketAddress address)
+        {
+            final int length = frame.remaining();
+            if (length > Datagram.MTU_MAX)
+            {
+                reportMtu();
+
+                return 0;
+            }
+
+            final ByteBuffer datagram = sendersSealer.seal(frame);
+            final int datagramLength = datagram.remaining();
+
+            return datagramLength == (null == address ? super.send(datagram) : super.send(datagram, address)) ? length : 0;
+        }
+
+        private void reportMtu()
+        {
+            if (!isMtuReported)
+            {
+                isMtuReported = true;
+                errorHandler.onError(new AeronException("a stream to " + originalUriString() + " stands still, for its " +
+                    "datagrams are too long to be sealed: give it an mtu of " + Datagram.MTU_MAX + " at most"));
+            }
+        }
+
+        @Override
+        public boolean isValidFrame(final UnsafeBuffer buffer, final int length)
+        {
+            final int frameLength = null == link ? length : socket.open(buffer, length);
+
+            return Opener.REFUSED != frameLength && super.isValidFrame(buffer, frameLength);
+        }
+
+        @Override
+        public void close()
+        {
+            super.close();
+            watch.onClosed();
+        }
+    }
+
+    /** The reverse. */
+    private final class Receiving extends ReceiveChannelEndpoint
+    {
+        private final Opener.Socket socket = null == link ? null : receiversOpener.newSocket();
+        /** Of what was last found valid: the poller goes on with the datagram's. */
+        private int frameLength;
+
+        Receiving(
+            final UdpChannel channel,
+            final DataPacketDispatcher dispatcher,
+            final AtomicCounter status,
+            final MediaDriver.Context context)
+        {
+            super(channel, dispatcher, status, context);
+        }
+
+        @Override
+        public void openDatagramChannel(final AtomicCounter statusIndicator)
+        {
+            super.openDatagramChannel(statusIndicator);
+            watch.onOpened(receiveDatagramChannel());
+        }
+
+        /** Not in {@code receive}: the destinations of a subscription have sockets that no supplier makes, yet come here. */
+        @Override
+        public boolean isValidFrame(final UnsafeBuffer buffer, final int length)
+        {
+            frameLength = null == link ? length : socket.open(buffer, length);
+
+            return Opener.REFUSED != frameLength && super.isValidFrame(buffer, frameLength);
+        }
+
+        @Override
+        public int onDataPacket(
+            final DataHeaderFlyweight header,
+            final UnsafeBuffer buffer,
+            final int length,
+            final InetSocketAddress source,
+            final int transportIndex)
+        {
+            if (frameLength > DataHeaderFlyweight.HEADER_LENGTH) // Else it only says that the sender lives.
+            {
+                watch.onData(header.sessionId(), header.streamId(), frameLength);
+            }
+
+            return super.onDataPacket(header, buffer, frameLength, source, transportIndex);
+        }
+
+        @Override
+        protected void send(final ByteBuffer frame, final int length, final ImageConnection[] connections)
+        {
+            final ByteBuffer datagram = null == link ? frame : receiversSealer.seal(frame);
+            super.send(datagram, datagram.remaining(), connections);
+        }
+
+        @Override
+        protected void send(final ByteBuffer frame, final int length, final int transportIndex, final InetSocketAddress address)
+        {
+            final ByteBuffer datagram = null == link ? frame : receiversSealer.seal(frame);
+            super.send(datagram, datagram.remaining(), transportIndex, address);
+        }
+
+        @Override
+        public void close()
+        {
+            super.close();
+            watch.onClosed();
+        }
+    }
+}

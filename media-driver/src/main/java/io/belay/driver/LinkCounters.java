@@ -1,0 +1,108 @@
+package io.belay.driver;
+
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import java.util.EnumMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Stream;
+
+import io.aeron.CounterProvider;
+import io.aeron.driver.status.SystemCounterDescriptor;
+import io.belay.driver.seal.Refusal;
+import io.belay.driver.seal.Secret;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.agrona.concurrent.status.AtomicCounter;
+import org.agrona.concurrent.status.CountersReader;
+
+/**
+ * How a driver's links are, as its counters tell its clients. A driver without a secret file has none of them, nor has a stock
+ * one: it sends and takes plain, and what it cannot read counts as foreign. The key of a counter is its code, an int32.
+ */
+public final class LinkCounters
+{
+    /** Of each of them. */
+    public static final int TYPE_ID = 7420;
+
+    private final CountersReader counters;
+    private final Map<Kind, Integer> ids = new EnumMap<>(Kind.class);
+
+    /** What is shown. Codes never change. */
+    public enum Kind
+    {
+        /** Id of the secret that seals, or {@link Secret#PLAIN}. */
+        SEALING_ID(0, Secret.PLAIN),
+        /** How many secrets open. */
+        SECRETS(1, 0),
+        /** 1 when plain datagrams are taken. */
+        TAKES_PLAIN(2, 1),
+        /** 1 while the file is bad, and what it held before is used. */
+        FILE_REFUSED(3, 0),
+        REFUSED_PLAIN(4, 0),
+        REFUSED_FOREIGN(5, 0),
+        REFUSED_REPEATED(6, 0),
+        REFUSED_STALE(7, 0);
+
+        private final int code;
+        private final long withoutFile;
+
+        Kind(final int code, final long withoutFile)
+        {
+            this.code = code;
+            this.withoutFile = withoutFile;
+        }
+
+        static Kind of(final Refusal refusal)
+        {
+            return switch (refusal)
+            {
+                case PLAIN -> REFUSED_PLAIN;
+                case FOREIGN -> REFUSED_FOREIGN;
+                case REPEATED -> REFUSED_REPEATED;
+                case STALE -> REFUSED_STALE;
+            };
+        }
+
+        AtomicCounter allocate(final CounterProvider provider)
+        {
+            final UnsafeBuffer key = new UnsafeBuffer(new byte[Integer.BYTES]);
+            key.putInt(0, code, LITTLE_ENDIAN);
+            final byte[] label = ("belay-link-" + name().toLowerCase(Locale.ROOT).replace('_', '-')).getBytes(US_ASCII);
+
+            return provider.newCounter(TYPE_ID, key, 0, key.capacity(), new UnsafeBuffer(label), 0, label.length);
+        }
+    }
+
+    /**
+     * @param counters of a driver; they are there before its first client, and stay.
+     */
+    public LinkCounters(final CountersReader counters)
+    {
+        this.counters = counters;
+        ids.put(Kind.REFUSED_FOREIGN, SystemCounterDescriptor.INVALID_PACKETS.id());
+        counters.forEach((id, typeId, key, label) -> Stream.of(Kind.values())
+            .filter((kind) -> TYPE_ID == typeId && kind.code == key.getInt(0, LITTLE_ENDIAN))
+            .forEach((kind) -> ids.put(kind, id)));
+    }
+
+    /** Whether the driver was given a secret file, whatever that holds now. */
+    public boolean hasSecretFile()
+    {
+        return ids.containsKey(Kind.SEALING_ID);
+    }
+
+    /** The value now. */
+    public long get(final Kind kind)
+    {
+        final Integer id = ids.get(kind);
+
+        return null == id ? kind.withoutFile : counters.getCounterValue(id);
+    }
+
+    /** How many datagrams were refused so. */
+    public long refused(final Refusal refusal)
+    {
+        return get(Kind.of(refusal));
+    }
+}

@@ -1,0 +1,103 @@
+package io.belay.driver;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.ToLongFunction;
+
+import io.belay.driver.seal.Refusal;
+
+/**
+ * Says when a driver keeps refusing datagrams, and when that is over. A peer that is refused tries many times a second; a stray
+ * datagram is only counted.
+ */
+public final class RefusalWatch
+{
+    static final int SECONDS_TO_BEGIN = 2;
+    static final int SECONDS_TO_END = 10;
+
+    private final List<Cause> causes = new ArrayList<>();
+    private final ToLongFunction<Refusal> counts;
+    private final Listener listener;
+
+    /** Hears each once. */
+    public interface Listener
+    {
+        /** @param trouble what happens, and what to do. */
+        void onTrouble(String trouble);
+
+        /**
+         * @param trouble as it was told.
+         * @param text    which says that it is over.
+         */
+        void onEnd(String trouble, String text);
+    }
+
+    private final class Cause
+    {
+        private final Refusal refusal;
+        private final String trouble;
+        private final String end;
+        private long count;
+        private boolean isTold;
+        /** In a row, that speak against what was told last. */
+        private int seconds;
+
+        Cause(final Refusal refusal, final String what, final String why)
+        {
+            this.refusal = refusal;
+            trouble = "datagrams are refused that " + what + ": " + why;
+            end = "no more datagrams come that " + what;
+            count = counts.applyAsLong(refusal);
+        }
+
+        void look()
+        {
+            final long now = counts.applyAsLong(refusal);
+            seconds = (now > count) == isTold ? 0 : seconds + 1;
+            count = now;
+            if (seconds == (isTold ? SECONDS_TO_END : SECONDS_TO_BEGIN))
+            {
+                seconds = 0;
+                isTold = !isTold;
+                if (isTold)
+                {
+                    listener.onTrouble(trouble);
+                }
+                else
+                {
+                    listener.onEnd(trouble, end);
+                }
+            }
+        }
+    }
+
+    /**
+     * @param hasSecretFile whether the driver has one.
+     * @param counts        of its refusals.
+     * @param listener      on the thread that looks.
+     */
+    public RefusalWatch(final boolean hasSecretFile, final ToLongFunction<Refusal> counts, final Listener listener)
+    {
+        this.counts = counts;
+        this.listener = listener;
+        causes.add(hasSecretFile ?
+            new Cause(Refusal.FOREIGN, "are sealed with another secret", "their sender has another secret file or " +
+                LinkConfig.CLUSTER_KEY + ", or is no member; 'belay link check' shows the ids to compare") :
+            new Cause(Refusal.FOREIGN, "cannot be read", "their sender may seal, and this media driver has no " +
+                LinkConfig.FILE_KEY));
+        causes.add(new Cause(Refusal.PLAIN, "are not sealed", "their sender lacks " + LinkConfig.FILE_KEY + ", or is no member"));
+        causes.add(new Cause(Refusal.STALE, "are more than 5 minutes from this machine's time", "set the clocks of both " +
+            "machines, or somebody repeats old datagrams"));
+        causes.add(new Cause(Refusal.REPEATED, "have come before", "the network or somebody repeats them, or their sender was " +
+            "resumed from an image, and its media driver must be started again"));
+    }
+
+    /** Once a second. */
+    public void look()
+    {
+        for (int i = 0; i < causes.size(); i++)
+        {
+            causes.get(i).look();
+        }
+    }
+}

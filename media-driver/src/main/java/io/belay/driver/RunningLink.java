@@ -1,0 +1,44 @@
+package io.belay.driver;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+import io.belay.driver.seal.Secret;
+import io.belay.transport.CncFile;
+
+/** Holds a driver that runs against the links that a program asks for: else that would speak without its secret, and not know. */
+final class RunningLink
+{
+    private RunningLink()
+    {
+    }
+
+    static void require(final Path directory, final LinkConfig link)
+    {
+        if (null == link.secretFile() && LinkConfig.Mode.SEALED != link.mode())
+        {
+            return;
+        }
+
+        try (CncFile cnc = CncFile.open(directory))
+        {
+            if (null != cnc) // Else whoever connects says that there is no driver.
+            {
+                require(directory, link, (int)new LinkCounters(cnc.counters()).get(LinkCounters.Kind.SEALING_ID));
+            }
+        }
+    }
+
+    private static void require(final Path directory, final LinkConfig link, final int sealingId)
+    {
+        final Path file = link.secretFile();
+        // A program may use a driver whose secret it may not read.
+        final boolean isHidden = null == file || (!Files.notExists(file) && !Files.isReadable(file));
+        if (isHidden ? Secret.PLAIN == sealingId : !new SecretFile(link).read().takes(sealingId))
+        {
+            throw new DriverRefusedException("the media driver in " + directory + (Secret.PLAIN == sealingId ? " does not seal" :
+                " seals with secret " + Secret.nameOf(sealingId) + ", which is not in " + file) + ", and this program " +
+                "would speak through it: give both the same " + LinkConfig.FILE_KEY + ", or name another driver");
+        }
+    }
+}

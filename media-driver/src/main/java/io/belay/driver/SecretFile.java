@@ -1,0 +1,192 @@
+package io.belay.driver;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFileAttributes;
+import java.nio.file.attribute.PosixFilePermission;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+import io.belay.driver.seal.Keyring;
+import io.belay.driver.seal.Secret;
+
+/**
+ * The file with the secrets of a cluster, one a line: the first line seals, each line opens, and {@code plain} may be a line.
+ * Read as people save it, with comments behind a #. No message here shows what a line holds.
+ */
+public final class SecretFile
+{
+    /** So that a secret is recognised, and kept out of messages, where it was put by mistake. */
+    private static final String PREFIX = "belay-secret-";
+    private static final Pattern MADE_HERE = Pattern.compile(PREFIX + "[0-9a-f]{64}");
+    private static final Pattern COMMENT = Pattern.compile("(^|\\s)#.*");
+    private static final Pattern QUOTED = Pattern.compile("^([\"'])(.*)\\1$");
+    private static final String PLAIN = "plain";
+    private static final String REMEDY = "make a secret with 'belay link new'";
+    private static final int SECRET_BYTES_MIN = 32;
+    private static final int LINES_MAX = 16;
+    private static final int FILE_BYTES_MAX = 64 * 1024;
+
+    private final LinkConfig config;
+    private final Path file;
+
+    /**
+     * @param config that names a file.
+     */
+    public SecretFile(final LinkConfig config)
+    {
+        this.config = config;
+        file = config.secretFile();
+    }
+
+    /** A line for such a file, of 256 random bits. */
+    public static String newSecret()
+    {
+        final byte[] bytes = new byte[SECRET_BYTES_MIN];
+        new SecureRandom().nextBytes(bytes);
+
+        return PREFIX + HexFormat.of().formatHex(bytes);
+    }
+
+    static boolean holdsSecret(final String text)
+    {
+        return MADE_HERE.matcher(text).find();
+    }
+
+    /**
+     * @return what it holds now.
+     * @throws DriverRefusedException naming the file, what is wrong with it, and the remedy.
+     */
+    public Keyring read()
+    {
+        return parse(text());
+    }
+
+    String text()
+    {
+        try
+        {
+            final PosixFileAttributes attributes = Files.readAttributes(file, PosixFileAttributes.class);
+            if (!attributes.isRegularFile() || attributes.size() > FILE_BYTES_MAX)
+            {
+                throw refusal("is no ordinary file of some lines: name one that 'belay link new' has written", null);
+            }
+
+            if (attributes.permissions().contains(PosixFilePermission.OTHERS_READ) ||
+                attributes.permissions().contains(PosixFilePermission.OTHERS_WRITE))
+            {
+                throw refusal("is open to all users of this machine: run 'chmod o= " + file + "'", null);
+            }
+
+            return PropertyFile.decode(Files.readAllBytes(file));
+        }
+        catch (final NoSuchFileException ex)
+        {
+            throw refusal("is not there: copy it from another machine of the cluster, or make the first one with " +
+                "'belay link new > " + file + "'", ex);
+        }
+        catch (final AccessDeniedException ex)
+        {
+            throw refusal("cannot be read by user " + System.getProperty("user.name") + ": give it to that user, or to its " +
+                "group with mode 640", ex);
+        }
+        catch (final IOException ex)
+        {
+            throw refusal("cannot be read: " + ex, ex);
+        }
+    }
+
+    Keyring parse(final String text)
+    {
+        final Map<Integer, Integer> numberById = new LinkedHashMap<>();
+        final List<Secret> secrets = new ArrayList<>();
+        final List<String> lines = text.lines().map(SecretFile::content).toList();
+        for (int number = 1; number <= lines.size(); number++)
+        {
+            final String line = lines.get(number - 1);
+            if (!line.isEmpty())
+            {
+                final Secret secret = PLAIN.equalsIgnoreCase(line) ? null : secret(line, number);
+                final Integer earlier = numberById.put(null == secret ? Secret.PLAIN : secret.id(), number);
+                if (null != earlier)
+                {
+                    throw refusal("has line " + earlier + " again in line " + number + (null == secret ||
+                        line.equals(lines.get(earlier - 1)) ? ": remove one" : ", as far as their ids go: " + REMEDY), null);
+                }
+
+                Optional.ofNullable(secret).ifPresent(secrets::add);
+            }
+        }
+
+        return keyring(List.copyOf(numberById.keySet()), secrets);
+    }
+
+    private static String content(final String line)
+    {
+        return QUOTED.matcher(PlainText.stripped(COMMENT.matcher(PlainText.stripped(line)).replaceFirst(""))).replaceFirst("$2");
+    }
+
+    private Secret secret(final String line, final int number)
+    {
+        if (!line.chars().allMatch((c) -> c > ' ' && c <= '~'))
+        {
+            throw refusal("has blanks in line " + number + ", or what is no ASCII text: " + REMEDY, null);
+        }
+
+        if (line.length() < SECRET_BYTES_MIN)
+        {
+            throw refusal("has a secret of less than " + SECRET_BYTES_MIN + " bytes in line " + number + ": " + REMEDY, null);
+        }
+
+        if (line.contains(PREFIX) && !MADE_HERE.matcher(line).matches())
+        {
+            throw refusal("has more or less in line " + number + " than 'belay link new' has written: copy the line again", null);
+        }
+
+        return new Secret(line.getBytes(US_ASCII), config.cluster());
+    }
+
+    private Keyring keyring(final List<Integer> ids, final List<Secret> secrets)
+    {
+        if (ids.isEmpty())
+        {
+            throw refusal("is empty: write a secret with 'belay link new > " + file + "', or the line '" + PLAIN + "'", null);
+        }
+
+        if (ids.size() > LINES_MAX)
+        {
+            throw refusal("has more than " + LINES_MAX + " secrets: remove those that nobody seals with any more", null);
+        }
+
+        final boolean sealsFirst = Secret.PLAIN != ids.get(0);
+        if (!sealsFirst && LinkConfig.Mode.SEALED == config.mode())
+        {
+            throw refusal("begins with '" + PLAIN + "', which seals nothing, beside " + LinkConfig.MODE_KEY + "=sealed: put a " +
+                "secret first, or leave that setting out until all drivers have one", null);
+        }
+
+        return new Keyring(secrets, sealsFirst, ids.contains(Secret.PLAIN));
+    }
+
+    private DriverRefusedException refusal(final String why, final Throwable cause)
+    {
+        return new DriverRefusedException(this + " " + why, cause);
+    }
+
+    @Override
+    public String toString()
+    {
+        return "the secret file " + file;
+    }
+}

@@ -1,0 +1,91 @@
+package io.belay.driver;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+
+import io.belay.driver.seal.Keyring;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The file is looked at by hand here. */
+class LinkTest
+{
+    private final String secret = SecretFile.newSecret();
+    private final String next = SecretFile.newSecret();
+    private final List<String> said = new ArrayList<>();
+    @TempDir
+    private Path folder;
+    private Path file;
+    private Link link;
+    private Keyring first;
+
+    @BeforeEach
+    void open() throws IOException
+    {
+        file = folder.resolve("secret");
+        link = new Link(SecretFiles.write(file, secret));
+        link.reportTo(said::add, said::add);
+        first = link.keyring();
+    }
+
+    private void look(final int times)
+    {
+        IntStream.range(0, times).forEach((i) -> link.look());
+    }
+
+    @Test
+    void shouldGoOnAsBeforeAndSaySoOnceWhenTheFileBecomesBad() throws IOException
+    {
+        SecretFiles.write(file, "short");
+        look(5);
+        Files.delete(file);
+        look(5);
+
+        assertSame(first, link.keyring());
+        assertEquals(2, said.size(), said::toString);
+        assertTrue(said.get(0).contains("less than 32 bytes") && said.get(0).endsWith("as before: it " + first), said::toString);
+        assertTrue(said.get(1).contains("is not there"), said::toString);
+
+        SecretFiles.write(file, secret);
+        look(2);
+        assertTrue(said.get(2).endsWith("was read again: the media driver " + first), said::toString);
+    }
+
+    @Test
+    void shouldTakeNoFileThatIsHalfWritten() throws IOException
+    {
+        SecretFiles.write(file, next);
+        look(1);
+        SecretFiles.write(file, next, secret);
+        look(1);
+        assertSame(first, link.keyring());
+
+        look(5);
+        assertNotEquals(first.sealingId(), link.keyring().sealingId());
+        assertTrue(link.keyring().takes(first.sealingId()));
+        assertEquals(1, said.size(), said::toString);
+    }
+
+    /** As those who mount secrets into containers change them. */
+    @Test
+    void shouldFollowALinkThatIsSwapped() throws IOException
+    {
+        SecretFiles.write(folder.resolve("second"), secret, next);
+        final Path swapped = Files.createSymbolicLink(folder.resolve("link"), folder.resolve("second"));
+        Files.move(swapped, file, StandardCopyOption.ATOMIC_MOVE);
+        look(2);
+
+        assertEquals(2, link.keyring().secrets().size());
+    }
+}

@@ -1,0 +1,64 @@
+package io.belay.driver;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.ArrayList;
+import java.util.List;
+
+import io.belay.driver.seal.Refusal;
+import org.junit.jupiter.api.Test;
+
+class RefusalWatchTest implements RefusalWatch.Listener
+{
+    private final List<String> said = new ArrayList<>();
+    private long foreignCount = 700;
+    private final RefusalWatch watch = new RefusalWatch(true, (refusal) -> Refusal.FOREIGN == refusal ? foreignCount : 0, this);
+
+    @Override
+    public void onTrouble(final String trouble)
+    {
+        said.add(trouble);
+    }
+
+    @Override
+    public void onEnd(final String trouble, final String text)
+    {
+        assertEquals(said.get(0), trouble);
+        said.add(text);
+    }
+
+    private void pass(final int seconds, final int refusalsEach)
+    {
+        for (int i = 0; i < seconds; i++)
+        {
+            foreignCount += refusalsEach;
+            watch.look();
+        }
+    }
+
+    @Test
+    void shouldSayNothingOfStrayDatagrams()
+    {
+        for (int i = 0; i < 5; i++)
+        {
+            pass(1, 1_000);
+            pass(1, 0);
+        }
+
+        assertEquals(List.of(), said);
+    }
+
+    @Test
+    void shouldSayOnceThatTheyKeepComingAndOnceThatItIsOver()
+    {
+        pass(30, 10);
+        pass(RefusalWatch.SECONDS_TO_END - 1, 0);
+        pass(30, 10);
+        assertEquals(1, said.size(), said::toString);
+        assertTrue(said.get(0).contains("sealed with another secret"), said::toString);
+
+        pass(30, 0);
+        assertEquals(List.of("no more datagrams come that are sealed with another secret"), said.subList(1, said.size()));
+    }
+}

@@ -1,0 +1,140 @@
+package io.belay.driver;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.stream.IntStream;
+
+import io.belay.driver.seal.Keyring;
+import io.belay.driver.seal.Secret;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
+
+class SecretFileTest
+{
+    private final String secret = SecretFile.newSecret();
+    private final String other = SecretFile.newSecret();
+    @TempDir
+    private Path folder;
+    private Path file;
+
+    @BeforeEach
+    void name()
+    {
+        file = folder.resolve("secret");
+    }
+
+    private void assertRefused(final LinkConfig config, final String what, final String remedy)
+    {
+        final String words = assertThrows(DriverRefusedException.class, () -> new SecretFile(config).read()).getMessage();
+
+        assertTrue(words.contains(config.secretFile() + " " + what) && words.contains(remedy), words);
+        assertFalse(words.contains(secret.substring(13, 25)), words);
+    }
+
+    private Keyring read(final String... lines) throws IOException
+    {
+        return new SecretFile(SecretFiles.write(file, lines)).read();
+    }
+
+    @Test
+    void shouldRefuseWhatIsNoPrivateFile() throws IOException
+    {
+        assertRefused(LinkConfig.of(file), "is not there", "belay link new > " + file);
+        assertRefused(LinkConfig.of(folder), "is no ordinary file", "belay link new");
+        assertRefused(LinkConfig.of(Path.of("/dev/zero")), "is no ordinary file", "belay link new");
+        for (final String mode : List.of("rw----r--", "rw-----w-"))
+        {
+            final LinkConfig config = SecretFiles.write(file, secret);
+            Files.setPosixFilePermissions(file, PosixFilePermissions.fromString(mode));
+            assertRefused(config, "is open to all users", "chmod o= " + file);
+        }
+    }
+
+    @Test
+    void shouldRefuseWhatIsNoSecret() throws IOException
+    {
+        assertRefused(SecretFiles.write(file, new byte[0]), "is empty", "belay link new");
+        assertRefused(SecretFiles.write(file, "# soon", " "), "is empty", "belay link new");
+        assertRefused(SecretFiles.write(file, other, secret.substring(13, 44)), "has a secret of less than 32 bytes in line 2",
+            "belay link new");
+        assertRefused(SecretFiles.write(file, secret.substring(0, 70)), "has more or less in line 1", "copy the line again");
+        assertRefused(SecretFiles.write(file, secret + other), "has more or less in line 1", "copy the line again");
+        assertRefused(SecretFiles.write(file, secret + " " + other), "has blanks in line 1", "belay link new");
+        assertRefused(SecretFiles.write(file, "\u00e4".repeat(40).getBytes(ISO_8859_1)), "has blanks", "no ASCII text");
+        assertRefused(SecretFiles.write(file, IntStream.range(0, 17).mapToObj((i) -> "x".repeat(32) + i).toArray(String[]::new)),
+            "has more than 16", "remove");
+    }
+
+    @Test
+    void shouldRefuseALineTwice() throws IOException
+    {
+        assertRefused(SecretFiles.write(file, secret, other, "", secret), "has line 1 again in line 4", "remove one");
+        assertRefused(SecretFiles.write(file, secret, "plain", "PLAIN"), "has line 2 again in line 3", "remove one");
+    }
+
+    @Test
+    void shouldRefuseToSendPlainWhereLinksMustBeSealed() throws IOException
+    {
+        final LinkConfig sealed = new LinkConfig(LinkConfig.Mode.SEALED, file, "");
+        SecretFiles.write(file, "plain");
+        assertRefused(sealed, "begins with 'plain'", "put a secret first");
+        SecretFiles.write(file, "plain", secret);
+        assertRefused(sealed, "begins with 'plain'", "put a secret first");
+    }
+
+    @Test
+    void shouldShowNoSecretThatStandsInTheWrongPlace() throws IOException
+    {
+        SecretFiles.write(file, "# the new one", secret);
+        final DriverConfig config = DriverConfig.embedded();
+        for (final Executable mistake : List.<Executable>of(
+            () -> config.withFile(file.toString()),
+            () -> config.with(LinkConfig.FILE_KEY, secret, "-D").link(),
+            () -> config.with(LinkConfig.MODE_KEY, secret, "-D").link(),
+            () -> config.with("belay.link.secret", secret, "-D").link()))
+        {
+            final String words = assertThrows(DriverRefusedException.class, mistake).getMessage();
+            assertTrue(words.contains(LinkConfig.FILE_KEY) && !words.contains(secret.substring(13, 25)), words);
+        }
+    }
+
+    @Test
+    void shouldSealWithTheFirstLineAndOpenWithEach() throws IOException
+    {
+        final String id = Secret.nameOf(read(secret).sealingId());
+        final String otherId = Secret.nameOf(read(other).sealingId());
+
+        assertEquals("seals with " + id + "; takes " + id + ", " + otherId, read(secret, other).toString());
+        assertEquals("seals with " + id + "; takes " + id + ", plain", read(secret, "plain").toString());
+        assertEquals("sends plain; takes " + id + ", plain", read("plain", secret).toString());
+        assertEquals("sends plain; takes plain", read("plain").toString());
+    }
+
+    @Test
+    void shouldReadTheSameSecretHoweverItWasSaved() throws IOException
+    {
+        final String expected = read(secret).toString();
+        for (final byte[] saved : List.of(
+            secret.getBytes(UTF_8),
+            ("\uFEFF" + secret + "\r\n\r\n").getBytes(UTF_8),
+            ("\uFEFF" + secret + "\r\n").getBytes(StandardCharsets.UTF_16LE),
+            ("# since f\u00e9vrier\r \t\"" + secret + "\"  # prod\r").getBytes(ISO_8859_1),
+            (secret + "\u00a0\n").getBytes(UTF_8)))
+        {
+            assertEquals(expected, new SecretFile(SecretFiles.write(file, saved)).read().toString());
+        }
+    }
+}
