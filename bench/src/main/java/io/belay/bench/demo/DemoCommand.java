@@ -91,6 +91,10 @@ public final class DemoCommand implements SubCommand, Callable<Integer>
         "meanwhile, each of which must get every frame once and in order. Default: ${DEFAULT-VALUE}.")
     private int readers;
 
+    @Option(names = "--sealed", description = "Each node has a driver of its own, which seals its links. Afterwards a reader " +
+        "with a wrong secret must hear nothing, and one with the right secret all, while that is replaced.")
+    private boolean sealed;
+
     @Option(names = "--format", paramLabel = "text|json", defaultValue = "text",
         description = "json: nothing but the summary is written to standard output. Default: ${DEFAULT-VALUE}.")
     private Format format;
@@ -195,6 +199,11 @@ public final class DemoCommand implements SubCommand, Callable<Integer>
             throw wrong("--kill-owner and --kill-standby exclude each other");
         }
 
+        if (sealed && (killOwner || killStandby))
+        {
+            throw wrong("--sealed excludes --kill-owner and --kill-standby: the sample trading process stays with one driver");
+        }
+
         final Fault fault = killOwner ? Fault.KILL_OWNER : killStandby ? Fault.KILL_STANDBY : Fault.NONE;
         final boolean asap = (null != rate && Quantity.MAX == rate) || (null != speed && Quantity.MAX == speed);
         if (count < markets || count > COUNT_MAX)
@@ -214,7 +223,8 @@ public final class DemoCommand implements SubCommand, Callable<Integer>
             null == out ? defaultOut() : out,
             keep,
             fault,
-            readers);
+            readers,
+            sealed);
     }
 
     private static Path defaultOut()

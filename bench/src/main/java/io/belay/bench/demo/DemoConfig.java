@@ -19,6 +19,7 @@ import java.util.Locale;
  * @param keep    whether the journals are kept there.
  * @param fault   in the middle of the run.
  * @param readers that follow the markets meanwhile.
+ * @param sealed  whether each node has a driver of its own, which seals.
  */
 record DemoConfig(
     Path orders,
@@ -32,7 +33,8 @@ record DemoConfig(
     Path out,
     boolean keep,
     Fault fault,
-    int readers)
+    int readers,
+    boolean sealed)
 {
     private static final int WARMUP_DIVISOR = 5;
     private static final double RATE_TOLERANCE = 0.95;

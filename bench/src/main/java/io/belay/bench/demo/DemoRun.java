@@ -49,6 +49,7 @@ final class DemoRun implements AutoCloseable
     private final long startNs = System.nanoTime();
     private volatile long acked;
     private Accident accident;
+    private DemoLinks links;
     private volatile boolean isEvidence;
     private String summary = "";
 
@@ -64,9 +65,12 @@ final class DemoRun implements AutoCloseable
     Verdict run() throws RunException, IOException, InterruptedException
     {
         final NodeFile nodes = NodeFile.onFreePorts();
-        final ChildProcess driver = processes.startDriver(DriverProfile.ofMachine().profileName());
-        processes.awaitReady(driver);
-        screen.verdict("driver", true, "media driver   pid " + driver.pid() + "  dir=" + directories.aeron());
+        links = config.sealed() ? new DemoLinks(config, screen, directories, processes) : null;
+        final ChildProcess driver = startDriver("driver", directories.aeron());
+        if (null != links)
+        {
+            startDriver("driver-" + NodeFile.STANDBY, NodeFile.driverOf(NodeFile.STANDBY, directories));
+        }
 
         // Without a fault there is nothing to decide, and a group would hold up the start for seconds.
         final DemoGroup group = Fault.NONE == config.fault() ? null : DemoGroup.onFreePorts();
@@ -100,10 +104,11 @@ final class DemoRun implements AutoCloseable
     }
 
     /** Compares both journals with what was acknowledged, and with each other, when no node writes to them any more. */
-    private Verdict check(final History history, final DemoReaders readers) throws RunException, IOException
+    private Verdict check(final History history, final DemoReaders readers) throws RunException, IOException, InterruptedException
     {
         final TraderResult result = TraderResult.of(history, config.markets().size(), accident.killNs());
         final LatencyReport latencies = reportLatencies(result);
+        final boolean areLinksTight = null == links || links.prove(result.stateHash());
 
         stopNodes();
         isEvidence = true;
@@ -113,9 +118,9 @@ final class DemoRun implements AutoCloseable
         final Verdict verdict = new Verdict(
             result, read(owner, history, faultNs), read(standby, history, faultNs), config.count(),
             Fault.NONE == config.fault() || isSame(directories.journal(owner), directories.journal(standby)),
-            readers.isWhole(config.count(), result.stateHash()));
+            readers.isWhole(config.count(), result.stateHash()) && areLinksTight);
         verdict.show(screen);
-        readers.show(screen, verdict.areReadersWhole());
+        readers.show(screen, readers.isWhole(config.count(), result.stateHash()));
         final AccidentReport report = accident.report(result.pause());
         report.show(screen, verdict);
         summary = BenchJson.text(
@@ -189,17 +194,32 @@ final class DemoRun implements AutoCloseable
         return summary;
     }
 
+    private ChildProcess startDriver(final String name, final Path directory) throws RunException, InterruptedException
+    {
+        final ChildProcess driver = processes.startDriver(name, DriverProfile.ofMachine().profileName(), directory, linkLines());
+        processes.awaitReady(driver);
+        screen.verdict("driver", true,
+            "media driver   pid " + driver.pid() + "  dir=" + directory + (null == links ? "" : "  " + links.inWords()));
+
+        return driver;
+    }
+
+    private List<String> linkLines()
+    {
+        return null == links ? List.of() : links.nodeLines();
+    }
+
     private ChildProcess startNode(final NodeFile nodes, final DemoGroup group, final String name)
         throws RunException, IOException
     {
-        final List<String> more = new ArrayList<>();
+        final List<String> more = new ArrayList<>(linkLines());
         if (null != group)
         {
             more.addAll(group.configuration(name));
             more.addAll(Accident.configuration(config.fault()));
         }
 
-        return processes.startNode(name, nodes.write(name, directories, config.markets(), more));
+        return processes.startNode(name, nodes.write(name, directories, config.markets(), more, config.sealed()));
     }
 
     private void announce(final String role, final ChildProcess node, final String name, final String more)

@@ -51,7 +51,8 @@ final class Summary
                 "standby", hex.toHexDigits(verdict.standby().stateHash())),
             "restingOrders", trader.resting(),
             "readers", config.readers(),
-            "readersWhole", verdict.areReadersWhole());
+            "readersWhole", verdict.areReadersWhole(),
+            "sealed", config.sealed());
         if (Fault.NONE != accident.fault())
         {
             summary.put("accident", accident.json(verdict));

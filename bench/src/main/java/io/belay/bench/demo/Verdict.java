@@ -14,7 +14,7 @@ import io.belay.node.cli.ExitCodes;
  * @param standby what the standby's journal holds.
  * @param count   events of the run.
  * @param areJournalsEqual whether the journals were found equal to each other, or were not asked to be compared.
- * @param areReadersWhole  whether each reader has got each event once and in order.
+ * @param areReadersWhole  whether each reader has got each event once and in order, and none with a wrong secret any.
  */
 record Verdict(
     TraderResult trader,

@@ -1,6 +1,8 @@
 package io.belay.bench.process;
 
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -54,11 +56,22 @@ public final class NodeFile
         final String node, final RunDirectories directories, final List<String> markets, final List<String> more)
         throws IOException
     {
+        return write(node, directories, markets, more, more.contains(EMBEDDED));
+    }
+
+    /** The same, where it is said whether each node has a driver of its own. */
+    public Path write(
+        final String node,
+        final RunDirectories directories,
+        final List<String> markets,
+        final List<String> more,
+        final boolean hasOwnDriver) throws IOException
+    {
         final Path file = directories.out().resolve(node + ".properties");
         final List<String> lines = new ArrayList<>(List.of(
             "belay.node=" + node,
             "belay.dir=" + escaped(directories.node(node)),
-            "aeron.dir=" + escaped(directories.aeron()) + (more.contains(EMBEDDED) && !OWNER.equals(node) ? "-" + node : ""),
+            "aeron.dir=" + escaped(hasOwnDriver ? driverOf(node, directories) : directories.aeron()),
             "belay.node." + OWNER + ".id=1",
             "belay.node." + OWNER + ".endpoint=127.0.0.1:" + ownerPort,
             "belay.node." + STANDBY + ".id=2",
@@ -71,6 +84,18 @@ public final class NodeFile
         Files.write(file, lines);
 
         return file;
+    }
+
+    /** Where each node has a driver of its own. */
+    public static Path driverOf(final String node, final RunDirectories directories)
+    {
+        return Path.of(directories.aeron() + (OWNER.equals(node) ? "" : "-" + node));
+    }
+
+    /** Where the owner hears its standby. */
+    public InetSocketAddress ownerAddress()
+    {
+        return new InetSocketAddress(InetAddress.getLoopbackAddress(), ownerPort);
     }
 
     /** A backslash is an escape in a properties file. */

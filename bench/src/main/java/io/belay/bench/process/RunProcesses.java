@@ -11,6 +11,7 @@ import io.belay.bench.load.ChildSpec;
 import io.belay.bench.load.LoadException;
 import io.belay.bench.result.BenchJson;
 import io.belay.driver.DriverProfile;
+import io.belay.driver.LinkConfig;
 import io.belay.node.cli.ExitCodes;
 import org.agrona.IoUtil;
 
@@ -49,14 +50,21 @@ public final class RunProcesses implements AutoCloseable
      */
     public ChildProcess startDriver(final String profile) throws RunException
     {
-        final List<String> arguments =
-            new ArrayList<>(List.of("driver", "--profile", profile, "--dir", directories.aeron().toString()));
+        return startDriver("driver", profile, directories.aeron(), List.of());
+    }
+
+    /** The same in any directory, and with what the lines of a node's file say of links. */
+    public ChildProcess startDriver(final String name, final String profile, final Path directory, final List<String> nodeLines)
+        throws RunException
+    {
+        final List<String> arguments = new ArrayList<>(List.of("driver", "--profile", profile, "--dir", directory.toString()));
+        nodeLines.stream().filter((line) -> line.startsWith(LinkConfig.MODE_KEY)).forEach((line) -> arguments.add("-D" + line));
         if (!DriverProfile.of(profile).isLenient())
         {
             arguments.add("--force");
         }
 
-        return start("driver", deletion(), arguments, "READY driver", IGNORE);
+        return start(name, deletion(), arguments, "READY driver", IGNORE);
     }
 
     /** The driver outlives the others, so it deletes what they share when nobody else can. */

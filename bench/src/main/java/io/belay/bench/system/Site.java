@@ -1,6 +1,7 @@
 package io.belay.bench.system;
 
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -29,6 +30,7 @@ public final class Site implements AutoCloseable
     private final Thread cleaner = new Thread(this::clean, "bench-cleanup");
     private final Map<String, Path> files = new ConcurrentHashMap<>();
     private final Map<String, ChildProcess> nodes = new HashMap<>();
+    private final NodeFile nodeFile = NodeFile.onFreePorts();
     private ChildProcess driver;
     private volatile boolean isKept;
 
@@ -55,15 +57,14 @@ public final class Site implements AutoCloseable
     public void prepare(final String profile, final List<String> markets, final List<String> lines, final String... names)
         throws RunException, IOException, InterruptedException
     {
-        final NodeFile file = NodeFile.onFreePorts();
         for (final String name : names)
         {
-            files.put(name, file.write(name, directories, markets, lines));
+            files.put(name, nodeFile.write(name, directories, markets, lines));
         }
 
         if (!lines.contains(NodeFile.EMBEDDED))
         {
-            driver = processes.startDriver(profile);
+            driver = processes.startDriver("driver", profile, directories.aeron(), lines);
             processes.awaitReady(driver);
         }
     }
@@ -86,6 +87,12 @@ public final class Site implements AutoCloseable
     public RunDirectories directories()
     {
         return directories;
+    }
+
+    /** Where the first owner hears its standby. */
+    public InetSocketAddress ownerAddress()
+    {
+        return nodeFile.ownerAddress();
     }
 
     /** Whatever is started by these ends with the site. */

@@ -41,6 +41,7 @@ class DemoTest
         assertEquals(2, demo("--markets", "65"));
         assertEquals(2, demo("--readers", "65"));
         assertEquals(2, demo("--kill-owner", "--kill-standby"));
+        assertEquals(2, demo("--kill-owner", "--sealed"));
         assertEquals(2, demo("--orders", directory.resolve("none.csv").toString()));
         assertTrue(err.toString().contains("no such file"), err.toString());
     }
@@ -85,6 +86,18 @@ class DemoTest
 
         assertTrue(Files.size(outDirectory.resolve("latency-total.hgrm")) > 0);
         assertFalse(Files.exists(outDirectory.resolve("alpha")), "journals are deleted unless they are asked for");
+        assertNoTraceIn(Path.of("/dev/shm"));
+    }
+
+    @Test
+    void shouldServeOnlyTheReaderWithTheSecretWhenLinksAreSealed() throws IOException
+    {
+        final int exitCode = demo("--sealed", "--count", "2000", "--rate", "2000", "--out", directory.resolve("out").toString());
+
+        assertEquals(0, exitCode, () -> out + System.lineSeparator() + err);
+        assertTrue(out.toString().contains("wrong secret heard nothing"), out::toString);
+        assertTrue(out.toString().contains("after 1,500 frames each driver seals with"), out::toString);
+        assertTrue(out.toString().contains("read 2,000 frames meanwhile, and has the same books"), out::toString);
         assertNoTraceIn(Path.of("/dev/shm"));
     }
 

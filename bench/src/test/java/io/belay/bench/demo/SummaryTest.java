@@ -82,7 +82,7 @@ class SummaryTest
         new LatencyLog(log).close();
 
         final String json = BenchJson.text(Summary.of(
-            new DemoConfig(null, 0, 42, 10, 20_000, 1, false, List.of("DEMO-01"), directory, false, Fault.NONE, 0),
+            new DemoConfig(null, 0, 42, 10, 20_000, 1, false, List.of("DEMO-01"), directory, false, Fault.NONE, 0, false),
             verdict(EXACT),
             AccidentReport.NONE,
             LatencyReport.read(log),

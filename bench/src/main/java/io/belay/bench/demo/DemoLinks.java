@@ -1,0 +1,182 @@
+package io.belay.bench.demo;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.TimeUnit;
+
+import io.belay.bench.book.Books;
+import io.belay.bench.flow.OrderEvent;
+import io.belay.bench.process.ChildProcess;
+import io.belay.bench.process.NodeFile;
+import io.belay.bench.process.RunDirectories;
+import io.belay.bench.process.RunException;
+import io.belay.bench.process.RunProcesses;
+import io.belay.bench.process.RunSecrets;
+import io.belay.bench.process.Until;
+import io.belay.driver.BelayDriver;
+import io.belay.driver.DriverConfig;
+import io.belay.driver.SecretFile;
+import io.belay.driver.seal.Keyring;
+import io.belay.driver.seal.Secret;
+import io.belay.fanout.BelayReader;
+import io.belay.fanout.ReaderException;
+import io.belay.node.NodeCounters.NodeField;
+import io.belay.node.NodeStatus;
+import io.belay.transport.UdpPorts;
+
+/**
+ * The sealed links of a demo. When all is traded, two readers come as from other machines: one with a wrong secret, and one with
+ * the right one, which is replaced while that reads.
+ */
+final class DemoLinks
+{
+    private static final int BATCH = 256;
+    private static final long LOOK_INTERVAL_MS = 50;
+    private static final long WAIT_NS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(60);
+
+    private final DemoConfig config;
+    private final Screen screen;
+    private final RunDirectories directories;
+    private final RunProcesses processes;
+    private final String secret = SecretFile.newSecret();
+    private final RunSecrets secrets;
+    private final Books books;
+    private final OrderEvent event = new OrderEvent();
+    private long readCount;
+
+    DemoLinks(final DemoConfig config, final Screen screen, final RunDirectories directories, final RunProcesses processes)
+        throws IOException
+    {
+        this.config = config;
+        this.screen = screen;
+        this.directories = directories;
+        this.processes = processes;
+        secrets = new RunSecrets(directories, "secret", secret);
+        books = new Books(config.markets());
+    }
+
+    List<String> nodeLines()
+    {
+        return secrets.nodeLines();
+    }
+
+    String inWords()
+    {
+        return "seals with " + Secret.nameOf(secrets.keyring().sealingId());
+    }
+
+    /**
+     * @param stateHash of the trader's books.
+     * @return whether only the right reader has read, and all.
+     */
+    boolean prove(final long stateHash) throws RunException, IOException, InterruptedException
+    {
+        final String server = "127.0.0.1:" + UdpPorts.free();
+        try (ChildProcess serve = processes.start("serve",
+            List.of("serve", "--listen", server, "--aeron-dir", directories.aeron().toString(), "--node", NodeFile.OWNER),
+            "READY serve", RunProcesses.IGNORE))
+        {
+            processes.awaitReady(serve);
+            final boolean isKeptOut = isStrangerKeptOut(server);
+
+            return isMemberServed(server, stateHash) && isKeptOut;
+        }
+    }
+
+    private boolean isStrangerKeptOut(final String server) throws IOException
+    {
+        final long startNs = System.nanoTime();
+        boolean isHeard = false;
+        try (BelayDriver driver = readersDriver(new RunSecrets(directories, "wrong", SecretFile.newSecret()));
+            BelayReader reader = connect(driver, server))
+        {
+            isHeard = reader.isOpen();
+        }
+        catch (final ReaderException ex)
+        {
+            if (ReaderException.Code.NO_NODE != ex.code())
+            {
+                throw ex;
+            }
+        }
+
+        final long refused = status(NodeFile.OWNER).value(NodeField.LINK_FOREIGN);
+        screen.verdict("stranger", !isHeard && refused > 0, String.format(Locale.ROOT,
+            "a reader with a wrong secret heard %s in %.0f s; %,d of its datagrams were refused",
+            isHeard ? "THE SERVER" : "nothing", Math.floor((System.nanoTime() - startNs) / 1e9), refused));
+
+        return !isHeard && refused > 0;
+    }
+
+    private boolean isMemberServed(final String server, final long stateHash) throws IOException, InterruptedException
+    {
+        final String next = SecretFile.newSecret();
+        final String[][] steps = {{secret, next}, {next, secret}, {next}};
+        boolean isReplaced = true;
+        try (BelayDriver driver = readersDriver(secrets);
+            BelayReader reader = connect(driver, server))
+        {
+            for (int step = 1; step <= steps.length; step++)
+            {
+                readTo(reader, (long)config.count() * step / (steps.length + 1));
+                final Keyring keyring = secrets.write(steps[step - 1]);
+                final boolean isUsed = Until.holds(LOOK_INTERVAL_MS, PATIENCE_NS, () -> uses(NodeFile.OWNER, keyring) &&
+                    uses(NodeFile.STANDBY, keyring) && keyring.toString().equals(driver.link().keyring().toString()));
+                screen.verdict(
+                    "secret", isUsed, String.format(Locale.ROOT, "after %,d frames each driver %s", readCount, keyring));
+                isReplaced &= isUsed;
+            }
+
+            readTo(reader, config.count());
+        }
+
+        final boolean isWhole = config.count() == readCount && stateHash == books.stateHash();
+        screen.verdict("member", isWhole, String.format(Locale.ROOT,
+            "a reader with the right secret read %,d frames meanwhile, and has %s", readCount,
+            isWhole ? "the same books" : "OTHER BOOKS"));
+
+        return isWhole && isReplaced;
+    }
+
+    private BelayDriver readersDriver(final RunSecrets itsSecrets)
+    {
+        final BelayDriver driver = BelayDriver.launch(DriverConfig.embedded()
+            .withDirectory(NodeFile.driverOf("reader", directories).toString()).withLink(itsSecrets.config()));
+        driver.link().reportTo((change) -> {}, (refusals) -> {});
+
+        return driver;
+    }
+
+    private static BelayReader connect(final BelayDriver driver, final String server)
+    {
+        return BelayReader.connect(new BelayReader.Context().aeronDirectoryName(driver.aeronDirectoryName()).from(server));
+    }
+
+    private void readTo(final BelayReader reader, final long count)
+    {
+        long lastNs = System.nanoTime();
+        while (readCount < count && System.nanoTime() - lastNs < PATIENCE_NS)
+        {
+            final int frames = reader.await(
+                (frame) -> books.apply(frame.marketId(), event.wrap(frame.buffer(), frame.offset())),
+                (int)Math.min(BATCH, count - readCount), WAIT_NS);
+            readCount += frames;
+            lastNs = frames > 0 ? System.nanoTime() : lastNs;
+        }
+    }
+
+    private boolean uses(final String node, final Keyring keyring)
+    {
+        final NodeStatus status = status(node);
+
+        return keyring.sealingId() == status.value(NodeField.LINK_SEALING_ID) &&
+            keyring.secrets().size() == status.value(NodeField.LINK_SECRETS);
+    }
+
+    private NodeStatus status(final String node)
+    {
+        return NodeStatus.read(directories.node(node));
+    }
+}
