@@ -7,6 +7,7 @@ import io.belay.bench.change.RecoveryCommand;
 import io.belay.bench.compare.CompareCommand;
 import io.belay.bench.compare.FanoutCommand;
 import io.belay.bench.compare.FloorCommand;
+import io.belay.bench.compare.LinksCommand;
 import io.belay.bench.report.CheckCommand;
 import io.belay.bench.report.ReportCommand;
 import io.belay.node.cli.SubCommand;
@@ -32,6 +33,7 @@ import picocli.CommandLine.Spec;
         ChangesCommand.class,
         RecoveryCommand.class,
         FanoutCommand.class,
+        LinksCommand.class,
         PartsCommand.class,
         ReportCommand.class,
         CheckCommand.class

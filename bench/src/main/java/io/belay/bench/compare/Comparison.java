@@ -16,6 +16,7 @@ import io.belay.bench.process.RunException;
 import io.belay.bench.result.BenchFile;
 import io.belay.bench.result.Goal;
 import io.belay.bench.run.BenchOutput;
+import io.belay.bench.run.Duration;
 import io.belay.bench.run.Findings;
 import io.belay.bench.system.Site;
 import io.belay.node.cli.ExitCodes;
@@ -47,6 +48,15 @@ final class Comparison
     Comparison(final Findings found)
     {
         this.found = found;
+    }
+
+    /** Of the options with these names. */
+    static void requireFigures(final int rounds, final Duration warmup, final Duration duration)
+    {
+        if (rounds < 1 || 0 == warmup.ns() || 0 == duration.ns())
+        {
+            throw new LoadException("--rounds, --warmup and --duration must be above 0: without one there is no figure");
+        }
     }
 
     /** Starts the contenders and warms them up, measures these rounds, and ends them. */

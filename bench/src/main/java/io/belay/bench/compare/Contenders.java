@@ -95,7 +95,7 @@ record Contenders(BelaySettings settings, List<Integer> sizes, List<Integer> inF
         return belay(Goals.VARIANT, settings.with(nodeLines), belayPlans());
     }
 
-    private static Contender belay(final String name, final BelaySettings how, final List<LoadPlan> plans)
+    static Contender belay(final String name, final BelaySettings how, final List<LoadPlan> plans)
     {
         return new Contender(name, plans, (site, round) -> new BelaySystem(site, how).load(name, round, plans, null));
     }

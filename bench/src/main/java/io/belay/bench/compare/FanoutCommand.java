@@ -6,7 +6,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Callable;
 
-import io.belay.bench.load.LoadException;
 import io.belay.bench.load.LoadPlan;
 import io.belay.bench.process.RunDirectories;
 import io.belay.bench.process.RunException;
@@ -62,11 +61,7 @@ public final class FanoutCommand implements Callable<Integer>
 
     private int measure(final Findings found) throws RunException, IOException, InterruptedException
     {
-        if (rounds < 1 || 0 == warmup.ns() || 0 == duration.ns())
-        {
-            throw new LoadException("--rounds, --warmup and --duration must be above 0: without one there is no figure");
-        }
-
+        Comparison.requireFigures(rounds, warmup, duration);
         RunDirectories.requireEmpty(found.directory());
         final Comparison comparison = new Comparison(found);
         for (int round = 1; round <= rounds; round++)

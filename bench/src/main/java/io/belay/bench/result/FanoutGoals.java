@@ -1,9 +1,7 @@
 package io.belay.bench.result;
 
 import java.util.List;
-import java.util.TreeMap;
 import java.util.function.ToDoubleFunction;
-import java.util.stream.Collectors;
 
 import io.belay.bench.result.BenchFile.Figure;
 import io.belay.bench.result.Goals.Bounds;
@@ -64,37 +62,27 @@ public final class FanoutGoals
     {
         return List.of(
             Goals.goal("p50 of acks at 5,000/s, with 16 readers and a stopped one", "x", new Bounds(1.15, 1.05, true),
-                against(CROWD, CALM, false, Measurement::p50Ns), MISSING),
+                PerRound.against(measurements, CROWD, CALM, false, Measurement::p50Ns), MISSING),
             Goals.goal("p99 of acks at 5,000/s, with 16 readers and a stopped one", "x", new Bounds(1.3, 1.1, true),
-                against(CROWD, CALM, false, Measurement::p99Ns), MISSING),
+                PerRound.against(measurements, CROWD, CALM, false, Measurement::p99Ns), MISSING),
             Goals.goal("frames/s, 256 in flight, with 4 readers", "x", new Bounds(0.9, 0.97, false),
-                against(FEW, CALM, true, Measurement::rate), MISSING),
+                PerRound.against(measurements, FEW, CALM, true, Measurement::rate), MISSING),
             Goals.goal("p50 from commit to reader, one in flight, against one way over Aeron IPC", "x", new Bounds(1.5, 1, true),
-                perRound(TRIP, true, Measurement::p50Ns).dividedBy(perRound(ECHO, true, (each) -> each.p50Ns() / 2.0)),
+                closed(TRIP, Measurement::p50Ns).dividedBy(closed(ECHO, (each) -> each.p50Ns() / 2.0)),
                 MISSING),
             Goals.goal("a reader's catch-up from files, frames/s, against a replay", "x", new Bounds(0.7, 0.9, false),
                 figure(CATCH_UP).dividedBy(figure(REPLAY)), MISSING),
             Goals.goal("p50 from commit to reader, one in flight, against Aeron Archive", "x", new Bounds(1, 0.7, true),
-                perRound(TRIP, true, Measurement::p50Ns).dividedBy(figure(ARCHIVE_TRIP)), MISSING),
+                closed(TRIP, Measurement::p50Ns).dividedBy(figure(ARCHIVE_TRIP)), MISSING),
             Goals.goal("a late reader's frames/s, against Aeron Archive", "x", new Bounds(1, 2, false),
                 figure(LATE).dividedBy(figure(ARCHIVE_LATE)), MISSING),
             Goals.goal("bytes allocated per frame, the worst of reader, owner, journals", "B", new Bounds(0, 0, true),
                 PerRound.largest(figures, (name) -> name.startsWith(Goals.ALLOCATED_PREFIX)), MISSING));
     }
 
-    private PerRound against(
-        final String system, final String base, final boolean isClosed, final ToDoubleFunction<Measurement> value)
+    private PerRound closed(final String system, final ToDoubleFunction<Measurement> value)
     {
-        return perRound(system, isClosed, value).dividedBy(perRound(base, isClosed, value));
-    }
-
-    /** An open loop that was late counts, too: its times begin when appends were due, so that they tell of it. */
-    private PerRound perRound(final String system, final boolean isClosed, final ToDoubleFunction<Measurement> value)
-    {
-        return new PerRound(measurements.stream()
-            .filter((each) -> system.equals(each.system()) && isClosed == each.load().isClosed())
-            .filter((each) -> each.count() > 0 && 0 == each.failed())
-            .collect(Collectors.toMap(Measurement::round, value::applyAsDouble, Math::max, TreeMap::new)));
+        return PerRound.ofLoop(measurements, system, true, value);
     }
 
     private PerRound figure(final String name)

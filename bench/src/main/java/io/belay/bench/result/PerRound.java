@@ -31,6 +31,27 @@ public record PerRound(Map<Integer, Double> values)
             .collect(Collectors.groupingBy(Measurement::round, TreeMap::new, Collectors.averagingDouble(value))));
     }
 
+    /** Of one system. An open loop that was late counts, too: its times begin when appends were due, so that they tell of it. */
+    static PerRound ofLoop(
+        final List<Measurement> all, final String system, final boolean isClosed, final ToDoubleFunction<Measurement> value)
+    {
+        return new PerRound(all.stream()
+            .filter((each) -> system.equals(each.system()) && isClosed == each.load().isClosed())
+            .filter((each) -> each.count() > 0 && 0 == each.failed())
+            .collect(Collectors.toMap(Measurement::round, value::applyAsDouble, Math::max, TreeMap::new)));
+    }
+
+    /** The same, divided by that of another system. */
+    static PerRound against(
+        final List<Measurement> all,
+        final String system,
+        final String base,
+        final boolean isClosed,
+        final ToDoubleFunction<Measurement> value)
+    {
+        return ofLoop(all, system, isClosed, value).dividedBy(ofLoop(all, base, isClosed, value));
+    }
+
     /** The largest of each round, of the figures whose name is meant. */
     static PerRound largest(final List<Figure> figures, final Predicate<String> isMeant)
     {

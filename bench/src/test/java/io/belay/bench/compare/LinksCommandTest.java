@@ -1,0 +1,47 @@
+package io.belay.bench.compare;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+
+import io.belay.bench.load.WholeBenchmark;
+import io.belay.bench.result.BenchFile;
+import io.belay.bench.result.BenchJson;
+import io.belay.bench.result.Goals;
+import io.belay.bench.result.LinkGoals;
+import io.belay.node.cli.Belay;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Three real pairs of nodes, as real processes. */
+@Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class LinksCommandTest
+{
+    @TempDir
+    private Path directory;
+
+    /** Which goals are met says nothing after so short a time, and beside other tests. */
+    @Test
+    @WholeBenchmark
+    void shouldMeasureEveryGoalWithLinksThatAreSealed() throws Exception
+    {
+        final StringWriter said = new StringWriter();
+        final Path json = directory.resolve("links.json");
+
+        final int code = Belay.commandLine().setOut(new PrintWriter(said)).setErr(new PrintWriter(said)).execute(
+            "bench", "links", "--rounds", "1", "--warmup", "300ms", "--duration", "600ms",
+            "--dir", directory.resolve("run").toString(), "--json", json.toString());
+
+        assertTrue(code <= 1, said::toString);
+        final BenchFile found = BenchJson.readBench(json);
+        assertEquals(4, found.goals().stream().filter((goal) -> goal.value() > 0).count(), said::toString);
+        assertEquals("sealed", found.settings().get(LinkGoals.SEALED).get("belay.link"));
+        assertNull(found.settings().get(Goals.BELAY).get("belay.link"));
+    }
+}
