@@ -145,6 +145,11 @@
       </dependency>
       <dependency>
         <groupId>io.belay</groupId>
+        <artifactId>belay-files</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.belay</groupId>
         <artifactId>belay-replication</artifactId>
         <version>${project.version}</version>
       </dependency>

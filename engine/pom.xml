@@ -20,6 +20,7 @@
     <module>client</module>
     <module>replication</module>
     <module>fanout</module>
+    <module>files</module>
     <module>coordination</module>
     <module>cluster</module>
     <module>node</module>

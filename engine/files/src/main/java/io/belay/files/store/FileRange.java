@@ -1,0 +1,56 @@
+package io.belay.files.store;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+
+/** Reads a part of a file, whose channel others may read meanwhile. */
+public final class FileRange extends InputStream
+{
+    private final FileChannel channel;
+    private final boolean isOwner;
+    private long position;
+    private long left;
+
+    /**
+     * @param channel of the file.
+     * @param offset  of the first byte.
+     * @param length  at the most.
+     * @param isOwner whether closing this closes the channel.
+     */
+    public FileRange(final FileChannel channel, final long offset, final long length, final boolean isOwner)
+    {
+        this.channel = channel;
+        this.isOwner = isOwner;
+        position = offset;
+        left = length;
+    }
+
+    @Override
+    public int read() throws IOException
+    {
+        final byte[] one = new byte[1];
+
+        return read(one, 0, 1) < 0 ? -1 : one[0] & 0xFF;
+    }
+
+    @Override
+    public int read(final byte[] bytes, final int offset, final int length) throws IOException
+    {
+        final int count = 0 == left ? -1 : channel.read(ByteBuffer.wrap(bytes, offset, (int)Math.min(length, left)), position);
+        position += Math.max(0, count);
+        left -= Math.max(0, count);
+
+        return 0 == length ? 0 : count;
+    }
+
+    @Override
+    public void close() throws IOException
+    {
+        if (isOwner)
+        {
+            channel.close();
+        }
+    }
+}

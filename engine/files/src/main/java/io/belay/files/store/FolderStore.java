@@ -1,0 +1,210 @@
+package io.belay.files.store;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryStream;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Objects as files below a folder, which processes of several machines may share. The folder is never made here: where a disk was
+ * not mounted, all would go to the one below it.
+ */
+public final class FolderStore implements SegmentStore
+{
+    private static final String TEMPORARY_PREFIX = ".writing-";
+    private static final long ABANDONED_MS = TimeUnit.DAYS.toMillis(1);
+
+    private final Path folder;
+    private boolean isClosed;
+
+    /**
+     * @param folder that is there.
+     */
+    public FolderStore(final Path folder)
+    {
+        this.folder = folder;
+    }
+
+    @Override
+    public String type()
+    {
+        return "folder";
+    }
+
+    @Override
+    public void init() throws IOException
+    {
+        if (isClosed || !Files.isDirectory(folder))
+        {
+            throw new IOException(folder + (isClosed ? " is closed" : " is no folder: make it, or mount its disk"));
+        }
+    }
+
+    @Override
+    public List<StoredObject> list(final String prefix, final String after) throws IOException
+    {
+        init();
+        final List<StoredObject> found = new ArrayList<>();
+        collect(prefix.isEmpty() ? folder : file(prefix.substring(0, prefix.length() - 1)), prefix, after, found);
+        found.sort(Comparator.comparing(StoredObject::name));
+
+        return found;
+    }
+
+    private static void collect(final Path place, final String prefix, final String after, final List<StoredObject> found)
+        throws IOException
+    {
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(place))
+        {
+            for (final Path file : files)
+            {
+                final String name = prefix + file.getFileName();
+                final boolean isPassed = name.compareTo(after) <= 0 && !after.startsWith(name + '/');
+                final BasicFileAttributes attributes = isPassed || !SegmentStore.isName(name) ? null : attributesOf(file);
+                if (null != attributes && attributes.isDirectory() && Files.isReadable(file))
+                {
+                    collect(file, name + '/', after, found);
+                }
+                else if (null != attributes && attributes.isRegularFile())
+                {
+                    found.add(new StoredObject(name, attributes.size()));
+                }
+            }
+        }
+        catch (final NoSuchFileException ignore)
+        {
+            // Nothing was ever written there.
+        }
+    }
+
+    /** Null when it was deleted meanwhile. */
+    private static BasicFileAttributes attributesOf(final Path file) throws IOException
+    {
+        try
+        {
+            return Files.readAttributes(file, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
+        }
+        catch (final NoSuchFileException ex)
+        {
+            return null;
+        }
+    }
+
+    @Override
+    public InputStream open(final String name, final long offset, final long length) throws IOException
+    {
+        return new FileRange(channel(name), offset, length, true);
+    }
+
+    /** To read an object at any place; the caller closes it. */
+    public FileChannel channel(final String name) throws IOException
+    {
+        init();
+
+        return FileChannel.open(file(name), StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS);
+    }
+
+    @Override
+    public boolean write(final String name, final Content content) throws IOException
+    {
+        init();
+        final Path file = file(name);
+        final Path temporary = folder.resolve(TEMPORARY_PREFIX + UUID.randomUUID());
+        Folders.make(file.getParent());
+        try
+        {
+            try (FileChannel channel = FileChannel.open(temporary, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+                InputStream bytes = content.open(0))
+            {
+                bytes.transferTo(Channels.newOutputStream(channel));
+                channel.force(true);
+            }
+
+            final boolean isWritten = publish(temporary, file);
+            Folders.force(file.getParent());
+
+            return isWritten;
+        }
+        finally
+        {
+            Files.deleteIfExists(temporary);
+        }
+    }
+
+    /** A link fails where the name is taken. Without links a rename must do: two who race write the same entries. */
+    private static boolean publish(final Path temporary, final Path file) throws IOException
+    {
+        try
+        {
+            try
+            {
+                Files.createLink(file, temporary);
+            }
+            catch (final UnsupportedOperationException | FileSystemException ex)
+            {
+                Files.move(temporary, file);
+            }
+
+            return true;
+        }
+        catch (final FileAlreadyExistsException ex)
+        {
+            return false;
+        }
+    }
+
+    /** Deletes what a writer that was killed has left more than a day ago. */
+    public void sweep() throws IOException
+    {
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(folder, TEMPORARY_PREFIX + "*"))
+        {
+            for (final Path file : files)
+            {
+                Folders.deleteIfOlder(file, ABANDONED_MS);
+            }
+        }
+    }
+
+    @Override
+    public void delete(final String name) throws IOException
+    {
+        init();
+        Files.deleteIfExists(file(name));
+    }
+
+    private Path file(final String name) throws IOException
+    {
+        if (!SegmentStore.isName(name))
+        {
+            throw new NoSuchFileException(name, null, "is no name of an object");
+        }
+
+        return Folders.below(folder, name);
+    }
+
+    @Override
+    public void close()
+    {
+        isClosed = true;
+    }
+
+    @Override
+    public String toString()
+    {
+        return folder.toString();
+    }
+}
