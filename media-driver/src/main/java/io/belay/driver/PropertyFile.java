@@ -24,6 +24,8 @@ import java.util.regex.Pattern;
  */
 public final class PropertyFile
 {
+    /** No key is like that, but a secret that was made by hand. */
+    private static final Pattern LONG_WORD = Pattern.compile("[^\\s=:.\\\\]{32,}=*");
     private static final char BYTE_ORDER_MARK = '\uFEFF';
     /** What stands in place of bytes that are none of the encoding's. */
     private static final char REPLACEMENT = '\uFFFD';
@@ -121,6 +123,12 @@ public final class PropertyFile
             final String line = nextLine();
             if (!line.isEmpty() && '#' != line.charAt(0) && '!' != line.charAt(0))
             {
+                if (LONG_WORD.matcher(line).matches())
+                {
+                    throw new IllegalArgumentException("line " + number + " is no setting. If this is a secret file, name it " +
+                        "in " + LinkConfig.FILE_KEY);
+                }
+
                 add(withContinuation(line), number);
             }
         }

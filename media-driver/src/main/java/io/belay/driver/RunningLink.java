@@ -34,7 +34,8 @@ final class RunningLink
         final Path file = link.secretFile();
         // A program may use a driver whose secret it may not read.
         final boolean isHidden = null == file || (!Files.notExists(file) && !Files.isReadable(file));
-        if (isHidden ? Secret.PLAIN == sealingId : !new SecretFile(link).read().takes(sealingId))
+        final boolean isPlainRefused = Secret.PLAIN == sealingId && (isHidden || LinkConfig.Mode.SEALED == link.mode());
+        if (isPlainRefused || (!isHidden && !new SecretFile(link).read().takes(sealingId)))
         {
             throw new DriverRefusedException("the media driver in " + directory + (Secret.PLAIN == sealingId ? " does not seal" :
                 " seals with secret " + Secret.nameOf(sealingId) + ", which is not in " + file) + ", and this program " +

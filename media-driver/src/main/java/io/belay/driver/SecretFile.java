@@ -59,7 +59,8 @@ public final class SecretFile
         return PREFIX + HexFormat.of().formatHex(bytes);
     }
 
-    static boolean holdsSecret(final String text)
+    /** Whether a text has one that {@link #newSecret} has made. */
+    public static boolean holdsSecret(final String text)
     {
         return MADE_HERE.matcher(text).find();
     }
@@ -93,7 +94,7 @@ public final class SecretFile
         }
         catch (final NoSuchFileException ex)
         {
-            throw refusal("is not there: copy it from another machine of the cluster, or make the first one with " +
+            throw refusal("is not there: copy it from another machine of the cluster. Only if none has one yet, make it with " +
                 "'belay link new > " + file + "'", ex);
         }
         catch (final AccessDeniedException ex)

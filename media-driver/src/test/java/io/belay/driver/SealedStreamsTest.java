@@ -140,6 +140,11 @@ class SealedStreamsTest
 
         assertRefused("does not seal", () -> BelayDriver.launchWhereNoneRuns(plain, link));
         assertRefused("which is not in " + other.secretFile(), () -> BelayDriver.launchWhereNoneRuns(sealed, other));
+        final LinkConfig between = SecretFiles.write(
+            other.secretFile().resolveSibling("between"), SecretFile.newSecret(), "plain");
+        assertNull(BelayDriver.launchWhereNoneRuns(plain, between));
+        assertRefused("does not seal",
+            () -> BelayDriver.launchWhereNoneRuns(plain, new LinkConfig(LinkConfig.Mode.SEALED, between.secretFile(), "")));
         assertNull(BelayDriver.launchWhereNoneRuns(sealed, link));
         assertNull(BelayDriver.launchWhereNoneRuns(sealed, LinkConfig.PLAIN));
     }

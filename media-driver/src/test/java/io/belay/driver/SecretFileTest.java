@@ -99,9 +99,11 @@ class SecretFileTest
     void shouldShowNoSecretThatStandsInTheWrongPlace() throws IOException
     {
         SecretFiles.write(file, "# the new one", secret);
+        final Path byHand = SecretFiles.write(folder.resolve("by-hand"), secret.substring(13) + "=").secretFile();
         final DriverConfig config = DriverConfig.embedded();
         for (final Executable mistake : List.<Executable>of(
             () -> config.withFile(file.toString()),
+            () -> config.withFile(byHand.toString()),
             () -> config.with(LinkConfig.FILE_KEY, secret, "-D").link(),
             () -> config.with(LinkConfig.MODE_KEY, secret, "-D").link(),
             () -> config.with("belay.link.secret", secret, "-D").link()))

@@ -72,7 +72,7 @@ public final class BelayClient implements AutoCloseable
         final long startNs = System.nanoTime();
         if (own.isRemote)
         {
-            final BelayDriver driver = own.remoteNodes.isEmpty() || null != own.streams ? null : driverOf(own);
+            final BelayDriver driver = null != own.streams ? null : driverOf(own);
             try
             {
                 return connectAnywhere(own, driver, null == context.idleStrategy, startNs);
@@ -115,7 +115,9 @@ public final class BelayClient implements AutoCloseable
     {
         try
         {
-            final BelayDriver driver = BelayDriver.launchWhereNoneRuns(context.aeronDirectoryName, context.link);
+            // Without addresses the nodes are learnt from a driver that runs.
+            final BelayDriver driver = BelayDriver.launchWhereNoneRuns(context.remoteNodes.isEmpty() ?
+                DriverNodes.driverDirectory(context.aeronDirectoryName) : context.aeronDirectoryName, context.link);
             context.aeronDirectoryName = null == driver ? context.aeronDirectoryName : driver.aeronDirectoryName();
 
             return driver;
@@ -496,7 +498,7 @@ public final class BelayClient implements AutoCloseable
          * already is refused unless it does. By default as the system property {@code belay.link.secret.file} says, or the
          * variable {@code BELAY_LINK_SECRET_FILE}.
          *
-         * @param config as {@code LinkConfig.of(secretFile)}; counts with {@link #remoteNode} only.
+         * @param config as {@code LinkConfig.of(secretFile)}; counts for a {@link #remote} client only.
          * @return this.
          */
         public Context link(final LinkConfig config)

@@ -117,6 +117,16 @@ class SealedNodesTest
     }
 
     @Test
+    void shouldShowNoSecretThatWasTypedInPlaceOfAFile()
+    {
+        for (final String command : List.of("link check", "link new", "status", "node"))
+        {
+            final CommandRun run = CommandRun.of((command + " " + secret).split(" ", -1));
+            assertTrue(0 != run.code() && !run.err().contains(secret.substring(13, 25)), run::toString);
+        }
+    }
+
+    @Test
     void shouldSayThatTheOtherNodeHasAnotherSecretUntilItHasTheSame()
     {
         machines.writeSecrets(ALPHA, secret);
@@ -271,6 +281,7 @@ class SealedNodesTest
     /** {@code -Dbelay.test.rounds=50} starts them so often. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
+    @Timeout(value = 30, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD) // For the rounds of a soak.
     void shouldFindALeaderWithoutAnErrorAtEachStartOfThreeCoordinators(final boolean isSealed) throws IOException
     {
         final Queue<String> errors = new ConcurrentLinkedQueue<>();

@@ -4,12 +4,15 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
+import org.agrona.collections.Long2LongHashMap;
 import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.NanoClock;
@@ -18,8 +21,8 @@ import org.agrona.concurrent.NanoClock;
  * Opens what comes to the sockets of one agent of a driver.
  * <p>
  * A sender is remembered once a datagram of it was authentic, and not before: strangers cost no memory. What the header shows to
- * be of no use is refused without the cipher, and only few datagrams of unknown lives are tried, so a flood costs little time.
- * Known senders never wait for that, and their clocks do not matter.
+ * be of no use is refused without the cipher, and only few datagrams of unknown lives are tried. Known senders never wait for
+ * that, and their clocks do not matter; a forgery that names one costs what its own datagrams do.
  */
 public final class Opener
 {
@@ -39,6 +42,7 @@ public final class Opener
     private final Consumer<Refusal> refusals;
     private final Workspace space = new Workspace();
     private final Long2ObjectHashMap<Sender> senders = new Long2ObjectHashMap<>();
+    private final Queue<Socket> newSockets = new ConcurrentLinkedQueue<>();
     private long openedCount;
     private long tryPeriodStartNs;
     private int vainTries;
@@ -49,7 +53,7 @@ public final class Opener
         private final long life;
         private Keyring keyring;
         private Gcm[] ciphers;
-        /** At any socket: so one that is new, or was not spoken to for long, takes nothing old. */
+        /** At any socket: so one that was not spoken to for long takes nothing old. */
         private long highestCount;
         private long lastOpened;
 
@@ -79,6 +83,8 @@ public final class Opener
     public final class Socket
     {
         private final Long2ObjectHashMap<ReplayWindow> windows = new Long2ObjectHashMap<>();
+        /** The highest count of each life when this socket came: one that was at its port before may have had those. */
+        private final Long2LongHashMap floors = new Long2LongHashMap(0);
 
         /**
          * Puts the frame in the place of its datagram.
@@ -89,6 +95,7 @@ public final class Opener
          */
         public int open(final MutableDirectBuffer buffer, final int length)
         {
+            setFloors();
             final Keyring present = keyring.get();
             if (length <= Datagram.VERSION_OFFSET || Datagram.VERSION != buffer.getByte(Datagram.VERSION_OFFSET))
             {
@@ -134,8 +141,8 @@ public final class Opener
         {
             final ReplayWindow window = windows.get(sender.life);
 
-            return count <= sender.highestCount - ReplayWindow.LENGTH || (null != window && window.has(count)) ?
-                Refusal.REPEATED : null;
+            return count <= Math.max(floors.get(sender.life), sender.highestCount - ReplayWindow.LENGTH) ||
+                (null != window && window.has(count)) ? Refusal.REPEATED : null;
         }
 
         private ReplayWindow windowOf(final long life)
@@ -168,7 +175,21 @@ public final class Opener
     /** May be made by any thread, and is used by the agent's. */
     public Socket newSocket()
     {
-        return new Socket();
+        final Socket socket = new Socket();
+        newSockets.add(socket);
+
+        return socket;
+    }
+
+    private void setFloors()
+    {
+        for (Socket socket = newSockets.poll(); null != socket; socket = newSockets.poll())
+        {
+            for (final Sender sender : senders.values())
+            {
+                socket.floors.put(sender.life, sender.highestCount);
+            }
+        }
     }
 
     int senderCount()

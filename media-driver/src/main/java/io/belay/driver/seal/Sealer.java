@@ -12,9 +12,10 @@ import org.agrona.concurrent.EpochClock;
 /**
  * Seals what one agent of a driver sends.
  * <p>
- * No key meets a nonce twice, though nothing is remembered over a restart: each sealer draws a random <i>life</i>, which has a
- * key of its own, and counts its datagrams. The second of sending is in the nonce too, since a machine that is resumed from an
- * image counts on from there. Life and count stay when the secret changes, so that receivers still know the sender.
+ * While no process is copied, no key meets a nonce twice, though nothing is remembered over a restart: each sealer draws a random
+ * <i>life</i>, which has a key of its own, and counts its datagrams. The second of sending is in the nonce too, since a machine
+ * that is resumed from an image counts on from there. Life and count stay when the secret changes, so that receivers still know
+ * the sender.
  */
 public final class Sealer
 {

@@ -146,6 +146,20 @@ class OpenerTest
         assertEquals(Refusal.REPEATED, open(opener.newSocket(), old));
     }
 
+    /** As when a node is started again, and its driver stays. */
+    @Test
+    void shouldTakeNothingAtANewSocketThatTheDriverHasHadBefore()
+    {
+        final byte[] taken = next(sealer);
+        assertNull(open(socket, taken));
+        final Opener.Socket successor = opener.newSocket();
+        final byte[] toBoth = next(sealer);
+        assertNull(open(socket, toBoth));
+
+        assertEquals(Refusal.REPEATED, open(successor, taken));
+        assertNull(open(successor, toBoth));
+    }
+
     @Test
     void shouldKeepASenderWhoseClockIsOffOverAChangeOfSecretAndForgetTheOldOne()
     {

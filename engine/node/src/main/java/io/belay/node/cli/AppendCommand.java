@@ -123,9 +123,10 @@ public final class AppendCommand implements Callable<Integer>
     private void nameRemoteNodes(final BelayClient.Context context)
     {
         context.remote(isRemote);
-        if (!remoteNodes.isEmpty())
+        if (isRemote || !remoteNodes.isEmpty())
         {
-            context.link(link.config()).aeronDirectoryName(link.driverOrOwn(aeronDirectory));
+            context.link(link.config())
+                .aeronDirectoryName(remoteNodes.isEmpty() ? aeronDirectory : link.driverOrOwn(aeronDirectory));
         }
 
         try

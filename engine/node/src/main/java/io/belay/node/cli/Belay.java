@@ -22,6 +22,7 @@ import io.belay.client.BelayException;
 import io.belay.coordination.cluster.GroupRefusedException;
 import io.belay.driver.DriverCommand;
 import io.belay.driver.DriverRefusedException;
+import io.belay.driver.SecretFile;
 import io.belay.driver.StopSignal;
 import io.belay.fanout.ReaderException;
 import io.belay.journal.CorruptJournalException;
@@ -169,12 +170,24 @@ public final class Belay implements Callable<Integer>
         commandLine.setExecutionExceptionHandler((ex, failed, result) -> explain(ex, failed.getErr()));
         commandLine.setParameterExceptionHandler((ex, args) -> refuse(ex));
         commandLine.setCaseInsensitiveEnumValuesAllowed(true);
+        commandLine.getCommandSpec().preprocessor((args, command, arg, info) -> refuseSecrets(args, command));
         commandLine.registerConverter(Path.class, Belay::path);
         readNumbers(commandLine, List.of(int.class, Integer.class), Integer::valueOf, "whole number");
         readNumbers(commandLine, List.of(long.class, Long.class), Long::valueOf, "whole number");
         readNumbers(commandLine, List.of(double.class, Double.class), Double::valueOf, "number");
 
         return commandLine;
+    }
+
+    /** Before any message can quote one. */
+    private static boolean refuseSecrets(final List<String> args, final CommandSpec command)
+    {
+        if (args.stream().anyMatch(SecretFile::holdsSecret))
+        {
+            throw new ParameterException(command.commandLine(), "an argument is a secret itself: name the file that holds it");
+        }
+
+        return false;
     }
 
     /** For people, who know no types of Java. */

@@ -2,6 +2,8 @@ package io.belay.node.cli;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
@@ -15,6 +17,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** Makes and checks the secrets that links are sealed with. */
@@ -23,8 +26,8 @@ import picocli.CommandLine.Spec;
     header = "Makes and checks the secrets that links are sealed with.",
     hidden = true, // The list of commands fills a screen: its last line names this one.
     description = {
-        "With belay.link.secret.file=FILE a media driver seals each datagram, and takes none that was not sealed with a " +
-            "secret of that file. All machines of a cluster need the same file, and so do readers and trading processes " +
+        "With belay.link.secret.file=FILE a media driver seals each datagram, and takes only what a line of " +
+            "that file opens. All machines of a cluster need the same file, and so do readers and trading processes " +
             "elsewhere.",
         "The first line seals, each line opens, and 'plain' may be a line. Drivers read the file again within two seconds " +
             "of a change. To replace a secret without a pause, make each change on all machines before the next: the new " +
@@ -64,6 +67,7 @@ public final class LinkCommand implements Callable<Integer>
                 if (Files.isRegularFile(STANDARD_OUTPUT))
                 {
                     closeToOthers(STANDARD_OUTPUT);
+                    spec.commandLine().getOut().print(endsWithinALine(STANDARD_OUTPUT) ? "\n" : "");
                 }
             }
             catch (final IOException ex)
@@ -76,6 +80,22 @@ public final class LinkCommand implements Callable<Integer>
             spec.commandLine().getOut().flush();
 
             return ExitCodes.OK;
+        }
+
+        /** The secret would become a part of that line, which may be a comment. */
+        private static boolean endsWithinALine(final Path file) throws IOException
+        {
+            if (!Files.isReadable(file))
+            {
+                return false;
+            }
+
+            try (FileChannel channel = FileChannel.open(file))
+            {
+                final ByteBuffer last = ByteBuffer.allocate(1);
+
+                return channel.size() > 0 && 1 == channel.read(last, channel.size() - 1) && '\n' != last.get(0);
+            }
         }
 
         /** A shell makes files as its umask has it. */
@@ -98,6 +118,9 @@ public final class LinkCommand implements Callable<Integer>
         mixinStandardHelpOptions = true)
     static final class Check implements Callable<Integer>
     {
+        @Parameters(arity = "0..1", paramLabel = "FILE", description = "As " + LinkOptions.FILE_OPTION + ".")
+        private Path file;
+
         @Mixin
         private LinkOptions link;
 
@@ -107,10 +130,11 @@ public final class LinkCommand implements Callable<Integer>
         @Override
         public Integer call()
         {
-            final LinkConfig config = link.config();
+            final LinkConfig told = link.config();
+            final LinkConfig config = null == file ? told : new LinkConfig(told.mode(), file, told.cluster());
             if (null == config.secretFile())
             {
-                throw new ParameterException(spec.commandLine(), "which file? Name it with " + LinkOptions.FILE_OPTION);
+                throw new ParameterException(spec.commandLine(), "which file? Say 'belay link check FILE'");
             }
 
             spec.commandLine().getOut().println(config.secretFile() + ": " + new SecretFile(config).read());

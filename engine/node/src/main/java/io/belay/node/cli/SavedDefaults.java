@@ -36,6 +36,8 @@ final class SavedDefaults implements IDefaultValueProvider
     private static final Map<String, String> KEY_BY_OPTION = Map.of(
         DRIVER_OPTION, DRIVER_KEY, "--default-dir", DRIVER_KEY, "--node", "belay.node",
         LinkOptions.FILE_OPTION, LinkConfig.FILE_KEY, LinkOptions.CLUSTER_OPTION, LinkConfig.CLUSTER_KEY);
+    /** Of key and variable together, that leave their line within 80 columns. */
+    private static final int SHORT_NAMES_MAX = 32;
     private static final String SECTION = "savedDefaults";
 
     private final Settings environment;
@@ -160,8 +162,9 @@ final class SavedDefaults implements IDefaultValueProvider
         try
         {
             final DriverSetting setting = find(arg);
+            final String gap = key.length() + variable.length() > SHORT_NAMES_MAX ? String.format("%n%17s", "") : " ";
 
-            return null == setting ? "nothing yet: " + key + ", or the variable " + variable :
+            return null == setting ? "nothing yet: " + key + "," + gap + "or the variable " + variable :
                 setting.value() + String.format("%n%17sfrom %s", "", setting.origin());
         }
         catch (final ConfigException ex)

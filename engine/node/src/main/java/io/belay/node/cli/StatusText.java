@@ -259,7 +259,9 @@ final class StatusText
 
         if (status.alive() && market.isOwnerSilent())
         {
-            notes.add(onSilence(status.nodeName(), market));
+            notes.add((status.value(NodeField.LINK_FOREIGN) + status.value(NodeField.LINK_PLAIN) > 0 ?
+                "datagrams were refused, so it may live and have another secret: check that first. Else " : "") +
+                onSilence(status.nodeName(), market));
         }
 
         if (market.configDiffers())
