@@ -94,6 +94,7 @@
                 <argument>${project.basedir}/src/main/resources/belay/belay-client.xml</argument>
                 <argument>${project.basedir}/src/main/resources/belay/belay-reader.xml</argument>
                 <argument>${project.basedir}/src/main/resources/belay/belay-group.xml</argument>
+                <argument>${project.basedir}/src/main/resources/belay/belay-files.xml</argument>
               </arguments>
               <sourceRoot>${project.build.directory}/generated-sources/sbe</sourceRoot>
             </configuration>

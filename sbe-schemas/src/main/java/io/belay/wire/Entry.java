@@ -229,6 +229,16 @@ public final class Entry
     }
 
     /**
+     * @param buffer that holds the entry, one that takes a position.
+     * @param offset where it begins.
+     * @return the last txid that was numbered up to the entry: its own, if it is a frame.
+     */
+    public static long lastTxid(final DirectBuffer buffer, final int offset)
+    {
+        return txid(buffer, offset) - (EPOCH_START == templateId(buffer, offset) ? 1 : 0);
+    }
+
+    /**
      * @param buffer that holds the entry.
      * @param offset where it begins.
      * @return a lower bound of what was committed in the market when the entry was made.

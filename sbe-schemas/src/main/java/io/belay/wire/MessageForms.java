@@ -7,7 +7,7 @@ import io.belay.wire.ir.Ir;
 import io.belay.wire.ir.IrToken;
 
 /**
- * The forms of all templates of the five schemas, made from the layouts that this program was built with.
+ * The forms of all templates of all schemas, made from the layouts that this program was built with.
  */
 final class MessageForms
 {
@@ -23,7 +23,7 @@ final class MessageForms
     static
     {
         Arrays.fill(NEWEST_VERSIONS, NO_SCHEMA);
-        for (final String schema : List.of("wal", "journal", "client", "reader", "group"))
+        for (final String schema : List.of("wal", "journal", "client", "reader", "group", "files"))
         {
             define(Ir.ofThisBuild(schema));
         }

@@ -10,6 +10,7 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 
 import io.belay.sbe.client.AppendDecoder;
+import io.belay.sbe.files.PullRequestDecoder;
 import io.belay.sbe.group.RightRequestDecoder;
 import io.belay.sbe.journal.CycleHeaderDecoder;
 import io.belay.sbe.reader.ReadRequestDecoder;
@@ -29,6 +30,7 @@ class IntermediateRepresentationTest
         "journal, io.belay.sbe.journal, " + CycleHeaderDecoder.SCHEMA_ID + ", " + CycleHeaderDecoder.SCHEMA_VERSION,
         "client, io.belay.sbe.client, " + AppendDecoder.SCHEMA_ID + ", " + AppendDecoder.SCHEMA_VERSION,
         "reader, io.belay.sbe.reader, " + ReadRequestDecoder.SCHEMA_ID + ", " + ReadRequestDecoder.SCHEMA_VERSION,
+        "files, io.belay.sbe.files, " + PullRequestDecoder.SCHEMA_ID + ", " + PullRequestDecoder.SCHEMA_VERSION,
         "group, io.belay.sbe.group, " + RightRequestDecoder.SCHEMA_ID + ", " + RightRequestDecoder.SCHEMA_VERSION
     })
     void shouldShipTheIntermediateRepresentationOfTheSameSchema(

@@ -33,6 +33,7 @@ public final class SampleMessages
         new ReaderSamples(this).addAll();
         new GroupSamples(this).addAll();
         new HeldSamples(this).addAll();
+        new FileSamples(this).addAll();
     }
 
     /**
