@@ -41,6 +41,7 @@ import io.belay.journal.cycle.SummaryFile;
  */
 public final class JournalFiles
 {
+    private static final int BATCH = 1024;
     private static final long WRITE_NS_MAX = 1_000_000_000L;
     private static final long LOOK_INTERVAL_NS = 1_000_000;
 
@@ -309,5 +310,38 @@ public final class JournalFiles
     public JournalReader newReader(final long fromSequence)
     {
         return new CycleReader(new ListedCycles(this, catalog), fromSequence, 0);
+    }
+
+    /**
+     * Finds what the journal holds of each market, from the last file on that was summed up; but not its clients.
+     *
+     * @param markets that are empty; when the journal is damaged they have what comes before that.
+     */
+    public void replayInto(final Markets markets)
+    {
+        CycleSummary last = null;
+        for (final Cycle cycle : cycles())
+        {
+            last = null == cycle.summary() ? last : cycle.summary();
+        }
+
+        if (null != last)
+        {
+            last.restore(markets);
+        }
+
+        try (JournalReader reader = newReader(null == last ? firstSequence() : last.lastSequence() + 1))
+        {
+            int count = 1;
+            while (count > 0)
+            {
+                count = reader.poll((sequence, buffer, offset, length) ->
+                {
+                    markets.onEntry(buffer, offset);
+
+                    return true;
+                }, BATCH);
+            }
+        }
     }
 }

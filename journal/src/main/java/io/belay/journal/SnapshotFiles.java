@@ -135,6 +135,18 @@ public final class SnapshotFiles
         file.write((out) -> copy(snapshot, source, older, out));
     }
 
+    /**
+     * Opens the file of a snapshot, head and all. It can be read to its end though the node deletes it meanwhile.
+     *
+     * @param snapshot that was found here.
+     * @return the file; the caller closes it.
+     * @throws IOException when it is not there any more.
+     */
+    public FileChannel open(final StoredSnapshot snapshot) throws IOException
+    {
+        return FileChannel.open(source(snapshot, files(snapshot.marketId())), StandardOpenOption.READ);
+    }
+
     private Path source(final StoredSnapshot snapshot, final List<Path> files) throws IOException
     {
         for (final Path file : files)

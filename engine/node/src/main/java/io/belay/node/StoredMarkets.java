@@ -8,12 +8,9 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 
-import io.belay.journal.Cycle;
-import io.belay.journal.CycleSummary;
 import io.belay.journal.EpochChain;
 import io.belay.journal.JournalException;
 import io.belay.journal.JournalFiles;
-import io.belay.journal.JournalReader;
 import io.belay.journal.MarketHistory;
 import io.belay.journal.Markets;
 import io.belay.journal.SnapshotException;
@@ -27,7 +24,6 @@ import io.belay.wire.MarketNames;
  */
 final class StoredMarkets
 {
-    private static final int BATCH = 1024;
     private static final long OWNER = 1;
     private static final long STANDBY = 2;
     private static final long NEITHER = 3;
@@ -50,7 +46,7 @@ final class StoredMarkets
         final Markets markets = new Markets();
         try
         {
-            replay(JournalFiles.open(NodeConfig.journalIn(directory)), markets);
+            JournalFiles.open(NodeConfig.journalIn(directory)).replayInto(markets);
         }
         catch (final IOException | JournalException ex)
         {
@@ -62,35 +58,6 @@ final class StoredMarkets
         seen.sort(Comparator.comparing(NodeStatus.Market::name));
 
         return seen;
-    }
-
-    /** From the last file on that was summed up. */
-    private static void replay(final JournalFiles files, final Markets markets)
-    {
-        CycleSummary last = null;
-        for (final Cycle cycle : files.cycles())
-        {
-            last = null == cycle.summary() ? last : cycle.summary();
-        }
-
-        if (null != last)
-        {
-            last.restore(markets);
-        }
-
-        try (JournalReader reader = files.newReader(null == last ? files.firstSequence() : last.lastSequence() + 1))
-        {
-            int count = 1;
-            while (count > 0)
-            {
-                count = reader.poll((sequence, buffer, offset, length) ->
-                {
-                    markets.onEntry(buffer, offset);
-
-                    return true;
-                }, BATCH);
-            }
-        }
     }
 
     private NodeStatus.Market market(final MarketHistory history)
