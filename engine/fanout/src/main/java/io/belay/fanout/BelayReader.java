@@ -79,6 +79,11 @@ public final class BelayReader implements AutoCloseable
 
     private static FrameSource open(final Context context)
     {
+        return null == context.archive ? openNode(context) : new ArchivedFrames(context, BelayReader::openNode);
+    }
+
+    private static FrameSource openNode(final Context context)
+    {
         return null == context.server ? new LocalFrames(context, null) : RemoteLink.open(context);
     }
 
@@ -196,6 +201,8 @@ public final class BelayReader implements AutoCloseable
         boolean isLiveOnly;
         /** Control entries come, too, and the last entry of each market once more. */
         boolean isWhole;
+        boolean isPolled;
+        Archive archive;
         Path journal;
         List<String> markets = List.of();
         Map<String, ReadPosition> positions = Map.of();
@@ -205,7 +212,7 @@ public final class BelayReader implements AutoCloseable
         {
         }
 
-        private Context(final Context other)
+        Context(final Context other)
         {
             aeronDirectoryName = other.aeronDirectoryName;
             node = other.node;
@@ -214,6 +221,8 @@ public final class BelayReader implements AutoCloseable
             name = other.name;
             isLiveOnly = other.isLiveOnly;
             isWhole = other.isWhole;
+            isPolled = other.isPolled;
+            archive = other.archive;
             journal = other.journal;
             markets = other.markets;
             positions = other.positions;
@@ -325,6 +334,41 @@ public final class BelayReader implements AutoCloseable
         public Context journal(final Path directory)
         {
             journal = directory;
+            return this;
+        }
+
+        /**
+         * Takes from a cold tier what the node's retention has deleted, then goes on at the node. A market without a position
+         * begins with the first frame there. Meanwhile {@link BelayReader#poll} waits for the cold tier.
+         *
+         * @param coldTier as {@code ColdTier.archive("s3://bucket/prefix")} of belay-files gives it; null for none.
+         * @return this.
+         */
+        public Context archive(final Archive coldTier)
+        {
+            archive = coldTier;
+            return this;
+        }
+
+        /**
+         * @param value whether control entries are handed over too, and first of each market the entry at its position once
+         *              more: see {@link CommittedFrame#entry}.
+         * @return this.
+         */
+        public Context wholeEntries(final boolean value)
+        {
+            isWhole = value;
+            return this;
+        }
+
+        /**
+         * @param value whether the reader only polls now and then. The node never wakes it, and wakes other readers as early as
+         *              without it.
+         * @return this.
+         */
+        public Context polled(final boolean value)
+        {
+            isPolled = value;
             return this;
         }
 

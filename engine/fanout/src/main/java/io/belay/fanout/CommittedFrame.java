@@ -41,8 +41,10 @@ public final class CommittedFrame
         return isRefused;
     }
 
-    /** As it stands in the journal. */
-    DirectBuffer entry()
+    /**
+     * @return the whole entry as it stands in the journal, from 0 to its capacity: see {@link Entry}. Only to be read.
+     */
+    public DirectBuffer entry()
     {
         return buffer;
     }
@@ -50,7 +52,7 @@ public final class CommittedFrame
     /** The last frame of the market up to here: this one, unless it is a control entry. */
     long lastTxid()
     {
-        return Entry.txidBefore(buffer, 0) + (Entry.WAL_FRAME == Entry.templateId(buffer, 0) ? 1 : 0);
+        return Entry.lastTxid(buffer, 0);
     }
 
     /**

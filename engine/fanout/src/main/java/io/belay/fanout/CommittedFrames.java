@@ -118,6 +118,12 @@ public final class CommittedFrames
         return count;
     }
 
+    /** Whether the last poll may have left committed frames, for want of room. */
+    boolean hasMore()
+    {
+        return hasMore;
+    }
+
     /** Whether something was read that is not handed over, since it is not known to be committed. */
     boolean isWaiting()
     {

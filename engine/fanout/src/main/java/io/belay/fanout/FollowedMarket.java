@@ -177,7 +177,7 @@ final class FollowedMarket
 
     private boolean isWhatWasRead(final DirectBuffer buffer, final int offset)
     {
-        return Entry.epoch(buffer, offset) == epoch && Entry.txid(buffer, offset) == txid &&
+        return Entry.epoch(buffer, offset) == epoch && Entry.lastTxid(buffer, offset) == txid &&
             (0 == hlc || Entry.hlc(buffer, offset) == hlc);
     }
 
@@ -272,9 +272,9 @@ final class FollowedMarket
 
     private ReaderException retired(final String missing, final long next)
     {
-        return new ReaderException(ReaderException.Code.RETIRED, "market '" + name + "' has no " + missing +
+        return new ReaderException(ReaderException.Code.RETIRED, name, "market '" + name + "' has no " + missing +
             " here any more, the next one is " + next + ": retention has deleted what comes between. Begin with the " +
-            "newest snapshot, or at a node that has kept it");
+            "newest snapshot, or at a node that has kept it", null);
     }
 
     /** A market was quiet until retention had deleted the last frame that was read: no frame lies between, of any history. */

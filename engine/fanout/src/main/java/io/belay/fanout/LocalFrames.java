@@ -86,11 +86,19 @@ final class LocalFrames implements FrameSource
             sleeper = Sleeper.ofAgent(nodes.driverDirectory());
             idle = idleStrategy(sleeper);
             awake = LiveLogWriter.routeToAwake(live.instance());
-            sleeper.reads(awake);
         }
 
         route = LiveLogWriter.route(live.instance());
-        (null == shared ? sleeper : shared).reads(route);
+        if (null != shared)
+        {
+            shared.reads(route);
+        }
+        else if (!context.isPolled)
+        {
+            sleeper.reads(awake);
+            sleeper.reads(route);
+        }
+
         try
         {
             log = new LocalLog(live);
@@ -130,7 +138,7 @@ final class LocalFrames implements FrameSource
     {
         shownNs = nowNs;
         frames.show(row, nowNs);
-        restNs = null == shared ? REST_NS * (sleeper.readerCount(route, awake) - 1) : 0;
+        restNs = null == shared && !context.isPolled ? REST_NS * (sleeper.readerCount(route, awake) - 1) : 0;
     }
 
     /** Sleeps beside a node that does, and else looks often. */

@@ -37,7 +37,7 @@ final class NewestSnapshots
             }
         }
 
-        return new ReaderException(refusal.code(), words.toString(), refusal);
+        return new ReaderException(refusal.code(), refusal.market(), words.toString(), refusal);
     }
 
     private static StoredSnapshot newest(final SnapshotFiles files, final String market)

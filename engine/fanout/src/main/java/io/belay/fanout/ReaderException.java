@@ -6,6 +6,7 @@ public final class ReaderException extends RuntimeException
     private static final long serialVersionUID = 1L;
 
     private final Code code;
+    private final String market;
 
     /** Kinds of failure. */
     public enum Code
@@ -37,8 +38,22 @@ public final class ReaderException extends RuntimeException
 
     ReaderException(final Code code, final String message, final Throwable cause)
     {
+        this(code, "", message, cause);
+    }
+
+    ReaderException(final Code code, final String market, final String message, final Throwable cause)
+    {
         super(message, cause);
         this.code = code;
+        this.market = market;
+    }
+
+    /**
+     * @return name of the market whose next entry a node of this machine has retired; else empty.
+     */
+    public String market()
+    {
+        return market;
     }
 
     /**

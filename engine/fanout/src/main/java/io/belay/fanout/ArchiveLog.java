@@ -1,0 +1,108 @@
+package io.belay.fanout;
+
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Map;
+
+import io.belay.journal.EntryHandler;
+import org.agrona.CloseHelper;
+import org.agrona.DirectBuffer;
+
+/** An archive as a log: its markets one after the other, and all of it committed. */
+final class ArchiveLog implements FollowedLog
+{
+    private final Archive archive;
+    private final Deque<Map.Entry<String, ReadPosition>> markets;
+    private Archive.Entries entries;
+    private DirectBuffer refused;
+
+    ArchiveLog(final Archive archive, final Map<String, ReadPosition> positions)
+    {
+        this.archive = archive;
+        markets = new ArrayDeque<>(positions.entrySet());
+    }
+
+    boolean isOver()
+    {
+        return markets.isEmpty();
+    }
+
+    @Override
+    public int poll(final EntryHandler handler, final int limit)
+    {
+        int count = 0;
+        while (count < limit && !isOver())
+        {
+            final DirectBuffer entry = null == refused ? next() : refused;
+            refused = null == entry || handler.onEntry(0, entry, 0, entry.capacity()) ? null : entry;
+            if (null != refused)
+            {
+                break;
+            }
+
+            count += null == entry ? 0 : 1;
+        }
+
+        return count;
+    }
+
+    private DirectBuffer next()
+    {
+        final String market = markets.getFirst().getKey();
+        try
+        {
+            entries = null == entries ? archive.open(market, markets.getFirst().getValue()) : entries;
+            final DirectBuffer entry = entries.next();
+            if (null == entry)
+            {
+                close();
+                markets.removeFirst();
+            }
+
+            return entry;
+        }
+        catch (final IOException ex)
+        {
+            throw new ReaderException(
+                ReaderException.Code.DAMAGED, "market '" + market + "' cannot be read from the archive: " + ex.getMessage(), ex);
+        }
+    }
+
+    @Override
+    public long nextSequence()
+    {
+        return 1;
+    }
+
+    @Override
+    public long appendedSequence()
+    {
+        return 0;
+    }
+
+    @Override
+    public long committedPosition(final long marketId)
+    {
+        return Long.MAX_VALUE;
+    }
+
+    @Override
+    public long committedTxid(final long marketId)
+    {
+        return 0;
+    }
+
+    @Override
+    public long pulse()
+    {
+        return 0;
+    }
+
+    @Override
+    public void close()
+    {
+        CloseHelper.close(entries);
+        entries = null;
+    }
+}

@@ -1,0 +1,193 @@
+package io.belay.fanout;
+
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
+
+import org.agrona.CloseHelper;
+
+/**
+ * Frames of a node, and of an archive where the node has deleted them. The archive is read to its end, then the node is asked
+ * again. Only when that has brought no market further is the reader told that it is too late.
+ */
+final class ArchivedFrames implements FrameSource
+{
+    private static final String NAME = "archive";
+    private static final long NODE_LOOK_NS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    private final BelayReader.Context context;
+    private final Function<BelayReader.Context, FrameSource> opener;
+    /** Of all markets, while none of the two below is there to say more. */
+    private final Map<String, ReadPosition> positions;
+    private FrameSource node;
+    private CommittedFrames archived;
+    private ArchiveLog log;
+    /** Where the markets stood when the archive was last opened for all of them. */
+    private Map<String, ReadPosition> tried;
+    private boolean isBegun;
+    private long reconnectCount;
+
+    ArchivedFrames(final BelayReader.Context context, final Function<BelayReader.Context, FrameSource> opener)
+    {
+        this.context = context;
+        this.opener = opener;
+        positions = new TreeMap<>(context.positions);
+        positions.keySet().removeIf((market) -> !context.markets.isEmpty() && !context.markets.contains(market));
+        openNode();
+    }
+
+    /** A node says nothing to who reads from the first frame that it keeps: those markets begin in the archive. */
+    private void openNode()
+    {
+        try
+        {
+            node = opener.apply(new BelayReader.Context(context).positions(positions));
+        }
+        catch (final ReaderException ex)
+        {
+            onRefusal(ex);
+
+            return;
+        }
+
+        final Map<String, ReadPosition> fresh = new TreeMap<>(node.positions());
+        fresh.values().removeIf((place) -> isBegun || context.isLiveOnly || !ReadPosition.BEGINNING.equals(place));
+        isBegun = true;
+        if (!fresh.isEmpty())
+        {
+            openArchive(fresh);
+        }
+    }
+
+    private void onRefusal(final ReaderException refusal)
+    {
+        if (ReaderException.Code.RETIRED != refusal.code() || positions().equals(tried))
+        {
+            throw refusal;
+        }
+
+        tried = positions();
+        openArchive(tried);
+    }
+
+    private void openArchive(final Map<String, ReadPosition> markets)
+    {
+        close();
+        archived = new CommittedFrames(context.isWhole);
+        markets.forEach(archived::add);
+        log = new ArchiveLog(context.archive, markets);
+        archived.follow(log);
+    }
+
+    @Override
+    public int poll(final FrameHandler handler, final int limit)
+    {
+        if (null != archived)
+        {
+            return pollArchive(handler, limit);
+        }
+
+        try
+        {
+            if (null == node)
+            {
+                openNode();
+
+                return 0;
+            }
+
+            return node.poll(handler, limit);
+        }
+        catch (final ReaderException ex)
+        {
+            if (null != node || ReaderException.Code.NO_NODE != ex.code()) // Else it is waited for, as by each reader.
+            {
+                onRefusal(ex);
+            }
+
+            return 0;
+        }
+    }
+
+    private int pollArchive(final FrameHandler handler, final int limit)
+    {
+        try
+        {
+            final int count = archived.poll(handler, limit);
+            if (log.isOver() && !archived.hasMore())
+            {
+                close();
+            }
+
+            return count;
+        }
+        catch (final ReaderException ex)
+        {
+            close(); // Who polls again begins where the markets stand.
+            tried = null;
+            isBegun = false;
+            throw ex;
+        }
+    }
+
+    @Override
+    public void idle(final long leftNs)
+    {
+        if (null != node)
+        {
+            node.idle(leftNs);
+        }
+        else if (null == archived)
+        {
+            LockSupport.parkNanos(Math.min(leftNs, NODE_LOOK_NS));
+        }
+    }
+
+    @Override
+    public void reset()
+    {
+        if (null != node)
+        {
+            node.reset();
+        }
+    }
+
+    @Override
+    public boolean isBehind()
+    {
+        return null == node || node.isBehind();
+    }
+
+    @Override
+    public Map<String, ReadPosition> positions()
+    {
+        positions.putAll(null != node ? node.positions() : null != archived ? archived.positions() : Map.of());
+
+        return new TreeMap<>(positions);
+    }
+
+    @Override
+    public String nodeName()
+    {
+        return null != node ? node.nodeName() : null != archived ? NAME : "";
+    }
+
+    @Override
+    public long reconnectCount()
+    {
+        return reconnectCount + (null == node ? 0 : node.reconnectCount());
+    }
+
+    @Override
+    public void close()
+    {
+        positions();
+        reconnectCount = reconnectCount();
+        CloseHelper.closeAll(node, log);
+        node = null;
+        archived = null;
+        log = null;
+    }
+}
