@@ -1,7 +1,7 @@
 package io.belay.replication.log;
 
 /**
- * The numbers of one entry on its way into the log, written by {@link MarketLog} alone.
+ * The numbers of one entry on its way into the log, written by {@link MarketLog}, and by {@link ForcedEpoch} where no node runs.
  */
 final class EntryNumbers
 {

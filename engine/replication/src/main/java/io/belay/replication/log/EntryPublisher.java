@@ -18,6 +18,7 @@ import io.belay.wire.Entry;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.MutableDirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Encodes the entries that an owner writes to one WAL stream. Each call answers false, or null, when there is no room now.
@@ -41,6 +42,12 @@ public final class EntryPublisher
     {
         this.ownerNodeId = ownerNodeId;
         this.stream = stream;
+    }
+
+    /** Encodes control entries for whoever appends them to a journal itself. */
+    EntryPublisher(final int ownerNodeId)
+    {
+        this(ownerNodeId, null);
     }
 
     boolean frame(
@@ -174,6 +181,6 @@ public final class EntryPublisher
             .crc32c(0);
         crc.seal(staging, 0, length);
 
-        return stream.offer(staging, 0, length) ? staging : null;
+        return null == stream ? new UnsafeBuffer(staging, 0, length) : stream.offer(staging, 0, length) ? staging : null;
     }
 }

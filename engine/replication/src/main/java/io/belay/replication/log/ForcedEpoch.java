@@ -1,0 +1,74 @@
+package io.belay.replication.log;
+
+import io.belay.clock.Hlc;
+import io.belay.journal.EpochChain;
+import io.belay.journal.EpochNumbers;
+import io.belay.journal.Journal;
+import io.belay.journal.MarketHistory;
+import io.belay.replication.MarketDefinition;
+import io.belay.sbe.wal.Claim;
+import org.agrona.DirectBuffer;
+
+/**
+ * Makes a node the owner of a market in a journal that was rebuilt, which no epoch names. It is the term of a promotion with
+ * accepted loss: at W=1, with a number so far ahead that nodes of the lost site follow it, should they come back.
+ */
+public final class ForcedEpoch
+{
+    private ForcedEpoch()
+    {
+    }
+
+    /**
+     * Appends the start of the epoch, and that it is established. The caller syncs.
+     *
+     * @param journal      that no node has open.
+     * @param marketId     of a market with entries there.
+     * @param nodeId       of the node that is to run on it.
+     * @param highestEpoch known of the market, in any history.
+     * @param nowMs        Unix time.
+     * @return the epoch.
+     */
+    public static long append(
+        final Journal journal, final long marketId, final int nodeId, final long highestEpoch, final long nowMs)
+    {
+        final MarketHistory history = journal.markets().get(marketId);
+        final EpochNumbers epochs = new EpochNumbers(nodeId, Math.max(highestEpoch, history.highestEpoch()), journal.journalId());
+        epochs.leapFar();
+        epochs.next();
+
+        final EntryNumbers numbers = new EntryNumbers(marketId);
+        numbers.epoch = epochs.present();
+        numbers.position = history.lastPosition() + 1;
+        numbers.txid = history.lastTxid() + 1;
+        numbers.committedTxid = history.lastTxid();
+        final long ms = Math.max(nowMs, Math.max(history.ceilingMs(), Hlc.millis(history.lastHlc())) + 1);
+        numbers.hlc = Hlc.of(ms, 0);
+        final EntryPublisher entries = new EntryPublisher(nodeId);
+        final Term term = Term.solo(Claim.FORCED, partner(history.chain(), nodeId));
+        append(journal, entries.epochStart(numbers, term, history, ms, journal.journalId(), 0));
+
+        numbers.position++;
+        numbers.txid--;
+        append(journal, entries.established(numbers, journal.journalId(), 0));
+
+        return numbers.epoch;
+    }
+
+    /** Of the two that kept the market last, the other one is to be its standby again. */
+    private static int partner(final EpochChain chain, final int nodeId)
+    {
+        final int last = chain.size() - 1;
+        if (last < 0 || MarketDefinition.NOBODY == chain.standbyNodeId(last))
+        {
+            return MarketDefinition.NOBODY;
+        }
+
+        return nodeId == chain.standbyNodeId(last) ? chain.ownerNodeId(last) : chain.standbyNodeId(last);
+    }
+
+    private static void append(final Journal journal, final DirectBuffer entry)
+    {
+        journal.append(entry, 0, entry.capacity());
+    }
+}
