@@ -1,5 +1,7 @@
 package io.belay.bench.build;
 
+import static java.util.Map.entry;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,8 +12,6 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-
-import static java.util.Map.entry;
 
 /**
  * Which room of the house may speak of which. The modules already keep most of this; here is what their boundaries
@@ -31,7 +31,7 @@ final class ImportRules
         entry("client", new Room("engine/client", "wire", "driver", "transport", "wake")),
         entry("replication", new Room("engine/replication", "wire", "journal", "transfer", "transport", "clock")),
         entry("fanout", new Room("engine/fanout", "wire", "wake", "journal", "driver", "transport")),
-        entry("files", new Room("engine/files", "wire", "journal", "transfer", "transport", "clock", "fanout")),
+        entry("files", new Room("engine/files", "wire", "wake", "journal", "transfer", "transport", "clock", "fanout")),
         entry("kv", new Room("engine/kv", "wire", "journal", "transport", "clock", "client", "fanout")),
         entry("coordination", new Room(
             "engine/coordination", "wire", "journal", "transport", "clock", "replication", "fanout", "files", "kv")),

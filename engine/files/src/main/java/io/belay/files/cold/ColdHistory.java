@@ -1,0 +1,219 @@
+package io.belay.files.cold;
+
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+import io.belay.files.segment.ObjectName;
+import io.belay.files.segment.SegmentHead;
+import io.belay.files.segment.SegmentReader;
+import io.belay.files.store.SegmentStore;
+import io.belay.wire.Entry;
+import org.agrona.DirectBuffer;
+
+/**
+ * The live history of one market among the objects of a store, which may overlap, have gaps, and be of histories that an operator
+ * has given up.
+ * <p>
+ * It is found from the end: the highest epoch is the one that goes on, and each object says which epoch stands before it. Names
+ * mostly tell; heads are read where the epoch changes.
+ */
+public final class ColdHistory
+{
+    private static final Comparator<ObjectName> LATER = Comparator.comparingLong(ObjectName::epoch)
+        .thenComparingLong(ObjectName::last).thenComparing(ObjectName::first, Comparator.reverseOrder());
+
+    private final SegmentStore store;
+    private final List<ObjectName> names;
+    private final NavigableMap<Long, List<ObjectName>> byLast = new TreeMap<>();
+    private final List<Run> runs = new ArrayList<>();
+
+    /**
+     * The entries of an object that count.
+     *
+     * @param name of the object.
+     * @param last position that counts; behind it the next piece goes on.
+     */
+    public record Piece(ObjectName name, long last)
+    {
+    }
+
+    /**
+     * Entries without a hole.
+     *
+     * @param pieces in their order.
+     */
+    public record Run(List<Piece> pieces)
+    {
+        public long first()
+        {
+            return pieces.get(0).name.first();
+        }
+
+        public long last()
+        {
+            return pieces.get(pieces.size() - 1).last;
+        }
+
+        /** From the piece on that holds a position. */
+        Run from(final long position)
+        {
+            return new Run(pieces.stream().filter((piece) -> piece.last >= Math.min(position, last())).toList());
+        }
+    }
+
+    /**
+     * @param store that is read.
+     * @param names of all objects of one market.
+     * @throws NoSuchFileException when one was deleted since: list them again.
+     */
+    public ColdHistory(final SegmentStore store, final List<ObjectName> names) throws IOException
+    {
+        this.store = store;
+        this.names = names;
+        names.stream().filter(ObjectName::hasEntries)
+            .forEach((name) -> byLast.computeIfAbsent(name.last(), (last) -> new ArrayList<>()).add(name));
+        ObjectName end = latest(Long.MAX_VALUE, Long.MAX_VALUE);
+        while (null != end)
+        {
+            final Run run = runUpTo(end);
+            runs.add(0, run);
+            end = latest(run.first() - 1, 1 == run.first() ? 0 : head(run.pieces.get(0).name).previousEpoch());
+        }
+    }
+
+    private ObjectName latest(final long lastMax, final long epochMax)
+    {
+        return byLast.headMap(lastMax, false).values().stream().flatMap(List::stream)
+            .filter((name) -> name.epoch() <= epochMax).max(LATER).orElse(null);
+    }
+
+    private Run runUpTo(final ObjectName end) throws IOException
+    {
+        final Deque<Piece> pieces = new ArrayDeque<>(List.of(new Piece(end, end.last())));
+        for (ObjectName before = before(end); null != before; before = before(before))
+        {
+            pieces.addFirst(new Piece(before, pieces.getFirst().name.first() - 1));
+        }
+
+        return new Run(List.copyOf(pieces));
+    }
+
+    /** The longest object that holds the entry before another one's first. */
+    private ObjectName before(final ObjectName next) throws IOException
+    {
+        final long position = next.first() - 1;
+        final List<ObjectName> holders = byLast.subMap(position, position + ColdConfig.SEGMENT_POSITIONS).values().stream()
+            .flatMap(List::stream).filter((name) -> name.first() <= position)
+            .sorted(Comparator.comparingLong(ObjectName::first)).toList();
+        final ObjectName ofSameEpoch = holders.stream().filter((name) -> name.epoch() == next.epoch()).findFirst().orElse(null);
+        if (null != ofSameEpoch || holders.isEmpty())
+        {
+            return ofSameEpoch;
+        }
+
+        final long epoch = head(next).previousEpoch();
+        for (final ObjectName holder : holders)
+        {
+            if (has(holder, position, epoch))
+            {
+                return holder;
+            }
+        }
+
+        return null;
+    }
+
+    /** Of an epoch that had begun at that position, in some history. */
+    private boolean has(final ObjectName holder, final long position, final long epoch) throws IOException
+    {
+        if (holder.epoch() <= epoch || holder.last() == position)
+        {
+            return holder.epoch() == epoch;
+        }
+
+        try (SegmentReader reader = new SegmentReader(store, holder))
+        {
+            DirectBuffer entry = reader.next();
+            while (Entry.position(entry, 0) < position)
+            {
+                entry = reader.next();
+            }
+
+            return Entry.epoch(entry, 0) == epoch;
+        }
+    }
+
+    /** The oldest first, with a gap between each two. */
+    public List<Run> runs()
+    {
+        return runs;
+    }
+
+    /** Of any history. */
+    public long highestEpoch()
+    {
+        return names.stream().filter((name) -> ObjectName.Kind.ORIGIN != name.kind())
+            .mapToLong(ObjectName::epoch).max().orElse(0);
+    }
+
+    /** Those of this history behind which the run goes on, the oldest first. */
+    public List<ObjectName> snapshots(final Run run) throws IOException
+    {
+        final List<ObjectName> live = new ArrayList<>();
+        for (final ObjectName name : names)
+        {
+            final long position = name.last();
+            if (ObjectName.Kind.SNAPSHOT == name.kind() && position >= run.first() - 1 && position <= run.last())
+            {
+                final ObjectName holder = run.from(position).pieces.get(0).name;
+                if (position < holder.first() ?
+                    head(holder).previousEpoch() == name.epoch() : has(holder, position, name.epoch()))
+                {
+                    live.add(name);
+                }
+            }
+        }
+
+        return live;
+    }
+
+    SegmentHead head(final ObjectName name) throws IOException
+    {
+        return SegmentHead.of(store, name);
+    }
+
+    /** The first piece whose head is so, of heads that stay so from there on; null when there is none. */
+    Piece firstPiece(final Run run, final Predicate<SegmentHead> isSo) throws IOException
+    {
+        int low = 0;
+        int high = run.pieces.size();
+        while (low < high)
+        {
+            final int middle = (low + high) >>> 1;
+            if (isSo.test(head(run.pieces.get(middle).name)))
+            {
+                high = middle;
+            }
+            else
+            {
+                low = middle + 1;
+            }
+        }
+
+        return low < run.pieces.size() ? run.pieces.get(low) : null;
+    }
+
+    /** The entries of a run from a position on. */
+    RunReader read(final Run run, final long from)
+    {
+        return new RunReader(store, run.from(from).pieces, from);
+    }
+}

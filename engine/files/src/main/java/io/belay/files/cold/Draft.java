@@ -1,0 +1,108 @@
+package io.belay.files.cold;
+
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+
+import io.belay.files.segment.ObjectName;
+import io.belay.files.segment.PackedSegment;
+import io.belay.files.store.Pace;
+import io.belay.wire.Crc32c;
+import io.belay.wire.Entry;
+import org.agrona.DirectBuffer;
+import org.agrona.ExpandableArrayBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/** The entries of one segment as they come, and when they came. */
+final class Draft implements AutoCloseable
+{
+    final long first;
+    long last;
+    long length;
+
+    private final Spool spool;
+    /** By position, a few: from there on entries came at that time, and stand at that offset. */
+    private final NavigableMap<Long, Mark> marks = new TreeMap<>();
+    private boolean isMarkDue = true;
+
+    private record Mark(long offset, long ns)
+    {
+    }
+
+    Draft(final long first, final Spool spool)
+    {
+        this.first = first;
+        this.spool = spool;
+    }
+
+    /** @param precisionNs with which the time is kept. */
+    void add(final DirectBuffer entry, final long nowNs, final long precisionNs) throws IOException
+    {
+        spool.append(entry);
+        last = Entry.position(entry, 0);
+        if (isMarkDue || nowNs - marks.lastEntry().getValue().ns >= precisionNs)
+        {
+            marks.put(last, new Mark(length, nowNs));
+            isMarkDue = false;
+        }
+
+        length += Integer.BYTES + entry.capacity();
+    }
+
+    /** When an entry came, or a little before. */
+    long arrivalNs(final long position)
+    {
+        return marks.floorEntry(position).getValue().ns;
+    }
+
+    /** These rests are stored: only where one of them begins, or behind them, will another one begin. */
+    void keepMarksFor(final List<ObjectName> rests, final long storedTo)
+    {
+        final Set<Long> kept = new HashSet<>(List.of(first, marks.floorKey(storedTo + 1)));
+        rests.forEach((rest) -> kept.add(marks.floorKey(Math.max(first, rest.first()))));
+        marks.headMap(storedTo, true).keySet().retainAll(kept);
+        isMarkDue = storedTo >= last;
+    }
+
+    /** The entries from a position to the last one. */
+    PackedSegment pack(final long from, final Pace pace) throws IOException
+    {
+        final PackedSegment.Builder segment = new PackedSegment.Builder(pace);
+        final Map.Entry<Long, Mark> mark = marks.floorEntry(from);
+        final ExpandableArrayBuffer bytes = new ExpandableArrayBuffer();
+        final UnsafeBuffer entry = new UnsafeBuffer(0, 0);
+        final Crc32c crc = new Crc32c();
+        try (DataInputStream in = new DataInputStream(spool.open(mark.getValue().offset)))
+        {
+            for (long position = mark.getKey(); position <= last; position++)
+            {
+                final int entryLength = (int)Math.min(length, Math.max(0, Integer.reverseBytes(in.readInt())));
+                bytes.checkLimit(entryLength);
+                in.readFully(bytes.byteArray(), 0, entryLength);
+                entry.wrap(bytes.byteArray(), 0, entryLength);
+                if (entryLength < Entry.PREFIX_LENGTH || !crc.matches(entry, 0, entryLength))
+                {
+                    throw new IllegalStateException("the entry at position " + position + " has changed in its spool");
+                }
+
+                if (position >= from)
+                {
+                    segment.add(entry);
+                }
+            }
+        }
+
+        return segment.build();
+    }
+
+    @Override
+    public void close()
+    {
+        spool.close();
+    }
+}

@@ -1,0 +1,83 @@
+package io.belay.files.cold;
+
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+
+import java.io.BufferedInputStream;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.RandomAccessFile;
+import java.io.SequenceInputStream;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+
+import io.belay.files.store.FileRange;
+import org.agrona.DirectBuffer;
+import org.agrona.ExpandableArrayBuffer;
+import org.agrona.IoUtil;
+
+/** A spool whose end is in memory. Its file is open only while it is written, for there may be thousands. */
+public final class FileSpool implements Spool
+{
+    private static final int HELD_LENGTH = 32 << 10;
+
+    private final Path file;
+    private ExpandableArrayBuffer held = new ExpandableArrayBuffer();
+    private int heldLength;
+    private long fileLength;
+
+    /**
+     * @param file that is made only when it is needed.
+     */
+    public FileSpool(final Path file)
+    {
+        this.file = file;
+    }
+
+    @Override
+    public void append(final DirectBuffer entry) throws IOException
+    {
+        held.putInt(heldLength, entry.capacity(), LITTLE_ENDIAN);
+        held.putBytes(heldLength + Integer.BYTES, entry, 0, entry.capacity());
+        final int length = heldLength + Integer.BYTES + entry.capacity();
+        if (length >= HELD_LENGTH)
+        {
+            write(length);
+            held = held.capacity() > 2 * HELD_LENGTH ? new ExpandableArrayBuffer() : held;
+        }
+
+        heldLength = length >= HELD_LENGTH ? 0 : length;
+    }
+
+    /** What fails has changed nothing. */
+    private void write(final int length) throws IOException
+    {
+        try (RandomAccessFile out = new RandomAccessFile(file.toFile(), "rw"))
+        {
+            out.seek(fileLength);
+            out.write(held.byteArray(), 0, length);
+        }
+        catch (final IOException ex)
+        {
+            throw new IOException(file + " cannot be written: " + ex.getMessage() + ". Make room there", ex);
+        }
+
+        fileLength += length;
+    }
+
+    @Override
+    public InputStream open(final long offset) throws IOException
+    {
+        final int from = (int)Math.max(0, offset - fileLength);
+        final InputStream end = new ByteArrayInputStream(held.byteArray(), from, heldLength - from);
+
+        return offset >= fileLength ? end : new SequenceInputStream(
+            new BufferedInputStream(new FileRange(FileChannel.open(file), offset, fileLength - offset, true), HELD_LENGTH), end);
+    }
+
+    @Override
+    public void close()
+    {
+        IoUtil.delete(file.toFile(), true);
+    }
+}

@@ -1,0 +1,89 @@
+package io.belay.files.cold;
+
+import java.io.IOException;
+import java.util.Iterator;
+import java.util.List;
+
+import io.belay.fanout.Archive;
+import io.belay.files.segment.DamagedObjectException;
+import io.belay.files.segment.SegmentReader;
+import io.belay.files.store.SegmentStore;
+import io.belay.wire.Entry;
+import io.belay.wire.Epoch;
+import org.agrona.CloseHelper;
+import org.agrona.DirectBuffer;
+
+/** Reads pieces one after the other, and sees that each entry goes on where the one before has ended. */
+final class RunReader implements Archive.Entries
+{
+    private final SegmentStore store;
+    private final Iterator<ColdHistory.Piece> pieces;
+    private final long from;
+    private ColdHistory.Piece piece;
+    private SegmentReader reader;
+    private boolean isBegun;
+    private long epoch;
+    private long txid;
+    private long hlc;
+
+    RunReader(final SegmentStore store, final List<ColdHistory.Piece> pieces, final long from)
+    {
+        this.store = store;
+        this.pieces = pieces.iterator();
+        this.from = from;
+    }
+
+    @Override
+    public DirectBuffer next() throws IOException
+    {
+        while (null != reader || pieces.hasNext())
+        {
+            if (null == reader)
+            {
+                piece = pieces.next();
+                reader = new SegmentReader(store, piece.name());
+                require(!isBegun || epoch == reader.head().previousEpoch());
+            }
+
+            final DirectBuffer entry = reader.next();
+            if (null == entry)
+            {
+                close();
+            }
+            else if (Entry.position(entry, 0) >= from && Entry.position(entry, 0) <= piece.last())
+            {
+                return follow(entry);
+            }
+        }
+
+        return null;
+    }
+
+    private DirectBuffer follow(final DirectBuffer entry) throws DamagedObjectException
+    {
+        require(!isBegun || (txid == Entry.txidBefore(entry, 0) && hlc <= Entry.hlc(entry, 0) &&
+            (Entry.EPOCH_START == Entry.templateId(entry, 0) ? epoch < Entry.epoch(entry, 0) : epoch == Entry.epoch(entry, 0))));
+        isBegun = true;
+        epoch = Entry.epoch(entry, 0);
+        txid = Entry.lastTxid(entry, 0);
+        hlc = Entry.hlc(entry, 0);
+
+        return entry;
+    }
+
+    private void require(final boolean isNext) throws DamagedObjectException
+    {
+        if (!isNext)
+        {
+            throw new DamagedObjectException(store, piece.name(), "does not go on behind txid " + txid + " of epoch " +
+                Epoch.toString(epoch) + ": it, or the object before it, is of another cluster");
+        }
+    }
+
+    @Override
+    public void close()
+    {
+        CloseHelper.close(reader);
+        reader = null;
+    }
+}

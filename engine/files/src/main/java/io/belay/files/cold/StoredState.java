@@ -1,0 +1,86 @@
+package io.belay.files.cold;
+
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+
+import io.belay.files.segment.DamagedObjectException;
+import io.belay.files.segment.ObjectName;
+import io.belay.files.store.SegmentStore;
+import io.belay.journal.Sha256;
+import io.belay.journal.SnapshotException;
+import io.belay.journal.SnapshotHead;
+import io.belay.journal.SnapshotHeadCodec;
+import io.belay.journal.SnapshotReceipt;
+import io.belay.journal.SnapshotStore;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/** A snapshot in a cold tier, on its way back. */
+final class StoredState
+{
+    private static final int CHUNK_LENGTH = 256 << 10;
+
+    final SnapshotHead head;
+    private final SegmentStore store;
+    private final ObjectName name;
+    private final byte[] headBytes;
+
+    /** Reads its head. */
+    StoredState(final SegmentStore store, final ObjectName name) throws IOException
+    {
+        this.store = store;
+        this.name = name;
+        final int clientsOffset = SnapshotHeadCodec.clientsOffset(read(SnapshotHeadCodec.FIXED_LENGTH));
+        final int clientsLength = read(clientsOffset).getInt(clientsOffset - Integer.BYTES);
+        headBytes = read(clientsOffset + Math.max(0, Math.min(clientsLength, SnapshotHeadCodec.LENGTH_MAX))).array();
+        head = SnapshotHeadCodec.decode(headBytes);
+        if (null == head || name.marketId() != head.numbers().marketId() || name.last() != head.numbers().position() ||
+            name.epoch() != head.numbers().epoch())
+        {
+            throw new DamagedObjectException(store, name, "does not begin as that snapshot does");
+        }
+    }
+
+    private ByteBuffer read(final int length) throws IOException
+    {
+        try (InputStream in = store.open(name.toString(), 0, length))
+        {
+            final byte[] bytes = in.readNBytes(length);
+            if (bytes.length < length)
+            {
+                throw new DamagedObjectException(store, name, "ends too early");
+            }
+
+            return ByteBuffer.wrap(bytes).order(LITTLE_ENDIAN);
+        }
+    }
+
+    /** As a node takes the snapshot of another one: compared, then durable. */
+    void copyInto(final SnapshotStore snapshots) throws IOException
+    {
+        final long length = headBytes.length + head.bytesLength();
+        final UnsafeBuffer chunk = new UnsafeBuffer(new byte[CHUNK_LENGTH]);
+        try (InputStream in = store.open(name.toString(), 0, length);
+            SnapshotReceipt receipt =
+                snapshots.receive(name.marketId(), Sha256.digest(ByteBuffer.wrap(headBytes)), headBytes.length, length))
+        {
+            for (int count = in.read(chunk.byteArray()); count >= 0; count = in.read(chunk.byteArray()))
+            {
+                receipt.append(chunk, 0, count);
+            }
+
+            receipt.commit();
+        }
+        catch (final SnapshotException ex)
+        {
+            if (SnapshotException.Reason.DAMAGED == ex.reason())
+            {
+                throw new DamagedObjectException(store, name, "is not the snapshot that was stored: " + ex.getMessage());
+            }
+
+            throw ex;
+        }
+    }
+}

@@ -1,0 +1,153 @@
+package io.belay.files.segment;
+
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.file.NoSuchFileException;
+import java.util.zip.DataFormatException;
+import java.util.zip.Inflater;
+
+import io.belay.files.store.SegmentStore;
+import io.belay.journal.Sha256;
+import io.belay.wire.Crc32c;
+import io.belay.wire.Defect;
+import io.belay.wire.Entry;
+import org.agrona.CloseHelper;
+import org.agrona.DirectBuffer;
+import org.agrona.ExpandableArrayBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * Reads the entries of a segment or a rest. Each one is checked before it is handed over: form, checksum, market and position.
+ * Before the last ones are, all of it is compared with the head.
+ */
+public final class SegmentReader implements AutoCloseable
+{
+    private final SegmentStore store;
+    private final ObjectName name;
+    private final InputStream in;
+    private final SegmentHead head;
+    private final Inflater inflater = new Inflater(true);
+    private final Sha256.Running digest = new Sha256.Running();
+    private final Crc32c crc = new Crc32c();
+    private final ExpandableArrayBuffer packed = new ExpandableArrayBuffer();
+    private final ExpandableArrayBuffer block = new ExpandableArrayBuffer();
+    private final UnsafeBuffer entry = new UnsafeBuffer(0, 0);
+    private int blockLength;
+    private int offset;
+    private long leftLength;
+    private long nextPosition;
+
+    /**
+     * @throws NoSuchFileException    when it is not there.
+     * @throws DamagedObjectException when its head is not that of its name.
+     */
+    public SegmentReader(final SegmentStore store, final ObjectName name) throws IOException
+    {
+        this.store = store;
+        this.name = name;
+        in = store.open(name.toString(), 0, SegmentStore.TO_THE_END);
+        try
+        {
+            head = SegmentHead.read(in, store, name);
+        }
+        catch (final IOException ex)
+        {
+            close();
+            throw ex;
+        }
+
+        leftLength = head.entriesLength();
+        nextPosition = name.first();
+    }
+
+    public SegmentHead head()
+    {
+        return head;
+    }
+
+    /**
+     * @return the next entry, from 0 to its capacity and valid until the next call; null at the end.
+     * @throws DamagedObjectException when that is not what was written.
+     */
+    public DirectBuffer next() throws IOException
+    {
+        if (nextPosition > name.last())
+        {
+            require(offset == blockLength && 0 == leftLength, "has more entries than its name says");
+
+            return null;
+        }
+
+        if (offset == blockLength)
+        {
+            readBlock();
+        }
+
+        final int start = offset + Integer.BYTES;
+        final int length = start <= blockLength ? block.getInt(offset, LITTLE_ENDIAN) : -1;
+        if (length < 0 || length > blockLength - start || Defect.NONE != Entry.check(block, start, length) ||
+            !crc.matches(block, start, length) || name.marketId() != Entry.marketId(block, start) ||
+            nextPosition != Entry.position(block, start) || !Entry.takesPosition(Entry.templateId(block, start)))
+        {
+            throw new DamagedObjectException(store, name, "is damaged at position " + nextPosition);
+        }
+
+        offset = start + length;
+        nextPosition++;
+        entry.wrap(block.byteArray(), start, length);
+
+        return entry;
+    }
+
+    private void readBlock() throws IOException
+    {
+        read(PackedSegment.BLOCK_HEADER_LENGTH);
+        final int packedLength = packed.getInt(0, LITTLE_ENDIAN);
+        blockLength = packed.getInt(Integer.BYTES, LITTLE_ENDIAN);
+        offset = 0;
+        final long lengthMax = Math.min(leftLength, PackedSegment.BLOCK_LENGTH + PackedSegment.ENTRY_LENGTH_MAX);
+        require(blockLength > 0 && blockLength <= lengthMax && packedLength > 0 &&
+            packedLength <= PackedSegment.packedLengthMax(blockLength), "has a damaged block");
+        read(packedLength);
+        block.checkLimit(blockLength + 1);
+        try
+        {
+            inflater.reset();
+            inflater.setInput(packed.byteArray(), 0, packedLength);
+            require(blockLength == inflater.inflate(block.byteArray(), 0, blockLength + 1), "has a damaged block");
+        }
+        catch (final DataFormatException ex)
+        {
+            throw new DamagedObjectException(store, name, "has a damaged block: " + ex.getMessage());
+        }
+
+        digest.update(ByteBuffer.wrap(block.byteArray(), 0, blockLength));
+        leftLength -= blockLength;
+        require(0 != leftLength || (head.sha256().equals(digest.end(ByteBuffer.allocate(0))) && in.read() < 0),
+            "is not what its SHA-256 says");
+    }
+
+    private void read(final int length) throws IOException
+    {
+        packed.checkLimit(length);
+        require(length == in.readNBytes(packed.byteArray(), 0, length), "ends too early");
+    }
+
+    private void require(final boolean isSo, final String otherwise) throws DamagedObjectException
+    {
+        if (!isSo)
+        {
+            throw new DamagedObjectException(store, name, otherwise + ", behind position " + (nextPosition - 1));
+        }
+    }
+
+    @Override
+    public void close()
+    {
+        inflater.end();
+        CloseHelper.quietClose(in);
+    }
+}
