@@ -27,6 +27,10 @@
     </dependency>
     <dependency>
       <groupId>io.belay</groupId>
+      <artifactId>belay-files</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.belay</groupId>
       <artifactId>belay-replication</artifactId>
     </dependency>
     <dependency>

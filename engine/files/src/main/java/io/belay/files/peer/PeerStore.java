@@ -1,0 +1,144 @@
+package io.belay.files.peer;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.ConnectException;
+import java.nio.file.NoSuchFileException;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.List;
+
+import io.belay.files.store.Content;
+import io.belay.files.store.FolderStore;
+import io.belay.files.store.SegmentStore;
+import io.belay.files.store.StoredObject;
+import io.belay.sbe.files.PullKind;
+import io.belay.transfer.ReceiverConfig;
+
+/** The cold tier that a peer keeps in a folder. It is only read, one object at a time. */
+public final class PeerStore implements SegmentStore
+{
+    private final Peer peer;
+    private final Runnable idle;
+    private final Fetch fetch = new Fetch(ReceiverConfig.DEFAULT, new SecureRandom().nextLong());
+    private boolean isClosed;
+
+    /**
+     * @param peer that has it.
+     * @param idle waits a moment for what may come.
+     */
+    public PeerStore(final Peer peer, final Runnable idle)
+    {
+        this.peer = peer;
+        this.idle = idle;
+    }
+
+    /** The server's side of it. */
+    public static Served serve(final FolderStore store, final Wanted wanted) throws IOException
+    {
+        if (PullKind.OBJECT == wanted.kind())
+        {
+            return Served.of(store.channel(wanted.name()), wanted.offset(), wanted.length());
+        }
+
+        final String[] bounds = (wanted.name() + ' ').split(" ", -1);
+        final StringBuilder lines = new StringBuilder();
+        for (final StoredObject each : store.list(bounds[0], bounds[1]))
+        {
+            lines.append(each.name()).append(' ').append(each.length()).append('\n');
+        }
+
+        return Served.of(lines.toString().getBytes(US_ASCII));
+    }
+
+    @Override
+    public String type()
+    {
+        return "peer";
+    }
+
+    @Override
+    public void init() throws IOException
+    {
+        final long startNs = System.nanoTime();
+        while (!peer.isThere() && System.nanoTime() - startNs < PeerStreams.CONNECT_NS)
+        {
+            idle.run();
+        }
+
+        if (!peer.isThere())
+        {
+            throw new ConnectException("nobody answers at " + peer + ". Run 'belay files run' there, name that port in " +
+                "belay.node.NAME.files, and let UDP through, both ways. Where links are sealed, name the secret");
+        }
+
+        list("", "~"); // Behind all names.
+    }
+
+    @Override
+    public List<StoredObject> list(final String prefix, final String after) throws IOException
+    {
+        try (InputStream in = stream(Wanted.of(PullKind.LISTING, prefix + ' ' + after, 0, Long.MAX_VALUE)))
+        {
+            final List<StoredObject> objects = new ArrayList<>();
+            for (final String line : new String(in.readAllBytes(), US_ASCII).lines().toList())
+            {
+                if (!line.matches("\\S+ \\d{1,18}"))
+                {
+                    throw new IOException(this + " sends a listing that cannot be read: are both of one version?");
+                }
+
+                final int blank = line.indexOf(' ');
+                objects.add(new StoredObject(line.substring(0, blank), Long.parseLong(line.substring(blank + 1))));
+            }
+
+            return objects;
+        }
+        catch (final NoSuchFileException ex)
+        {
+            throw new IOException(this + " keeps no cold tier in a folder (belay.files.cold)", ex);
+        }
+    }
+
+    @Override
+    public InputStream open(final String name, final long offset, final long length) throws IOException
+    {
+        return stream(Wanted.of(PullKind.OBJECT, name, offset, length));
+    }
+
+    private InputStream stream(final Wanted wanted) throws IOException
+    {
+        if (isClosed)
+        {
+            throw new IOException(this + " is closed");
+        }
+
+        return new PeerStream(peer, fetch, wanted, idle);
+    }
+
+    @Override
+    public boolean write(final String name, final Content content) throws IOException
+    {
+        throw new IOException(this + " is only read");
+    }
+
+    @Override
+    public void delete(final String name) throws IOException
+    {
+        throw new IOException(this + " is only read");
+    }
+
+    @Override
+    public void close()
+    {
+        isClosed = true;
+    }
+
+    @Override
+    public String toString()
+    {
+        return "peer " + peer;
+    }
+}

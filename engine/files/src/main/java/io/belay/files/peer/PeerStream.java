@@ -1,0 +1,156 @@
+package io.belay.files.peer;
+
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.file.NoSuchFileException;
+import java.util.List;
+
+import org.agrona.DirectBuffer;
+
+/** What a peer sends, as a stream: the fetch moves on only while somebody reads, and holds one chunk. */
+public final class PeerStream extends InputStream
+{
+    private final Peer peer;
+    private final Fetch fetch;
+    private final Wanted wanted;
+    private final Runnable idle;
+    private final Chunk chunk = new Chunk();
+    /** Stands still while nobody reads, which is no silence of the peer. */
+    private long timeNs;
+
+    /** Takes the place of a file. */
+    private static final class Chunk implements Fetch.Copy, Fetch.Target
+    {
+        private ByteBuffer bytes = ByteBuffer.allocate(0);
+        private long totalLength;
+        private long length;
+
+        @Override
+        public Fetch.Copy resume()
+        {
+            return null;
+        }
+
+        @Override
+        public Fetch.Copy create(final long total)
+        {
+            totalLength = total;
+
+            return this;
+        }
+
+        @Override
+        public long totalLength()
+        {
+            return totalLength;
+        }
+
+        @Override
+        public long length()
+        {
+            return length;
+        }
+
+        @Override
+        public long rehash(final int lengthMax)
+        {
+            return 0;
+        }
+
+        @Override
+        public void append(final DirectBuffer buffer, final int offset, final int count)
+        {
+            bytes = count > bytes.capacity() ? ByteBuffer.allocate(count) : bytes;
+            buffer.getBytes(offset, bytes.array(), 0, count);
+            bytes.clear().limit(count);
+            length += count;
+        }
+
+        @Override
+        public void drop()
+        {
+            throw new UncheckedIOException("the peer's file has changed while it was read", new EOFException());
+        }
+
+        /** Who reads it checks it. */
+        @Override
+        public boolean commit()
+        {
+            return true;
+        }
+
+        @Override
+        public void close()
+        {
+        }
+    }
+
+    /**
+     * Waits for the first bytes.
+     *
+     * @param peer   that is asked.
+     * @param fetch  that nobody else uses while this is read.
+     * @param wanted of the peer.
+     * @param idle   waits a moment for what may come.
+     * @throws NoSuchFileException when the peer does not have it.
+     */
+    public PeerStream(final Peer peer, final Fetch fetch, final Wanted wanted, final Runnable idle) throws IOException
+    {
+        this.peer = peer;
+        this.fetch = fetch;
+        this.wanted = wanted;
+        this.idle = idle;
+        fetch.start(peer, wanted, chunk, timeNs);
+        fill();
+    }
+
+    private boolean fill() throws IOException
+    {
+        final List<Fetch> fetches = List.of(fetch);
+        while (!chunk.bytes.hasRemaining() && null == fetch.ending())
+        {
+            final long startNs = System.nanoTime();
+            if (0 == fetch.doWork(timeNs) + peer.poll(fetches, 1, timeNs))
+            {
+                idle.run();
+            }
+
+            timeNs += System.nanoTime() - startNs;
+        }
+
+        if (Fetch.Ending.NOT_HERE == fetch.ending())
+        {
+            throw new NoSuchFileException(wanted.name(), null, fetch.words());
+        }
+
+        if (Fetch.Ending.FAILED == fetch.ending())
+        {
+            throw new IOException(fetch.words());
+        }
+
+        return chunk.bytes.hasRemaining();
+    }
+
+    @Override
+    public int read() throws IOException
+    {
+        return fill() ? chunk.bytes.get() & 0xFF : -1;
+    }
+
+    @Override
+    public int read(final byte[] bytes, final int offset, final int length) throws IOException
+    {
+        if (!fill())
+        {
+            return 0 == length ? 0 : -1;
+        }
+
+        final int count = Math.min(length, chunk.bytes.remaining());
+        chunk.bytes.get(bytes, offset, count);
+
+        return count;
+    }
+}

@@ -1,0 +1,116 @@
+package io.belay.files.peer;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+import io.belay.files.store.Pace;
+import io.belay.transport.AeronStreams;
+import io.belay.transport.Channels;
+import io.belay.transport.HostAddress;
+import io.belay.transport.InboundStream;
+import io.belay.transport.PatientNames;
+import io.belay.transport.SourceListener;
+import io.belay.transport.Streams;
+import io.belay.transport.TransportException;
+import io.belay.wake.Sleeper;
+import io.belay.wake.WakeIdleStrategy;
+import org.agrona.CloseHelper;
+import org.agrona.ErrorHandler;
+import org.agrona.concurrent.BackoffIdleStrategy;
+
+/** The streams of one thread that pulls or serves, over the media driver of its machine, and its sleep. */
+public final class PeerStreams implements AutoCloseable
+{
+    /** Within which a server that runs is heard. */
+    public static final long CONNECT_NS = TimeUnit.SECONDS.toNanos(5);
+
+    private static final int REQUEST_STREAM_ID = 1201;
+    private static final int ANSWER_STREAM_ID = 1202;
+    private static final int REQUEST_MTU_BYTES = 1408;
+    private static final int REQUEST_TERM_BYTES = 64 << 10;
+    /** Half of it is on the way to one machine at the most. */
+    private static final int ANSWER_TERM_BYTES = 2 << 20;
+
+    private final AeronStreams aeron;
+    private final Sleeper sleeper;
+    private final Streams streams;
+    private final WakeIdleStrategy idle;
+    private final ErrorHandler errors;
+
+    /**
+     * @param directory of the driver.
+     * @param errors    of Aeron.
+     * @throws TransportException when no driver runs there.
+     */
+    public PeerStreams(final String directory, final ErrorHandler errors)
+    {
+        this.errors = errors;
+        aeron = AeronStreams.connect(directory, "belay-files", CONNECT_NS, errors);
+        sleeper = Sleeper.ofAgent(Path.of(directory));
+        streams = aeron.ofThread(sleeper);
+        idle = new WakeIdleStrategy(sleeper, new BackoffIdleStrategy(10, 20, 50_000, 1_000_000), true);
+    }
+
+    /**
+     * @param name     of the peer.
+     * @param endpoint address and port of its server.
+     * @throws IOException when there is no way to it.
+     */
+    public Peer connect(final String name, final String endpoint) throws IOException
+    {
+        final InboundStream answers =
+            streams.inbound(Channels.udp(HostAddress.ownTowards(endpoint) + ":0"), ANSWER_STREAM_ID, SourceListener.NONE);
+        final String channel = Channels.udp(endpoint, REQUEST_MTU_BYTES, REQUEST_TERM_BYTES);
+
+        return new Peer(name, streams.outboundSoon(channel, REQUEST_STREAM_ID, errors), answers, aeron.endpointOf(answers));
+    }
+
+    /**
+     * @param endpoint where it listens.
+     * @param mtuBytes of its datagrams.
+     */
+    public FileServer listen(
+        final String endpoint,
+        final int mtuBytes,
+        final FileServer.Source source,
+        final Pace pace,
+        final Consumer<String> troubles)
+    {
+        return new FileServer(
+            PatientNames.open(() -> streams.inbound(Channels.udp(endpoint), REQUEST_STREAM_ID, SourceListener.NONE)),
+            (asker) -> streams.outboundSoon(Channels.udp(asker, mtuBytes, ANSWER_TERM_BYTES), ANSWER_STREAM_ID, errors),
+            source, pace, troubles);
+    }
+
+    /**
+     * Behind each duty cycle.
+     *
+     * @param work      that it has done.
+     * @param timeoutNs for which it may sleep when that was none.
+     * @throws TransportException when the driver is gone.
+     */
+    public void idle(final int work, final long timeoutNs)
+    {
+        if (work > 0)
+        {
+            idle.idle(work);
+        }
+        else
+        {
+            idle.idle(timeoutNs);
+        }
+
+        if (!aeron.isDriverAlive())
+        {
+            throw new TransportException("the media driver of this machine is gone", aeron.loss());
+        }
+    }
+
+    @Override
+    public void close()
+    {
+        CloseHelper.quietCloseAll(aeron, sleeper);
+    }
+}

@@ -1,0 +1,57 @@
+package io.belay.files.peer;
+
+import io.belay.journal.Sha256;
+import io.belay.sbe.files.MessageHeaderDecoder;
+import io.belay.sbe.files.MessageHeaderEncoder;
+import io.belay.sbe.files.PullRequestDecoder;
+import io.belay.sbe.files.PullRequestEncoder;
+import io.belay.transfer.FileRequest;
+import io.belay.wire.Defect;
+import io.belay.wire.Entry;
+import io.belay.wire.MessageGuard;
+import org.agrona.DirectBuffer;
+import org.agrona.MutableDirectBuffer;
+
+/** A message of that name. */
+record PullRequest(
+    long asker, long fetch, long session, long offset, long chunkLengthMax, long windowLength, String endpoint, Wanted wanted)
+    implements FileRequest
+{
+    /** Null when the bytes are something else. */
+    static PullRequest decode(final DirectBuffer buffer, final int offset, final int length)
+    {
+        if (Defect.NONE != MessageGuard.check(buffer, offset, length) ||
+            PullRequestDecoder.TEMPLATE_ID != Entry.templateId(buffer, offset))
+        {
+            return null;
+        }
+
+        final PullRequestDecoder in = new PullRequestDecoder().wrapAndApplyHeader(buffer, offset, new MessageHeaderDecoder());
+        final byte[] sha256 = new byte[Sha256.LENGTH];
+        in.getSha256(sha256, 0, Sha256.LENGTH);
+
+        return new PullRequest(in.asker(), in.fetch(), in.session(), in.chunkOffset(), in.chunkLengthMax(), in.windowLength(),
+            in.endpoint(), new Wanted(in.kind(), in.name(), in.rangeOffset(), in.length(), Sha256.of(sha256)));
+    }
+
+    /** Answers its length. */
+    int encode(final MutableDirectBuffer buffer)
+    {
+        return new PullRequestEncoder().wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder())
+            .asker(asker).fetch(fetch).session(session).chunkOffset(offset).rangeOffset(wanted.offset()).length(wanted.length())
+            .chunkLengthMax(chunkLengthMax).windowLength(windowLength).kind(wanted.kind())
+            .putSha256(wanted.sha256().bytes(), 0, Sha256.LENGTH).endpoint(endpoint).name(wanted.name()).limit();
+    }
+
+    @Override
+    public boolean isLike(final FileRequest other)
+    {
+        return other instanceof PullRequest that && asker == that.asker && endpoint.equals(that.endpoint);
+    }
+
+    @Override
+    public boolean makesSense()
+    {
+        return offset >= 0 && wanted.offset() >= 0 && wanted.length() >= 0 && chunkLengthMax > 0 && windowLength > 0;
+    }
+}

@@ -1,0 +1,106 @@
+package io.belay.files.pull;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.util.List;
+
+import io.belay.files.peer.Wanted;
+import io.belay.journal.Sha256;
+import io.belay.journal.tools.base.HlcText;
+import io.belay.sbe.files.BooleanType;
+import io.belay.sbe.files.FileAnnouncementDecoder;
+import io.belay.sbe.files.FileAnnouncementEncoder;
+import io.belay.sbe.files.MessageHeaderDecoder;
+import io.belay.sbe.files.MessageHeaderEncoder;
+import io.belay.sbe.files.PullKind;
+import io.belay.wire.Defect;
+import io.belay.wire.Entry;
+import io.belay.wire.MessageGuard;
+import org.agrona.DirectBuffer;
+import org.agrona.ExpandableArrayBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * That all machines are to hold a file, or to hold it no more.
+ *
+ * @param name      below the folder of files, with slashes.
+ * @param length    in bytes.
+ * @param sha256    of the bytes.
+ * @param origin    name of the node beside which it was added; may be empty.
+ * @param isRemoved whether the name stands for nothing from now on.
+ * @param timeMs    of its frame; 0 before that is made.
+ */
+public record Announcement(String name, long length, Sha256 sha256, String origin, boolean isRemoved, long timeMs)
+{
+    /** In the folder of files: what is not for its users. */
+    public static final String OWN_FOLDER = ".belay";
+
+    private static final int NAME_BYTES_MAX = 1_024;
+    private static final int PART_BYTES_MAX = 255;
+
+    /** That a name stands for nothing any more. */
+    public static Announcement removal(final String name, final String origin)
+    {
+        return new Announcement(name, 0, Sha256.OF_NOTHING, origin, true, 0);
+    }
+
+    /** Why no file can have a name, as the end of a sentence about it; null when one can. */
+    public static String refusalOf(final String name)
+    {
+        final List<String> parts = List.of(name.split("/", -1));
+        if (parts.stream().anyMatch((part) -> part.isEmpty() || ".".equals(part) || "..".equals(part)))
+        {
+            return "is no path below the folder of files: write it as rates/eur.csv, without a leading or doubled /, . or ..";
+        }
+
+        if (name.chars().anyMatch((c) -> Character.isISOControl(c) || '\\' == c || '\uFFFD' == c))
+        {
+            return "has a backslash, a control character, or bytes that are no UTF-8: give it another name";
+        }
+
+        if (name.getBytes(UTF_8).length > NAME_BYTES_MAX ||
+            parts.stream().anyMatch((part) -> part.getBytes(UTF_8).length > PART_BYTES_MAX))
+        {
+            return "is longer than " + NAME_BYTES_MAX + " bytes, or a part of it than " + PART_BYTES_MAX + ": shorten it";
+        }
+
+        return OWN_FOLDER.equalsIgnoreCase(parts.get(0)) ? "lies in " + OWN_FOLDER + ", which is Belay's own" : null;
+    }
+
+    /** Of a whole entry; null when that is no frame with an announcement. Its name is not checked. */
+    public static Announcement of(final DirectBuffer entry)
+    {
+        final int offset = Entry.FRAME_BYTES_OFFSET;
+        if (Entry.WAL_FRAME != Entry.templateId(entry, 0) ||
+            Defect.NONE != MessageGuard.check(entry, offset, Entry.frameBytesLength(entry, 0)) ||
+            FileAnnouncementDecoder.TEMPLATE_ID != Entry.templateId(entry, offset))
+        {
+            return null;
+        }
+
+        final FileAnnouncementDecoder in =
+            new FileAnnouncementDecoder().wrapAndApplyHeader(entry, offset, new MessageHeaderDecoder());
+        final byte[] sha256 = new byte[Sha256.LENGTH];
+        in.getSha256(sha256, 0, Sha256.LENGTH);
+
+        return in.length() < 0 ? null : new Announcement(in.name(), in.length(), Sha256.of(sha256), in.origin().intern(),
+            BooleanType.T == in.removed(), Entry.hlc(entry, 0) >>> HlcText.LOGICAL_BITS);
+    }
+
+    /** As the bytes of a frame. */
+    public DirectBuffer encode()
+    {
+        final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
+        final int end = new FileAnnouncementEncoder().wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder())
+            .length(length).putSha256(sha256.bytes(), 0, Sha256.LENGTH).removed(isRemoved ? BooleanType.T : BooleanType.F)
+            .name(name).origin(origin).limit();
+
+        return new UnsafeBuffer(buffer.byteArray(), 0, end);
+    }
+
+    /** What a peer is asked for. */
+    public Wanted wanted()
+    {
+        return new Wanted(PullKind.FILE, name, 0, length, sha256);
+    }
+}

@@ -1,0 +1,133 @@
+package io.belay.files.pull;
+
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+import io.belay.fanout.ReadPosition;
+import io.belay.files.store.FileRange;
+import io.belay.wire.Crc32c;
+import io.belay.wire.Defect;
+import io.belay.wire.Entry;
+import org.agrona.CloseHelper;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * The frames of the market of files, each behind its length, in a file. So a machine knows them whatever the node's retention has
+ * deleted, and can give them to one that is new. It is not forced: what is lost is read again.
+ */
+public final class AnnouncementLog implements AutoCloseable
+{
+    private static final int ENTRY_LENGTH_MAX = 2 << 20;
+
+    private final FileChannel channel;
+    private ReadPosition position = ReadPosition.BEGINNING;
+    private long length;
+
+    /**
+     * Opens it to be written, by who holds the folder's lock.
+     *
+     * @param folder  of files.
+     * @param entries told of those that are there.
+     */
+    public AnnouncementLog(final Path folder, final Consumer<DirectBuffer> entries) throws IOException
+    {
+        channel = FileChannel.open(fileIn(folder), StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
+        read(new FileRange(channel, 0, Long.MAX_VALUE, false), (entry) ->
+        {
+            entries.accept(entry);
+            advance(entry);
+        });
+        channel.truncate(length);
+    }
+
+    /** Where it is. */
+    public static Path fileIn(final Path folder)
+    {
+        return folder.resolve(Announcement.OWN_FOLDER).resolve("announcements");
+    }
+
+    /** What the log in a folder comes to; for other processes. */
+    public static Manifest manifestIn(final Path folder) throws IOException
+    {
+        final Manifest manifest = new Manifest();
+        try (InputStream in = Files.newInputStream(fileIn(folder)))
+        {
+            read(in, (entry) -> Optional.ofNullable(Announcement.of(entry)).ifPresent(manifest::apply));
+        }
+        catch (final NoSuchFileException ignore)
+        {
+            // No puller has run there yet.
+        }
+
+        return manifest;
+    }
+
+    /** Hands over the frames of such a log, up to the first one that is not whole. */
+    public static void read(final InputStream log, final Consumer<DirectBuffer> entries) throws IOException
+    {
+        final InputStream in = new BufferedInputStream(log);
+        final Crc32c crc = new Crc32c();
+        for (byte[] head = in.readNBytes(Integer.BYTES); Integer.BYTES == head.length; head = in.readNBytes(Integer.BYTES))
+        {
+            final int length = ByteBuffer.wrap(head).order(LITTLE_ENDIAN).getInt();
+            final UnsafeBuffer entry = new UnsafeBuffer(in.readNBytes(Math.max(0, Math.min(length, ENTRY_LENGTH_MAX))));
+            if (length != entry.capacity() || Defect.NONE != Entry.check(entry, 0, length) || !crc.matches(entry, 0, length))
+            {
+                return;
+            }
+
+            entries.accept(entry);
+        }
+    }
+
+    /** Of the last frame here. */
+    public ReadPosition position()
+    {
+        return position;
+    }
+
+    /** A whole frame, from 0 to its capacity. What fails has changed nothing. */
+    public void append(final DirectBuffer entry) throws IOException
+    {
+        final ByteBuffer bytes = ByteBuffer.allocate(Integer.BYTES + entry.capacity()).order(LITTLE_ENDIAN);
+        entry.getBytes(0, bytes.putInt(0, entry.capacity()).array(), Integer.BYTES, entry.capacity());
+        while (bytes.hasRemaining())
+        {
+            channel.write(bytes, length + bytes.position());
+        }
+
+        advance(entry);
+    }
+
+    private void advance(final DirectBuffer entry)
+    {
+        length += Integer.BYTES + entry.capacity();
+        position = new ReadPosition(Entry.epoch(entry, 0), Entry.position(entry, 0), Entry.txid(entry, 0), Entry.hlc(entry, 0));
+    }
+
+    /** The market has gone on in another way. */
+    public void clear() throws IOException
+    {
+        channel.truncate(0);
+        length = 0;
+        position = ReadPosition.BEGINNING;
+    }
+
+    @Override
+    public void close()
+    {
+        CloseHelper.quietClose(channel);
+    }
+}

@@ -1,0 +1,409 @@
+package io.belay.files.pull;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryStream;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+import io.belay.files.peer.Fetch;
+import io.belay.files.peer.Served;
+import io.belay.files.peer.Wanted;
+import io.belay.files.store.Folders;
+import io.belay.files.store.Pace;
+import io.belay.journal.Sha256;
+import org.agrona.CloseHelper;
+import org.agrona.DirectBuffer;
+import org.agrona.IoUtil;
+
+/**
+ * Announced files in a folder. One on its way lies in {@code .belay/parts}, named by its name and digest, until it is whole.
+ * <p>
+ * A file that was compared with its digest is given the time of its announcement, with nanoseconds made of that digest. So no
+ * list is kept of what is good, a restart reads nothing, and whoever writes into a file has it compared again.
+ */
+public final class FolderShelf implements Shelf
+{
+    private static final long NANOS_A_MILLISECOND = 1_000_000;
+    private static final long ABANDONED_MS = TimeUnit.DAYS.toMillis(1);
+    private static final int COPY_LENGTH = 1 << 20;
+
+    private final Path folder;
+    private final Path parts;
+    private final Pace pace;
+
+    /**
+     * @param folder of the files.
+     * @param pace   of reading and writing them.
+     */
+    public FolderShelf(final Path folder, final Pace pace)
+    {
+        this.folder = folder;
+        this.pace = pace;
+        parts = folder.resolve(Announcement.OWN_FOLDER).resolve("parts");
+    }
+
+    private static FileTime stampOf(final Announcement file)
+    {
+        final long digestPart = HexFormat.fromHexDigitsToLong(file.sha256().hex(), 0, 8) % NANOS_A_MILLISECOND;
+
+        return FileTime.from(Instant.ofEpochMilli(file.timeMs()).plusNanos(digestPart));
+    }
+
+    /** Where a file belongs. */
+    public Path placeOf(final String name) throws NoSuchFileException
+    {
+        if (null != Announcement.refusalOf(name))
+        {
+            throw new NoSuchFileException(name);
+        }
+
+        return Folders.below(folder, name);
+    }
+
+    private Path partOf(final String name, final Sha256 sha256)
+    {
+        return parts.resolve(Sha256.digest(ByteBuffer.wrap((sha256.hex() + name).getBytes(UTF_8))).hex());
+    }
+
+    /** Null when no ordinary file is there. */
+    private BasicFileAttributes attributesOf(final String name)
+    {
+        try
+        {
+            final BasicFileAttributes attributes = Files.readAttributes(placeOf(name), BasicFileAttributes.class);
+
+            return attributes.isRegularFile() ? attributes : null;
+        }
+        catch (final IOException ex)
+        {
+            return null; // Whoever tries to put it there is told why that fails.
+        }
+    }
+
+    @Override
+    public boolean has(final Announcement file)
+    {
+        final BasicFileAttributes here = attributesOf(file.name());
+
+        return null != here && here.size() == file.length() && stampOf(file).equals(here.lastModifiedTime());
+    }
+
+    @Override
+    public Fetch.Copy candidate(final Announcement file)
+    {
+        final Path part = partOf(file.name(), file.sha256());
+        final BasicFileAttributes here = attributesOf(file.name());
+        if (part.toFile().length() == file.length())
+        {
+            return new FileCopy(file, part, true); // An empty file needs no peer.
+        }
+
+        return null != here && here.size() == file.length() ? new FileCopy(file, folder.resolve(file.name()), false) : null;
+    }
+
+    @Override
+    public Fetch.Target target(final Announcement file)
+    {
+        final Path part = partOf(file.name(), file.sha256());
+
+        return new Fetch.Target()
+        {
+            @Override
+            public Fetch.Copy resume()
+            {
+                final long length = part.toFile().length();
+
+                return 0 < length && length <= file.length() ? new FileCopy(file, part, true) : null;
+            }
+
+            @Override
+            public Fetch.Copy create(final long totalLength)
+            {
+                IoUtil.delete(part.toFile(), true);
+
+                return new FileCopy(file, part, true);
+            }
+        };
+    }
+
+    @Override
+    public void remove(final Announcement removal)
+    {
+        final BasicFileAttributes here = attributesOf(removal.name());
+        if (null != here && here.lastModifiedTime().toMillis() <= removal.timeMs())
+        {
+            Path path = folder.resolve(removal.name());
+            while (!folder.equals(path) && path.toFile().delete()) // With the folders that are empty then.
+            {
+                path = path.getParent();
+            }
+        }
+    }
+
+    /**
+     * Copies a file to where this machine's puller finds it, and its server. It is durable on return, and shown only once it is
+     * announced: else the puller would take it for damage to the version before.
+     *
+     * @return what is to be announced.
+     */
+    public Announcement stage(final Path source, final String name, final String origin) throws IOException
+    {
+        Folders.make(parts);
+        final Path copy = parts.resolve("adding-" + UUID.randomUUID());
+        try (FileChannel in = FileChannel.open(source);
+            FileChannel out = FileChannel.open(copy, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE))
+        {
+            final Sha256 sha256 = digest(in, out);
+            out.force(true);
+            Files.move(copy, partOf(name, sha256), StandardCopyOption.ATOMIC_MOVE);
+            Folders.force(parts);
+
+            return new Announcement(name, out.size(), sha256, origin, false, 0);
+        }
+        finally
+        {
+            Files.deleteIfExists(copy);
+        }
+    }
+
+    private Sha256 digest(final FileChannel in, final FileChannel out) throws IOException
+    {
+        final Sha256.Running digest = new Sha256.Running();
+        final ByteBuffer bytes = ByteBuffer.allocate((int)Math.min(COPY_LENGTH, in.size() + 1));
+        while (in.read(bytes.clear()) >= 0)
+        {
+            digest.update(bytes.flip());
+            while (null != out && bytes.hasRemaining())
+            {
+                out.write(bytes);
+            }
+
+            pace.take(bytes.limit());
+        }
+
+        return digest.end(ByteBuffer.allocate(0));
+    }
+
+    /** Reads all of a file; one that is damaged is pulled again with the next walk. Null when it is not here. */
+    public Boolean verify(final Announcement file) throws IOException
+    {
+        if (null == attributesOf(file.name()))
+        {
+            return null;
+        }
+
+        final Path place = placeOf(file.name());
+        try (FileChannel in = FileChannel.open(place))
+        {
+            final boolean isGood = file.sha256().equals(digest(in, null));
+            if (!isGood && has(file))
+            {
+                Files.setLastModifiedTime(place, FileTime.fromMillis(file.timeMs() - 1));
+            }
+
+            return isGood;
+        }
+    }
+
+    /** For a peer, which compares the digest. A part is looked for first, since it becomes the file. */
+    public Served open(final Wanted wanted) throws IOException
+    {
+        for (final Path path : List.of(partOf(wanted.name(), wanted.sha256()), placeOf(wanted.name())))
+        {
+            try
+            {
+                if (Files.isRegularFile(path) && Files.size(path) == wanted.length())
+                {
+                    return Served.of(FileChannel.open(path, LinkOption.NOFOLLOW_LINKS), 0, wanted.length());
+                }
+            }
+            catch (final NoSuchFileException ignore)
+            {
+                // It has just been renamed.
+            }
+        }
+
+        throw new NoSuchFileException(wanted.name());
+    }
+
+    /** Deletes parts that nobody has written for a day, and that no announcement names. */
+    public void sweep(final Stream<Announcement> missing) throws IOException
+    {
+        Folders.make(parts);
+        final Set<Path> needed = missing.map((file) -> partOf(file.name(), file.sha256())).collect(Collectors.toSet());
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(parts, (file) -> !needed.contains(file)))
+        {
+            for (final Path file : files)
+            {
+                Folders.deleteIfOlder(file, ABANDONED_MS);
+            }
+        }
+    }
+
+    /** A part, or a file in its place that is only compared. */
+    private final class FileCopy implements Fetch.Copy
+    {
+        /** What is not yet on the disk is written out in one go at the end, and the node's syncs wait behind it. */
+        private static final long FORCED_LENGTH = 4 << 20;
+
+        private final Announcement file;
+        private final Path path;
+        private final boolean isPart;
+        private final Sha256.Running digest = new Sha256.Running();
+        private final FileChannel channel;
+        private ByteBuffer bytes = ByteBuffer.allocate(0);
+        private long length;
+        private long hashedLength;
+
+        FileCopy(final Announcement file, final Path path, final boolean isPart)
+        {
+            this.file = file;
+            this.path = path;
+            this.isPart = isPart;
+            try
+            {
+                Folders.make(parts);
+                channel = isPart ? FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.READ,
+                    StandardOpenOption.WRITE) : FileChannel.open(path, LinkOption.NOFOLLOW_LINKS);
+                length = channel.size();
+            }
+            catch (final IOException ex)
+            {
+                throw refusal(ex);
+            }
+        }
+
+        private UncheckedIOException refusal(final IOException cause)
+        {
+            return new UncheckedIOException("it cannot be kept in " + folder + ": " +
+                (cause instanceof FileSystemException ? cause : cause.getMessage()), cause);
+        }
+
+        @Override
+        public long totalLength()
+        {
+            return file.length();
+        }
+
+        @Override
+        public long length()
+        {
+            return length;
+        }
+
+        private ByteBuffer room(final int count)
+        {
+            bytes = count > bytes.capacity() ? ByteBuffer.allocate(count) : bytes;
+
+            return bytes.clear().limit(count);
+        }
+
+        @Override
+        public long rehash(final int lengthMax)
+        {
+            try
+            {
+                final int count = channel.read(room((int)Math.min(lengthMax, length - hashedLength)), hashedLength);
+                digest.update(bytes.flip());
+                hashedLength = count < 0 ? length : hashedLength + count; // What was cut meanwhile has another digest.
+                pace.take(bytes.limit());
+
+                return length - hashedLength;
+            }
+            catch (final IOException ex)
+            {
+                throw refusal(ex);
+            }
+        }
+
+        @Override
+        public void append(final DirectBuffer buffer, final int offset, final int count)
+        {
+            buffer.getBytes(offset, room(count).array(), 0, count);
+            digest.update(bytes);
+            try
+            {
+                while (bytes.hasRemaining())
+                {
+                    channel.write(bytes, length + bytes.position());
+                }
+
+                if (length / FORCED_LENGTH != (length + count) / FORCED_LENGTH)
+                {
+                    channel.force(false);
+                }
+            }
+            catch (final IOException ex)
+            {
+                throw refusal(ex);
+            }
+
+            length += count;
+            pace.take(count);
+        }
+
+        @Override
+        public boolean commit()
+        {
+            if (!file.sha256().equals(digest.end(ByteBuffer.allocate(0))))
+            {
+                return false;
+            }
+
+            try
+            {
+                Files.setLastModifiedTime(path, stampOf(file));
+                if (isPart)
+                {
+                    channel.force(true);
+                    final Path place = placeOf(file.name());
+                    Folders.make(place.getParent());
+                    Files.move(path, place, StandardCopyOption.ATOMIC_MOVE);
+                    Folders.force(place.getParent());
+                }
+
+                return true;
+            }
+            catch (final IOException ex)
+            {
+                throw refusal(ex);
+            }
+        }
+
+        @Override
+        public void drop()
+        {
+            close();
+            if (isPart)
+            {
+                IoUtil.delete(path.toFile(), true);
+            }
+        }
+
+        @Override
+        public void close()
+        {
+            CloseHelper.quietClose(channel);
+        }
+    }
+}
