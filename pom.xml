@@ -43,6 +43,7 @@
     <slf4j.version>2.0.17</slf4j.version>
     <xz.version>1.12</xz.version>
     <junit.version>6.1.3</junit.version>
+    <s3proxy.version>4.1.0</s3proxy.version>
     <errorprone.version>2.42.0</errorprone.version>
 
     <belay.lint>-Xlint:all,-processing,-classfile</belay.lint>

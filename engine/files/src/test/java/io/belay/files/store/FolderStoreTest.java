@@ -20,7 +20,7 @@ class FolderStoreTest extends StoreContract
     private Path folder;
 
     @Override
-    SegmentStore newStore() throws IOException
+    protected SegmentStore newStore() throws IOException
     {
         return new FolderStore(Files.createDirectory(folder.resolve("cold")));
     }

@@ -18,15 +18,15 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** What each store that can be written does. */
-abstract class StoreContract
+public abstract class StoreContract
 {
-    SegmentStore store;
+    protected SegmentStore store;
 
     /** An empty one. */
-    abstract SegmentStore newStore() throws IOException;
+    protected abstract SegmentStore newStore() throws IOException;
 
     @BeforeEach
-    void open() throws IOException
+    protected void open() throws IOException
     {
         store = newStore();
         store.init();
@@ -34,17 +34,17 @@ abstract class StoreContract
     }
 
     @AfterEach
-    void close()
+    protected void close()
     {
         store.close();
     }
 
-    boolean write(final String name, final String text) throws IOException
+    protected boolean write(final String name, final String text) throws IOException
     {
         return store.write(name, Content.of(text.getBytes(US_ASCII)));
     }
 
-    String read(final String name, final long offset, final long length) throws IOException
+    protected String read(final String name, final long offset, final long length) throws IOException
     {
         try (InputStream in = store.open(name, offset, length))
         {
@@ -58,7 +58,7 @@ abstract class StoreContract
     }
 
     @Test
-    void shouldRefuseWhatIsNotThereOrIsNoName()
+    protected void shouldRefuseWhatIsNotThereOrIsNoName()
     {
         assertThrows(NoSuchFileException.class, () -> read("a/1.seg", 0, 10));
         for (final String name : List.of("../a", "/a", "a/../b", "a//b", "a/", "", "a\0b", ".a"))
@@ -68,7 +68,7 @@ abstract class StoreContract
     }
 
     @Test
-    void shouldRefuseEachCallWhenClosed() throws IOException
+    protected void shouldRefuseEachCallWhenClosed() throws IOException
     {
         write("a/1.seg", "one");
         store.close();
@@ -80,7 +80,7 @@ abstract class StoreContract
     }
 
     @Test
-    void shouldShowNothingOfAWriteThatFailed() throws IOException
+    protected void shouldShowNothingOfAWriteThatFailed() throws IOException
     {
         assertThrows(IOException.class, () -> store.write("a/1.seg", new Content()
         {
@@ -104,7 +104,7 @@ abstract class StoreContract
     }
 
     @Test
-    void shouldWriteOnceAndDeleteTwice() throws IOException
+    protected void shouldWriteOnceAndDeleteTwice() throws IOException
     {
         assertTrue(write("a/1.seg", "first"));
         assertFalse(write("a/1.seg", "second"));
@@ -116,7 +116,7 @@ abstract class StoreContract
     }
 
     @Test
-    void shouldReadAnyRangeAndAnEmptyObject() throws IOException
+    protected void shouldReadAnyRangeAndAnEmptyObject() throws IOException
     {
         write("a/1.seg", "0123456789");
         write("a/2.seg", "");
@@ -129,7 +129,7 @@ abstract class StoreContract
     }
 
     @Test
-    void shouldListSortedBelowAPrefixAndBehindAName() throws IOException
+    protected void shouldListSortedBelowAPrefixAndBehindAName() throws IOException
     {
         for (final String name : List.of("b/2.seg", "a/3.seg", "a/1.seg", "a/2.rest", "ab/1.seg"))
         {

@@ -1,0 +1,160 @@
+package io.belay.files.s3;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.io.Writer;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.util.Map;
+import java.util.Properties;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+import io.belay.transport.Await;
+
+/** A real S3 server for tests: s3proxy as a process on loopback, with its objects on disk. It takes signed requests only. */
+public final class S3Proxy implements AutoCloseable
+{
+    static final String ID = "id-of-the-tests";
+    static final String SECRET = "secret/of+the-tests";
+
+    private static final Pattern LISTENING = Pattern.compile("Started .*ServerConnector.*\\{(127\\.0\\.0\\.1:\\d+)}");
+
+    private final AtomicInteger buckets = new AtomicInteger();
+    private final Process process;
+    private final Thread reaper;
+    private URI endpoint;
+
+    private S3Proxy(final Process process)
+    {
+        this.process = process;
+        reaper = new Thread(process::destroyForcibly);
+        Runtime.getRuntime().addShutdownHook(reaper);
+    }
+
+    /**
+     * @param directory for its objects, settings and log.
+     * @return when it listens.
+     */
+    public static S3Proxy start(final Path directory)
+    {
+        try
+        {
+            final Path settings = configure(directory);
+            final Path log = directory.resolve("s3proxy.log");
+            final ProcessBuilder builder = new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC",
+                "-Xmx256m", "-jar", jar().toString(), "--properties", settings.toString());
+            builder.environment().keySet().removeIf((name) -> name.contains("LOG_") || name.startsWith("AWS_"));
+            final S3Proxy server = new S3Proxy(builder.redirectErrorStream(true).redirectOutput(log.toFile()).start());
+            server.awaitPort(log);
+
+            return server;
+        }
+        catch (final IOException ex)
+        {
+            throw new UncheckedIOException(ex);
+        }
+    }
+
+    private static Path configure(final Path directory) throws IOException
+    {
+        final Properties settings = new Properties();
+        settings.setProperty("s3proxy.endpoint", "http://127.0.0.1:0");
+        settings.setProperty("s3proxy.authorization", "aws-v4");
+        settings.setProperty("s3proxy.identity", ID);
+        settings.setProperty("s3proxy.credential", SECRET);
+        settings.setProperty("jclouds.provider", "filesystem-nio2");
+        settings.setProperty("jclouds.identity", "unused");
+        settings.setProperty("jclouds.credential", "unused");
+        settings.setProperty("jclouds.filesystem.basedir", Files.createDirectories(directory.resolve("buckets")).toString());
+        final Path file = directory.resolve("s3proxy.properties");
+        try (Writer out = Files.newBufferedWriter(file))
+        {
+            settings.store(out, null);
+        }
+
+        return file;
+    }
+
+    /** Maven puts it beside the test classes of this module, and so beside their jar. */
+    private static Path jar() throws IOException
+    {
+        final Path classes = Path.of(URI.create(S3Proxy.class.getProtectionDomain().getCodeSource().getLocation().toString()));
+        final Path jar =
+            Path.of(System.getProperty("test.s3proxy.jar", classes.resolveSibling("s3proxy/s3proxy.jar").toString()));
+        if (!Files.exists(jar))
+        {
+            throw new NoSuchFileException(jar.toString(), null, "run 'mvn process-test-classes -pl engine/files -am'");
+        }
+
+        return jar;
+    }
+
+    private void awaitPort(final Path log)
+    {
+        Await.until("s3proxy listens", () -> !process.isAlive() || LISTENING.matcher(text(log)).find(), () -> text(log));
+        final Matcher line = LISTENING.matcher(text(log));
+        if (!line.find())
+        {
+            throw new IllegalStateException("s3proxy has ended: " + text(log));
+        }
+
+        endpoint = URI.create("http://" + line.group(1));
+    }
+
+    private static String text(final Path log)
+    {
+        try
+        {
+            return Files.readString(log, ISO_8859_1);
+        }
+        catch (final IOException ex)
+        {
+            throw new UncheckedIOException(ex);
+        }
+    }
+
+    public URI endpoint()
+    {
+        return endpoint;
+    }
+
+    /** With the keys and the endpoint. */
+    public Map<String, String> environment()
+    {
+        return Map.of(
+            "AWS_ACCESS_KEY_ID", ID, "AWS_SECRET_ACCESS_KEY", SECRET, "AWS_SESSION_TOKEN", "", "AWS_REGION", "us-east-1",
+            "AWS_ENDPOINT_URL", endpoint.toString(), "AWS_ENDPOINT_URL_S3", endpoint.toString());
+    }
+
+    /** The s3:// url of an empty bucket. */
+    public String newBucket()
+    {
+        final String url = "s3://bucket-" + buckets.incrementAndGet();
+        try
+        {
+            new S3Client(S3Config.of(url, null, null, null, environment()), Limits.USUAL, Clock.systemUTC())
+                .call(Request.of("PUT", "", Map.of()));
+
+            return url;
+        }
+        catch (final IOException ex)
+        {
+            throw new UncheckedIOException(ex);
+        }
+    }
+
+    @Override
+    public void close()
+    {
+        process.destroyForcibly().onExit().join();
+        Runtime.getRuntime().removeShutdownHook(reaper);
+    }
+}

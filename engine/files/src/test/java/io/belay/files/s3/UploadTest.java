@@ -1,0 +1,207 @@
+package io.belay.files.s3;
+
+import static io.belay.files.s3.FaultyProxy.LOSE_ANSWER;
+import static io.belay.files.s3.FaultyProxy.PASS;
+import static io.belay.files.s3.FaultyProxy.SILENCE;
+import static io.belay.files.s3.FaultyProxy.answer;
+import static io.belay.files.s3.FaultyProxy.error;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Clock;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+
+import org.junit.jupiter.api.Test;
+
+import io.belay.files.store.Content;
+import io.belay.transport.Await;
+
+class UploadTest extends FaultRig
+{
+    private static final int LARGE = PART_BYTES + 1000;
+    private static final String PART = "PUT .*partNumber";
+    private static final String COMPLETE = "POST .*uploadId";
+    private static final String ABORT = "DELETE .*uploadId";
+
+    private static Content content(final long length, final Function<Integer, InputStream> byCountOfOpens)
+    {
+        final AtomicInteger opens = new AtomicInteger();
+
+        return new Content()
+        {
+            @Override
+            public long length()
+            {
+                return length;
+            }
+
+            @Override
+            public InputStream open(final long offset)
+            {
+                return byCountOfOpens.apply(opens.incrementAndGet());
+            }
+        };
+    }
+
+    private static InputStream zeros(final int length)
+    {
+        return new ByteArrayInputStream(new byte[length]);
+    }
+
+    private void assertNothingIsLeft() throws IOException
+    {
+        final Xml uploads =
+            new S3Client(config, Limits.USUAL, Clock.systemUTC()).call(Request.of("GET", "", Map.of("uploads", ""))).xml();
+
+        assertTrue(uploads.is("ListMultipartUploadsResult"));
+        assertEquals(0, uploads.children("Upload").size());
+        assertEquals(List.of(), store.list("", ""));
+    }
+
+    @Test
+    void shouldNotRepeatWhenTheContentFailsOrHasAnotherLength() throws IOException
+    {
+        assertFails("ends before", () -> store.write("a", content(10, (opens) -> zeros(9))));
+        assertFails("goes on behind", () -> store.write("a", content(10, (opens) -> zeros(11))));
+        assertFails("ends before", () -> store.write("a", content(200_000, (opens) -> zeros(2 == opens ? 150_000 : 200_000))));
+        assertNothingIsLeft();
+    }
+
+    @Test
+    void shouldBeRefusedWhenTheContentChangesBehindItsHash() throws IOException
+    {
+        assertFails("400",
+            () -> store.write("a", content(1, (opens) -> new ByteArrayInputStream(new byte[]{opens.byteValue()}))));
+        assertNothingIsLeft();
+    }
+
+    @Test
+    void shouldNameTheRightWhenTheServerRefusesBeforeItHasAll()
+    {
+        store = new S3Store(config, new Limits(1, Limits.USUAL.stallMs(), Long.MAX_VALUE, 1000), Clock.systemUTC());
+        for (int i = 0; i < 4; i++)
+        {
+            proxy.plan("PUT", (call) -> call.send("HTTP/1.1 403 Forbidden\r\nContent-Length: 0\r\n\r\n"));
+        }
+
+        assertFails("s3:PutObject", () -> written(20 << 20));
+    }
+
+    @Test
+    void shouldAbortWhenAPartOrTheCompletionFails() throws IOException
+    {
+        proxy.plan(PART, PASS, error(403, "AccessDenied"));
+        assertFails("s3:PutObject", () -> written(LARGE));
+        assertNothingIsLeft();
+
+        proxy.plan(COMPLETE, error(200, "InvalidPart"));
+        assertFails("200 InvalidPart", () -> written(LARGE));
+        assertNothingIsLeft();
+    }
+
+    @Test
+    void shouldAbortWhenInterrupted() throws Exception
+    {
+        proxy.plan(PART, SILENCE);
+
+        assertInterrupted(PART, 1, () -> written(LARGE));
+        Await.until("it is aborted", () -> 1 == proxy.heads(ABORT).size());
+    }
+
+    @Test
+    void shouldAnswerFalseAndLeaveAWholeObjectWhenTheAnswerWasLost() throws IOException
+    {
+        for (final int length : List.of(1000, 1_000_000, LARGE))
+        {
+            store.delete("a");
+            proxy.plan(LARGE == length ? COMPLETE : "PUT", LOSE_ANSWER);
+            final boolean isWritten = store.write("a", Content.of(bytes(length)));
+
+            // A server may also say again that it has completed an upload.
+            assertTrue(!isWritten || LARGE == length);
+            assertArrayEquals(bytes(length), read());
+        }
+    }
+
+    @Test
+    void shouldLookForTheObjectWhenItsUploadIsGone() throws IOException
+    {
+        proxy.plan(COMPLETE, LOSE_ANSWER, error(404, "NoSuchUpload"));
+
+        assertFalse(store.write("a", Content.of(bytes(LARGE))));
+        assertArrayEquals(bytes(LARGE), read());
+    }
+
+    @Test
+    void shouldKeepWhatAnotherHasWrittenWhileThePartsWereSent() throws IOException
+    {
+        final byte[] first = written(10);
+        assertFalse(store.write("a", Content.of(bytes(LARGE))));
+        assertEquals(List.of(), proxy.heads("POST"));
+
+        proxy.plan("GET", error(404, "NoSuchKey"));
+        assertFalse(store.write("a", Content.of(bytes(LARGE))));
+        assertArrayEquals(first, read());
+        assertEquals(1, proxy.heads(ABORT).size());
+    }
+
+    @Test
+    void shouldPutAgainAfterAConflictOrAFailure() throws IOException
+    {
+        proxy.plan("PUT", error(409, "ConditionalRequestConflict"), error(500, "InternalError"), (call) -> call.take(1000));
+
+        assertArrayEquals(written(PART_BYTES), read());
+    }
+
+    @Test
+    void shouldRepeatOnlyThePartOrTheCompletionThatFailed() throws IOException
+    {
+        proxy.plan(PART, PASS, error(503, "SlowDown"));
+        proxy.plan(COMPLETE,
+            answer(200, "", " \n<?xml version=\"1.0\"?><Error><Code>InternalError</Code></Error>"), answer(200, "", "  "));
+
+        assertArrayEquals(written(2 * PART_BYTES + 1), read());
+        assertEquals(List.of(4, 3, 0),
+            List.of(proxy.heads(PART).size(), proxy.heads(COMPLETE).size(), proxy.heads(ABORT).size()));
+    }
+
+    @Test
+    void shouldSendAllPartsAnewAfterAConflictAtTheCompletion() throws IOException
+    {
+        proxy.plan(COMPLETE, error(409, "ConditionalRequestConflict"));
+
+        assertArrayEquals(written(LARGE), read());
+        assertEquals(List.of(4, 1), List.of(proxy.heads(PART).size(), proxy.heads(ABORT).size()));
+    }
+
+    @Test
+    void shouldGiveUpAnUploadThatStallsButNotOneThatIsSlow() throws IOException
+    {
+        store = new S3Store(config, new Limits(1, SHORT_STALL_MS, Long.MAX_VALUE, 1000), Clock.systemUTC());
+        proxy.plan("GET", error(404, "NoSuchKey"));
+        proxy.plan("PUT", SILENCE);
+        proxy.plan("GET", error(404, "NoSuchKey"));
+        proxy.plan("PUT", (call) ->
+        {
+            // Sockets hold some megabytes, whose progress nobody sees.
+            for (int i = 0; i < 15; i++)
+            {
+                call.take(2 << 20);
+                pace(SHORT_STALL_MS / 10);
+            }
+
+            answer(200, "", "").play(call);
+        });
+
+        written(40 << 20);
+        assertEquals(2, proxy.heads("PUT").size());
+    }
+}
