@@ -83,19 +83,13 @@ final class Pull implements AutoCloseable
         file = next;
         attempts = 0;
         attemptNs = nowNs;
-        guarded(() -> candidate = shelf.candidate(next));
-    }
-
-    private void guarded(final Runnable step)
-    {
         try
         {
-            step.run();
+            candidate = shelf.candidate(next);
         }
-        catch (final UncheckedIOException ex)
+        catch (final UncheckedIOException ignore)
         {
-            trouble = ex.getMessage();
-            ending = Ending.FAILED;
+            // What cannot be opened is replaced; a disk that refuses that, too, is heard of then.
         }
     }
 
@@ -108,7 +102,7 @@ final class Pull implements AutoCloseable
 
         if (null != candidate)
         {
-            guarded(this::compare);
+            compare();
 
             return 1;
         }
@@ -118,7 +112,23 @@ final class Pull implements AutoCloseable
 
     private void compare()
     {
-        if (0 == candidate.rehash(COMPARED_AT_ONCE))
+        try
+        {
+            if (0 == candidate.rehash(COMPARED_AT_ONCE))
+            {
+                judge();
+            }
+        }
+        catch (final UncheckedIOException ex)
+        {
+            candidate.close(); // What cannot be read is damaged, and peers have it.
+            candidate = null;
+        }
+    }
+
+    private void judge()
+    {
+        try
         {
             if (candidate.commit())
             {
@@ -129,6 +139,11 @@ final class Pull implements AutoCloseable
                 candidate.drop();
                 candidate = null;
             }
+        }
+        catch (final UncheckedIOException ex)
+        {
+            trouble = ex.getMessage();
+            ending = Ending.FAILED;
         }
     }
 
