@@ -9,6 +9,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -77,7 +78,14 @@ public final class FolderShelf implements Shelf
             throw new NoSuchFileException(name);
         }
 
-        return Folders.below(folder, name);
+        try
+        {
+            return Folders.below(folder, name);
+        }
+        catch (final InvalidPathException ex)
+        {
+            throw new NoSuchFileException(name, null, "cannot be spelled in the locale of this process: set LANG=C.UTF-8");
+        }
     }
 
     private Path partOf(final String name, final Sha256 sha256)
@@ -152,7 +160,17 @@ public final class FolderShelf implements Shelf
         final BasicFileAttributes here = attributesOf(removal.name());
         if (null != here && here.lastModifiedTime().toMillis() <= removal.timeMs())
         {
-            Path path = folder.resolve(removal.name());
+            final Path place = folder.resolve(removal.name());
+            try
+            {
+                Files.deleteIfExists(place);
+            }
+            catch (final IOException ex)
+            {
+                throw new UncheckedIOException(ex);
+            }
+
+            Path path = place.getParent();
             while (!folder.equals(path) && path.toFile().delete()) // With the folders that are empty then.
             {
                 path = path.getParent();

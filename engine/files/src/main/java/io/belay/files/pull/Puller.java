@@ -1,5 +1,6 @@
 package io.belay.files.pull;
 
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashSet;
@@ -49,6 +50,8 @@ public final class Puller implements AutoCloseable
     private boolean isFollowing;
     private boolean isCaughtUp;
     private boolean hasDropped;
+    /** Since the last walk began. */
+    private boolean hasFailed;
     /** The name behind which the walk goes on; null while there is none. */
     private String walked;
     private long walkCount;
@@ -98,11 +101,23 @@ public final class Puller implements AutoCloseable
         if (next.isRemoved())
         {
             queue.remove(next.name());
-            shelf.remove(next);
+            remove(next);
         }
         else if (isFollowing)
         {
             enqueue(next);
+        }
+    }
+
+    private void remove(final Announcement removal)
+    {
+        try
+        {
+            shelf.remove(removal);
+        }
+        catch (final UncheckedIOException ex)
+        {
+            troubles.accept("'" + removal.name() + "' was not removed: " + ex.getMessage());
         }
     }
 
@@ -129,6 +144,8 @@ public final class Puller implements AutoCloseable
     {
         isFollowing = true;
         hasDropped = false;
+        retryNs = hasFailed ? Math.min(2 * retryNs, WALK_INTERVAL_NS) : RETRY_NS;
+        hasFailed = false;
         walked = "";
     }
 
@@ -184,6 +201,7 @@ public final class Puller implements AutoCloseable
             case FAILED ->
             {
                 add(PullCount.FAILED);
+                hasFailed = true;
                 missed.add(file.name());
                 walkNs = nowNs + Math.min(walkNs - nowNs, retryNs);
                 troubles.accept("'" + file.name() + "' was not pulled: " + pull.trouble());
@@ -220,7 +238,6 @@ public final class Puller implements AutoCloseable
     {
         isCaughtUp = true;
         walkCount++;
-        retryNs = isComplete() ? RETRY_NS : Math.min(2 * retryNs, WALK_INTERVAL_NS);
         walkNs = nowNs + (missed.isEmpty() ? WALK_INTERVAL_NS : retryNs);
     }
 
