@@ -79,6 +79,12 @@ public final class Fetch extends FileReceiver<Fetch.Copy>
         return badOffsetCount;
     }
 
+    /** Whether nothing else was started since. */
+    boolean isFor(final Target to)
+    {
+        return to.equals(target);
+    }
+
     void onResponse(final PullResponseDecoder response, final DirectBuffer chunk, final long nowNs)
     {
         if (asker == response.asker() && isAwaited(response.session()))

@@ -109,6 +109,11 @@ public final class PeerStream extends InputStream
 
     private boolean fill() throws IOException
     {
+        if (!fetch.isFor(chunk))
+        {
+            throw new IOException("peer " + peer + " is read one object at a time, and another one was opened since");
+        }
+
         final List<Fetch> fetches = List.of(fetch);
         while (!chunk.bytes.hasRemaining() && null == fetch.ending())
         {
