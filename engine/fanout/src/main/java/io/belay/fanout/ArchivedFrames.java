@@ -10,7 +10,7 @@ import org.agrona.CloseHelper;
 
 /**
  * Frames of a node, and of an archive where the node has deleted them. The archive is read to its end, then the node is asked
- * again. Only when that has brought no market further is the reader told that it is too late.
+ * again. Only when that has not brought the market further is the reader told that it is too late.
  */
 final class ArchivedFrames implements FrameSource
 {
@@ -24,8 +24,12 @@ final class ArchivedFrames implements FrameSource
     private FrameSource node;
     private CommittedFrames archived;
     private ArchiveLog log;
-    /** Where the markets stood when the archive was last opened for all of them. */
-    private Map<String, ReadPosition> tried;
+    /** Where each market stood when it was last looked for in the archive. */
+    private final Map<String, ReadPosition> tried = new TreeMap<>();
+    private final FrameHandler counter = this::count;
+    private FrameHandler counted;
+    /** Of this poll of the node, whose refusal may come behind frames. */
+    private int handedCount;
     private boolean isBegun;
     private long reconnectCount;
 
@@ -61,15 +65,18 @@ final class ArchivedFrames implements FrameSource
         }
     }
 
+    /** Other markets are left to the node: the archive may lack them, and their progress is no hope for this one. */
     private void onRefusal(final ReaderException refusal)
     {
-        if (ReaderException.Code.RETIRED != refusal.code() || positions().equals(tried))
+        final Map<String, ReadPosition> late = positions();
+        late.keySet().removeIf((market) -> !refusal.market().isEmpty() && !refusal.market().equals(market));
+        if (ReaderException.Code.RETIRED != refusal.code() || tried.entrySet().containsAll(late.entrySet()))
         {
             throw refusal;
         }
 
-        tried = positions();
-        openArchive(tried);
+        tried.putAll(late);
+        openArchive(late);
     }
 
     private void openArchive(final Map<String, ReadPosition> markets)
@@ -89,6 +96,8 @@ final class ArchivedFrames implements FrameSource
             return pollArchive(handler, limit);
         }
 
+        counted = handler;
+        handedCount = 0;
         try
         {
             if (null == node)
@@ -98,7 +107,7 @@ final class ArchivedFrames implements FrameSource
                 return 0;
             }
 
-            return node.poll(handler, limit);
+            return node.poll(counter, limit);
         }
         catch (final ReaderException ex)
         {
@@ -107,8 +116,14 @@ final class ArchivedFrames implements FrameSource
                 onRefusal(ex);
             }
 
-            return 0;
+            return handedCount;
         }
+    }
+
+    private void count(final CommittedFrame frame)
+    {
+        counted.onFrame(frame);
+        handedCount += frame.isRefused() ? 0 : 1;
     }
 
     private int pollArchive(final FrameHandler handler, final int limit)
@@ -126,7 +141,7 @@ final class ArchivedFrames implements FrameSource
         catch (final ReaderException ex)
         {
             close(); // Who polls again begins where the markets stand.
-            tried = null;
+            tried.clear();
             isBegun = false;
             throw ex;
         }
