@@ -75,13 +75,14 @@ final class Pull implements AutoCloseable
     /** Why it has failed. */
     String trouble()
     {
-        return trouble;
+        return null == trouble ? "no peer answers (belay.node.NAME.files)" : trouble;
     }
 
     void begin(final Announcement next, final long nowNs)
     {
         file = next;
         attempts = 0;
+        trouble = null;
         attemptNs = nowNs;
         try
         {
@@ -157,7 +158,6 @@ final class Pull implements AutoCloseable
         if (untried.isEmpty())
         {
             counts.accept(PullCount.PEER_LOOKUP_FAILURE);
-            trouble = "no peer answers (belay.node.NAME.files)";
         }
 
         return askNext(nowNs);
@@ -203,7 +203,7 @@ final class Pull implements AutoCloseable
             return 1;
         }
 
-        trouble = fetch.words();
+        trouble = null != trouble && Fetch.Ending.NOT_HERE == how ? trouble : fetch.words(); // That says the least.
         if (Fetch.Ending.WRONG_DIGEST == how)
         {
             counts.accept(PullCount.CHECKSUM_MISMATCH);
