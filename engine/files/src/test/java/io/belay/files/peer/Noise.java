@@ -1,0 +1,69 @@
+package io.belay.files.peer;
+
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.Random;
+
+import io.belay.journal.Sha256;
+import org.agrona.DirectBuffer;
+
+/** Bytes for files, and damage for messages. */
+public final class Noise
+{
+    private Noise()
+    {
+    }
+
+    /** The same ones for the same length. */
+    public static byte[] bytes(final int length)
+    {
+        final byte[] bytes = new byte[length];
+        new Random(length).nextBytes(bytes);
+
+        return bytes;
+    }
+
+    /** A copy that differs in its last bit. */
+    public static byte[] spoilt(final byte[] bytes)
+    {
+        final byte[] copy = bytes.clone();
+        copy[copy.length - 1] ^= 1;
+
+        return copy;
+    }
+
+    public static Sha256 digest(final byte[] bytes)
+    {
+        return Sha256.digest(ByteBuffer.wrap(bytes));
+    }
+
+    public static byte[] copy(final DirectBuffer buffer, final int length)
+    {
+        final byte[] bytes = new byte[length];
+        buffer.getBytes(0, bytes);
+
+        return bytes;
+    }
+
+    /** Prints its seed; {@code -Dseed=…} repeats a run. */
+    public static Random random(final String of)
+    {
+        final long seed = Long.getLong("seed", System.nanoTime());
+        System.out.println(of + ": -Dseed=" + seed);
+
+        return new Random(seed);
+    }
+
+    /** Cut, longer, or with a few other bytes: often those at which numbers turn. */
+    public static byte[] mangled(final byte[] bytes, final Random random)
+    {
+        final byte[] copy = Arrays.copyOf(bytes, 0 == random.nextInt(5) ? 1 + random.nextInt(bytes.length + 8) : bytes.length);
+        final int[] values = {0, 0x7F, 0x80, 0xFF, random.nextInt()};
+        for (int left = 1 + random.nextInt(3); left > 0; left--)
+        {
+            copy[random.nextInt(copy.length)] = (byte)values[random.nextInt(values.length)];
+        }
+
+        return copy;
+    }
+}

@@ -1,0 +1,174 @@
+package io.belay.files.pull;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Random;
+
+import io.belay.fanout.ReadPosition;
+import io.belay.files.peer.Noise;
+import io.belay.journal.Sha256;
+import io.belay.journal.tools.WalEntries;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class AnnouncementLogTest
+{
+    private static final Announcement FILE = PullRig.file("zürich/a", new byte[3], "alpha");
+
+    @TempDir
+    private Path folder;
+    private final WalEntries market = new WalEntries("files").epochStart(1);
+    private final List<String> replayed = new ArrayList<>();
+
+    @BeforeEach
+    void makeOwnFolder() throws IOException
+    {
+        Files.createDirectory(folder.resolve(Announcement.OWN_FOLDER));
+    }
+
+    private static byte[] bytesOf(final Announcement file)
+    {
+        return Noise.copy(file.encode(), file.encode().capacity());
+    }
+
+    private static DirectBuffer whole(final WalEntries entry)
+    {
+        return new UnsafeBuffer(Noise.copy(entry.buffer(), entry.length()));
+    }
+
+    private DirectBuffer frame(final String name)
+    {
+        return whole(market.frame(bytesOf(PullRig.file(name, new byte[1], "alpha"))));
+    }
+
+    private AnnouncementLog open() throws IOException
+    {
+        replayed.clear();
+
+        return new AnnouncementLog(folder, (entry) -> replayed.add(Announcement.of(entry).name()));
+    }
+
+    /** Answers all that the file holds then. */
+    private byte[] append(final String... names) throws IOException
+    {
+        try (AnnouncementLog log = open())
+        {
+            for (final String name : names)
+            {
+                log.append(frame(name));
+            }
+        }
+
+        return Files.readAllBytes(AnnouncementLog.fileIn(folder));
+    }
+
+    @Test
+    void shouldSeeNoAnnouncementInOtherEntries()
+    {
+        assertNull(Announcement.of(whole(market)));
+        assertNull(Announcement.of(whole(market.frame(""))));
+        assertNull(Announcement.of(whole(market.frame("buy 100 at the market's price"))));
+        assertNull(Announcement.of(whole(market.frame(Noise.copy(market.buffer(), market.length())))));
+        assertNull(Announcement.of(whole(market.frame(bytesOf(new Announcement("a", -1, Sha256.OF_NOTHING, "", false, 0))))));
+    }
+
+    @Test
+    void shouldTakeNoNameOutOfTheFolderWhateverAFrameHolds()
+    {
+        final Random random = Noise.random("announcements");
+        final byte[] bytes = bytesOf(PullRig.file("a/.b/..c", new byte[1], "alpha"));
+        int takenCount = 0;
+        for (int i = 0; i < 10_000; i++)
+        {
+            final Announcement file = Announcement.of(whole(market.frame(Noise.mangled(bytes, random))));
+            if (null != file && new Manifest().apply(file))
+            {
+                takenCount++;
+                assertTrue(file.length() >= 0 && !file.name().matches("(?s)/.*|(.*/)?\\.\\.(/.*)?|.*\0.*"), file.toString());
+            }
+        }
+
+        assertTrue(0 < takenCount && takenCount < 9_000, takenCount + " were taken");
+    }
+
+    @Test
+    void shouldReadNothingBehindTheFirstDamage() throws IOException
+    {
+        final Random random = Noise.random("log");
+        final byte[] log = append("a", "b", "c");
+        for (int i = 0; i < 3_000; i++)
+        {
+            final byte[] damaged = Noise.mangled(log, random);
+            final int mismatch = Arrays.mismatch(log, damaged);
+            final List<String> names = new ArrayList<>();
+            AnnouncementLog.read(new ByteArrayInputStream(damaged), (entry) -> names.add(Announcement.of(entry).name()));
+
+            assertEquals(List.of("a", "b", "c").subList(0, mismatch < 0 ? 3 : 3 * mismatch / log.length), names);
+        }
+    }
+
+    @Test
+    void shouldGoOnBehindTheLastWholeFrameWhereverItWasTorn() throws IOException
+    {
+        final int firstLength = append("a").length;
+        final byte[] log = append("b");
+        for (int length = firstLength; length < log.length; length++)
+        {
+            Files.write(AnnouncementLog.fileIn(folder), Arrays.copyOf(log, length));
+            try (AnnouncementLog torn = open())
+            {
+                assertEquals(new ReadPosition(market.epoch(), 2, 1), torn.position());
+                assertEquals(firstLength, Files.size(AnnouncementLog.fileIn(folder)));
+            }
+        }
+
+        Files.write(AnnouncementLog.fileIn(folder), new byte[4096], StandardOpenOption.APPEND); // As a power cut may leave it.
+        append("c");
+        append();
+        assertEquals(List.of("a", "c"), replayed);
+    }
+
+    @Test
+    void shouldBeginAnewWhenItIsCleared() throws IOException
+    {
+        append("a", "b");
+        try (AnnouncementLog log = open())
+        {
+            log.clear();
+            assertEquals(ReadPosition.BEGINNING, log.position());
+            log.append(frame("c"));
+            assertEquals(market.hlc(), log.position().hlc());
+        }
+
+        append();
+        assertEquals(List.of("c"), replayed);
+    }
+
+    @Test
+    void shouldShowOtherProcessesWhatIsAnnouncedWithTheTimeOfItsFrame() throws IOException
+    {
+        assertEquals(0, AnnouncementLog.manifestIn(folder).all().size());
+        try (AnnouncementLog log = open())
+        {
+            log.append(frame("gone"));
+            log.append(whole(market.frame(bytesOf(FILE))));
+            log.append(whole(market.frame("something else")));
+            log.append(whole(market.frame(bytesOf(Announcement.removal("gone", "beta")))));
+
+            assertEquals(List.of(FILE), List.copyOf(AnnouncementLog.manifestIn(folder).all()));
+        }
+    }
+}
