@@ -1,16 +1,22 @@
 package io.belay.fanout;
 
+import java.util.List;
 import java.util.Map;
 
-/** What a node of this machine would give of one market. */
+/** What a node of this machine would give of some markets. */
 final class FakeFrames implements FrameSource
 {
     private final CommittedFrames frames;
 
     FakeFrames(final FakeLog log, final String market, final BelayReader.Context wanted)
     {
+        this(log, List.of(market), wanted);
+    }
+
+    FakeFrames(final FakeLog log, final List<String> markets, final BelayReader.Context wanted)
+    {
         frames = new CommittedFrames(wanted.isWhole);
-        frames.add(market, wanted.positions.getOrDefault(market, ReadPosition.BEGINNING));
+        markets.forEach((market) -> frames.add(market, wanted.positions.getOrDefault(market, ReadPosition.BEGINNING)));
         frames.follow(log.again());
     }
 

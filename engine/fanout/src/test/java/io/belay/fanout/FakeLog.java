@@ -7,6 +7,7 @@ import java.util.Map;
 
 import io.belay.journal.EntryHandler;
 import io.belay.journal.tools.WalEntries;
+import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** Entries in a list, and marks that the test sets. */
@@ -36,8 +37,13 @@ final class FakeLog implements FollowedLog
 
     void add(final WalEntries entry)
     {
-        final byte[] bytes = new byte[entry.length()];
-        entry.buffer().getBytes(0, bytes);
+        add(new UnsafeBuffer(entry.buffer(), 0, entry.length()));
+    }
+
+    void add(final DirectBuffer entry)
+    {
+        final byte[] bytes = new byte[entry.capacity()];
+        entry.getBytes(0, bytes);
         entries.add(new UnsafeBuffer(bytes));
     }
 

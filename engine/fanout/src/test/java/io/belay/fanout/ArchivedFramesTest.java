@@ -1,0 +1,307 @@
+package io.belay.fanout;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+
+import io.belay.journal.tools.WalEntries;
+import io.belay.wire.Entry;
+import io.belay.wire.MarketId;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Test;
+
+class ArchivedFramesTest
+{
+    private static final String MARKET = "ETH-USD";
+    private static final String OTHER = "BTC-USD";
+
+    /** The frame of each txid stands at that index, behind the EpochStart. */
+    private final List<DirectBuffer> history = history(new WalEntries(MARKET));
+    private final Map<String, List<DirectBuffer>> archived = new HashMap<>();
+    private final FakeLog node = new FakeLog();
+    private final List<String> opened = new ArrayList<>();
+    private final List<Long> read = new ArrayList<>();
+    private final BelayReader.Context context = new BelayReader.Context().archive(this::open);
+    private final List<String> markets = new ArrayList<>(List.of(MARKET));
+    private int openCount;
+    private long damagedTxid = -1;
+    private boolean isNodeGone;
+    private ArchivedFrames frames;
+
+    private static List<DirectBuffer> history(final WalEntries entries)
+    {
+        return IntStream.rangeClosed(0, 20).mapToObj((txid) ->
+        {
+            final byte[] bytes = new byte[(0 == txid ? entries.epochStart(1) : entries.frame("" + txid)).length()];
+            entries.buffer().getBytes(0, bytes);
+
+            return (DirectBuffer)new UnsafeBuffer(bytes);
+        }).toList();
+    }
+
+    private Archive.Entries open(final String market, final ReadPosition from)
+    {
+        final Iterator<DirectBuffer> entries = archived.getOrDefault(market, List.of()).iterator();
+        opened.add(market + " " + from.txid());
+        openCount++;
+
+        return new Archive.Entries()
+        {
+            @Override
+            public DirectBuffer next() throws IOException
+            {
+                final DirectBuffer entry = entries.hasNext() ? entries.next() : null;
+                if (null != entry && damagedTxid == Entry.txid(entry, 0))
+                {
+                    throw new IOException("the bucket is out of reach");
+                }
+
+                return entry;
+            }
+
+            @Override
+            public void close()
+            {
+                openCount--;
+            }
+        };
+    }
+
+    private FrameSource openNode(final BelayReader.Context wanted)
+    {
+        if (isNodeGone)
+        {
+            throw new ReaderException(ReaderException.Code.NO_NODE, "no node runs");
+        }
+
+        return new FakeFrames(node, markets, wanted);
+    }
+
+    private void archive(final int firstTxid, final int lastTxid)
+    {
+        archived.put(MARKET, history.subList(firstTxid, lastTxid + 1));
+    }
+
+    private void keep(final int firstTxid, final int lastTxid)
+    {
+        history.subList(firstTxid, lastTxid + 1).forEach(node::add);
+        node.committed.put(MarketId.of(MARKET), lastTxid + 1L);
+    }
+
+    private ReadPosition at(final int txid)
+    {
+        return new ReadPosition(Entry.epoch(history.get(txid), 0), txid + 1, txid, Entry.hlc(history.get(txid), 0));
+    }
+
+    private void connect(final Map<String, ReadPosition> positions)
+    {
+        frames = new ArchivedFrames(context.positions(positions), this::openNode);
+    }
+
+    /** Often enough for all to come, in small steps. */
+    private void poll()
+    {
+        for (int i = 0; i < 50; i++)
+        {
+            final int before = read.size();
+            final int count = frames.poll((frame) -> read.add(frame.txid()), 3);
+            assertEquals(read.size() - before, count);
+        }
+    }
+
+    private ReaderException.Code refusal()
+    {
+        final ReaderException.Code code = assertThrows(ReaderException.class, this::poll).code();
+        assertEquals(0, openCount);
+
+        return code;
+    }
+
+    private void assertRead(final long firstTxid, final long lastTxid)
+    {
+        assertEquals(LongStream.rangeClosed(firstTxid, lastTxid).boxed().toList(), read);
+    }
+
+    @Test
+    void shouldBeTooLateWhenTheArchiveBeginsBehindTheReader()
+    {
+        archive(6, 15);
+        keep(12, 20);
+        connect(Map.of(MARKET, at(3)));
+
+        assertEquals(ReaderException.Code.RETIRED, refusal());
+        assertEquals(List.of(), read);
+    }
+
+    @Test
+    void shouldBeTooLateBehindAnArchiveThatEndsBeforeTheNodeBegins()
+    {
+        archive(0, 10);
+        keep(12, 20);
+        connect(Map.of(MARKET, at(3)));
+
+        assertEquals(ReaderException.Code.RETIRED, refusal());
+        assertRead(4, 10);
+    }
+
+    @Test
+    void shouldLeapOverNoHoleInTheArchive()
+    {
+        archived.put(MARKET, Stream.concat(history.subList(0, 7).stream(), history.subList(8, 16).stream()).toList());
+        keep(12, 20);
+        connect(Map.of(MARKET, at(3)));
+
+        assertEquals(ReaderException.Code.RETIRED, refusal());
+        assertRead(4, 6);
+    }
+
+    @Test
+    void shouldBeTooLateThoughAnotherMarketMovesOn()
+    {
+        final WalEntries busy = new WalEntries(OTHER);
+        markets.add(OTHER);
+        node.add(busy.epochStart(1));
+        node.add(busy.frame("first"));
+        node.committed.put(busy.marketId(), Long.MAX_VALUE);
+        keep(12, 12);
+        connect(Map.of(MARKET, at(3), OTHER, new ReadPosition(busy.epoch(), 2, 1)));
+
+        assertEquals(ReaderException.Code.RETIRED, assertThrows(ReaderException.class, () ->
+        {
+            for (int i = 0; i < 20; i++)
+            {
+                node.add(busy.frame("more"));
+                final int before = read.size();
+                final int count = frames.poll((frame) -> read.add(frame.txid()), 100);
+                assertEquals(read.size() - before, count);
+            }
+        }).code());
+        assertEquals(List.of(MARKET + " 3"), opened);
+    }
+
+    @Test
+    void shouldTakeNothingFromAnArchiveOfAnotherHistory()
+    {
+        archived.put(MARKET, history(new WalEntries(MARKET).tick(1)));
+        keep(12, 20);
+        connect(Map.of(MARKET, at(3)));
+
+        assertEquals(ReaderException.Code.ANOTHER_HISTORY, refusal());
+        assertEquals(List.of(), read);
+    }
+
+    @Test
+    void shouldTellOfAnArchiveThatCannotBeReadAndGoOnWhenItCan()
+    {
+        archive(0, 18);
+        keep(17, 20);
+        damagedTxid = 15;
+        connect(Map.of());
+        assertEquals(ReaderException.Code.DAMAGED, refusal());
+        assertEquals(ReaderException.Code.DAMAGED, refusal());
+
+        damagedTxid = -1;
+        poll();
+        assertRead(1, 20);
+    }
+
+    @Test
+    void shouldWaitForANodeThatHasGoneWhileTheArchiveWasRead()
+    {
+        archive(0, 15);
+        keep(12, 20);
+        connect(Map.of());
+        assertEquals("archive", frames.nodeName());
+
+        isNodeGone = true;
+        poll();
+        assertEquals("", frames.nodeName());
+        assertEquals(Map.of(MARKET, at(15)), frames.positions());
+
+        isNodeGone = false;
+        poll();
+        assertRead(1, 20);
+    }
+
+    @Test
+    void shouldTakeWhatIsRetiredFromTheArchiveAndTheRestFromTheNode()
+    {
+        archive(0, 11);
+        keep(12, 18);
+        connect(Map.of(MARKET, at(3)));
+        poll();
+        keep(19, 20);
+        poll();
+
+        assertRead(4, 20);
+        assertEquals(List.of(MARKET + " 3"), opened);
+        assertEquals("alpha", frames.nodeName());
+        assertEquals(0, openCount);
+    }
+
+    @Test
+    void shouldHandOverAgainWhatWasRefusedAtTheEndOfTheArchive()
+    {
+        archive(0, 2);
+        keep(3, 20);
+        connect(Map.of());
+        assertEquals(0, frames.poll(CommittedFrame::refuse, 100));
+        poll();
+
+        assertRead(1, 20);
+        assertEquals(List.of(MARKET + " 0"), opened);
+    }
+
+    @Test
+    void shouldLeaveTheArchiveAloneWhileTheNodeHasAll()
+    {
+        archive(0, 15);
+        keep(2, 20);
+        connect(Map.of(MARKET, at(3)));
+        poll();
+
+        assertRead(4, 20);
+        assertEquals(List.of(), opened);
+    }
+
+    @Test
+    void shouldBeginAtTheNodeWhenTheArchiveIsEmpty()
+    {
+        keep(12, 20);
+        connect(Map.of());
+        poll();
+
+        assertRead(12, 20);
+    }
+
+    /** An EpochStart bears the txid of the frame that is to come, a position that of the last one. */
+    @Test
+    void shouldLetAReaderOfWholeEntriesGoOnBehindAnEpochStart()
+    {
+        final WalEntries entries = new WalEntries(MARKET);
+        node.add(entries.epochStart(1));
+        node.add(entries.frame("a"));
+        node.add(entries.epochStart(2));
+        node.committed.put(entries.marketId(), Long.MAX_VALUE);
+        context.wholeEntries(true);
+        connect(Map.of());
+        poll();
+        assertEquals(Map.of(MARKET, new ReadPosition(entries.epoch(), 3, 1)), frames.positions());
+
+        node.add(entries.frame("b"));
+        connect(frames.positions());
+        final List<Long> positions = new ArrayList<>();
+        frames.poll((frame) -> positions.add(Entry.position(frame.entry(), 0)), 10);
+        assertEquals(List.of(3L, 4L), positions);
+    }
+}
