@@ -50,6 +50,7 @@ public final class ForcedEpoch
 
         numbers.position++;
         numbers.txid--;
+        numbers.hlc = Hlc.of(ms, 1);
         append(journal, entries.established(numbers, journal.journalId(), 0));
 
         return numbers.epoch;
