@@ -8,7 +8,9 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
@@ -21,6 +23,8 @@ import io.belay.files.store.SegmentStore;
 import io.belay.journal.EpochChain;
 import io.belay.journal.MarketHistory;
 import io.belay.journal.StoredSnapshot;
+import io.belay.sbe.wal.BooleanType;
+import io.belay.sbe.wal.EpochStartDecoder;
 import io.belay.sbe.wal.SnapshotMarkDecoder;
 import io.belay.wire.Entry;
 import io.belay.wire.MarketId;
@@ -52,6 +56,9 @@ public final class ColdMarket implements AutoCloseable
     private final Deque<Draft> finished = new ArrayDeque<>();
     /** By the position from which on they are known to hold. */
     private final NavigableMap<Long, Long> epochs = new TreeMap<>();
+    /** By epoch: its last position, of those that had ended at the node as the market was resumed. */
+    private final Map<Long, Long> epochEnds = new HashMap<>();
+    private long resumedEpoch;
     private Draft open;
     private long origin;
     private boolean isOriginStored;
@@ -78,7 +85,7 @@ public final class ColdMarket implements AutoCloseable
     }
 
     /**
-     * Finds how far the store has the node's history, once and before the first entry.
+     * Finds how far the store has the node's history, before the first entry. When that fails it may be tried again.
      *
      * @param node      what the node's journal holds of the market; null for nothing.
      * @param isRetired whether the node has deleted what comes behind that: then it begins with whatever comes.
@@ -86,12 +93,21 @@ public final class ColdMarket implements AutoCloseable
      */
     public void resume(final MarketHistory node, final boolean isRetired, final long nowNs) throws IOException
     {
+        close();
+        advance(0, 0, 0, 0);
+        epochs.clear();
         if (null == node || node.chain().newestEstablished() < 0)
         {
             return;
         }
 
         origin = node.chain().ownerJournalId(0);
+        resumedEpoch = node.lastEpoch();
+        for (int i = 1; i < node.chain().size(); i++)
+        {
+            epochEnds.put(node.chain().epoch(i - 1), node.chain().position(i) - 1);
+        }
+
         final List<ObjectName> names = ObjectName.list(store, marketId, 0);
         checkOrigin(names);
         final StoredSnapshot newest = target.snapshots().newest(marketId);
@@ -110,10 +126,30 @@ public final class ColdMarket implements AutoCloseable
             }
         }
 
-        if (!needed.isEmpty() && !isRetired)
+        final List<ObjectName> usable = usable(needed, names.stream()
+            .filter((name) -> ObjectName.Kind.SNAPSHOT == name.kind() && holds(node, name)).toList());
+        if (!usable.isEmpty() && !isRetired)
         {
-            load(needed, nowNs);
+            load(usable, nowNs);
         }
+    }
+
+    /** Those that a rebuild comes to, from the beginning or from a snapshot: a hole is filled while the node has its entries. */
+    private static List<ObjectName> usable(final List<ObjectName> live, final List<ObjectName> states)
+    {
+        final List<ObjectName> usable = new ArrayList<>();
+        long end = 0;
+        for (final ObjectName name : live)
+        {
+            if (name.first() <= end + 1 ||
+                states.stream().anyMatch((state) -> state.last() >= name.first() - 1 && state.last() <= name.last()))
+            {
+                usable.add(name);
+                end = Math.max(end, name.last());
+            }
+        }
+
+        return usable;
     }
 
     private static boolean holds(final MarketHistory node, final ObjectName name)
@@ -186,7 +222,8 @@ public final class ColdMarket implements AutoCloseable
     /**
      * Takes the next committed entry, from 0 to its capacity. One that it has had is passed over.
      *
-     * @return false when the market had no history as it was resumed, and does not begin at its beginning: resume another one.
+     * @return false when the market had no history as it was resumed, and does not begin at its beginning; or when a
+     *         history is given up that may have deleted what this one needs. Resume another one then.
      * @throws IOException when the entry was not taken.
      */
     public boolean onEntry(final DirectBuffer entry, final long nowNs) throws IOException
@@ -200,6 +237,11 @@ public final class ColdMarket implements AutoCloseable
         if (0 != position && next != position + 1)
         {
             throw new IllegalStateException("position " + next + " of market '" + market + "' follows " + position);
+        }
+
+        if (isGivingUpSnapshots(entry))
+        {
+            return false;
         }
 
         origin = 1 == next ? Entry.firstWord(entry, 0) : origin;
@@ -221,6 +263,18 @@ public final class ColdMarket implements AutoCloseable
         }
 
         return true;
+    }
+
+    /** Whoever has stored those may have deleted what lies before them. */
+    private boolean isGivingUpSnapshots(final DirectBuffer entry) throws IOException
+    {
+        final long start = Entry.epoch(entry, 0);
+
+        return start > resumedEpoch && Entry.EPOCH_START == Entry.templateId(entry, 0) &&
+            BooleanType.T == new EpochStartDecoder().wrap(entry, Entry.HEADER_LENGTH, Entry.blockLength(entry, 0), 0)
+                .lossAccepted() &&
+            ObjectName.list(store, marketId, Entry.position(entry, 0)).stream()
+                .anyMatch((name) -> ObjectName.Kind.SNAPSHOT == name.kind() && name.epoch() < start);
     }
 
     private void advance(final long nextPosition, final long nextEpoch, final long nextTxid, final long nextHlc)
@@ -260,7 +314,9 @@ public final class ColdMarket implements AutoCloseable
             isLookOwed = writeSegment(finished.getFirst(), nowNs, delayNs);
         }
 
-        final boolean isSnapshotDue = finished.isEmpty() && 0 != position && snapshots.isDue(nowNs, delayNs);
+        final StoredSnapshot snapshot =
+            finished.isEmpty() && 0 != position ? snapshots.due(position, nowNs, delayNs, restDelayNs / STEPS) : null;
+        final boolean isSnapshotDue = null != snapshot;
         if (finished.isEmpty() && null != open && storedTo < position && (isSnapshotDue || isLate(open, nowNs, restDelayNs)))
         {
             writeRest(nowNs, isSnapshotDue ? 0 : restDelayNs);
@@ -268,7 +324,7 @@ public final class ColdMarket implements AutoCloseable
 
         if (isSnapshotDue)
         {
-            snapshots.write(epoch, position, null == open ? position : open.first, nowNs);
+            snapshots.write(snapshot, epoch, null == open ? position : open.first, nowNs);
         }
     }
 
@@ -284,8 +340,9 @@ public final class ColdMarket implements AutoCloseable
     {
         final ObjectName name = new ObjectName(ObjectName.Kind.SEGMENT, marketId, draft.first, draft.last, epochAt(draft.last));
         final List<ObjectName> names = look(draft);
-        final boolean isThere = snapshots.isPruned(name, names) || names.stream().anyMatch((other) ->
-            name.kind() == other.kind() && other.first() <= name.first() && other.last() == name.last() && isOwn(other));
+        final boolean isThere = snapshots.isPruned(name, names, epochEnds.getOrDefault(name.epoch(), Long.MAX_VALUE)) ||
+            names.stream().anyMatch((other) ->
+                name.kind() == other.kind() && other.first() <= name.first() && other.last() == name.last() && isOwn(other));
         if (!isThere)
         {
             if (!isLate(draft, nowNs, delayNs))

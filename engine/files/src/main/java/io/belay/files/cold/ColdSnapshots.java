@@ -16,6 +16,8 @@ final class ColdSnapshots
     /** Position of the newest one that the market has told of, while that is not known to be stored. */
     private long owedPosition;
     private long owedSinceNs;
+    private long storedPosition;
+    private boolean isAwaited;
 
     ColdSnapshots(final ColdTarget target, final long marketId)
     {
@@ -25,45 +27,59 @@ final class ColdSnapshots
 
     void owe(final long position, final long nowNs)
     {
-        owedSinceNs = 0 == owedPosition ? nowNs : owedSinceNs;
-        owedPosition = Math.max(owedPosition, position);
+        if (position > Math.max(owedPosition, storedPosition))
+        {
+            owedSinceNs = 0 == owedPosition ? nowNs : owedSinceNs;
+            owedPosition = position;
+        }
     }
 
-    boolean isDue(final long nowNs, final long delayNs)
+    /**
+     * The one that is to be written now, or null. A standby gets the file some time after it has heard of it, or never when it
+     * is promoted before: the store is left alone meanwhile.
+     *
+     * @param position of the writer's last entry.
+     * @param retryNs  after which a file that was not there is looked for again, at the soonest.
+     */
+    StoredSnapshot due(final long position, final long nowNs, final long delayNs, final long retryNs) throws IOException
     {
-        return 0 != owedPosition && nowNs - owedSinceNs >= delayNs;
+        if (0 == owedPosition || nowNs - owedSinceNs < Math.max(delayNs, isAwaited ? retryNs : 0))
+        {
+            return null;
+        }
+
+        final StoredSnapshot newest = target.snapshots().newest(marketId);
+        isAwaited = null == newest || newest.position() > position || newest.position() <= storedPosition;
+        owedSinceNs = isAwaited ? nowNs : owedSinceNs;
+
+        return isAwaited ? null : newest;
     }
 
     /**
      * While the store has all entries that the writer has.
      *
      * @param epoch     of the writer's last entry.
-     * @param position  of that entry.
      * @param draftFrom first position that the writer still works on.
      */
-    void write(final long epoch, final long position, final long draftFrom, final long nowNs) throws IOException
+    void write(final StoredSnapshot newest, final long epoch, final long draftFrom, final long nowNs) throws IOException
     {
-        final StoredSnapshot newest = target.snapshots().newest(marketId);
-        if (null != newest && newest.position() <= position)
+        final ObjectName name =
+            new ObjectName(ObjectName.Kind.SNAPSHOT, marketId, newest.position(), newest.position(), newest.epoch());
+        final List<ObjectName> names = new ArrayList<>(ObjectName.list(target.store(), marketId, 0));
+        if (!names.contains(name))
         {
-            final ObjectName name =
-                new ObjectName(ObjectName.Kind.SNAPSHOT, marketId, newest.position(), newest.position(), newest.epoch());
-            final List<ObjectName> names = new ArrayList<>(ObjectName.list(target.store(), marketId, 0));
-            if (!names.contains(name))
+            try (NodeSnapshots.Opened file = target.snapshots().open(newest))
             {
-                try (NodeSnapshots.Opened file = target.snapshots().open(newest))
-                {
-                    target.store().write(name.toString(), target.pace().of(file)); // Two as of one frame are as good.
-                }
-
-                names.add(name);
+                target.store().write(name.toString(), target.pace().of(file)); // Two as of one frame are as good.
             }
 
-            prune(names, epoch, draftFrom);
-            owedPosition = newest.position() >= owedPosition ? 0 : owedPosition;
+            names.add(name);
         }
 
-        owedSinceNs = nowNs; // A standby gets the file some time after it has heard of it.
+        prune(names, epoch, draftFrom);
+        storedPosition = newest.position();
+        owedPosition = storedPosition >= owedPosition ? 0 : owedPosition;
+        owedSinceNs = nowNs;
     }
 
     /** Only who writes the latest history deletes: a node of a lost site would take away what the rebuilt one stands on. */
@@ -88,12 +104,16 @@ final class ColdSnapshots
         }
     }
 
-    /** Whether a segment would be deleted at once, as it is older than the snapshots that are kept. */
-    boolean isPruned(final ObjectName segment, final List<ObjectName> later)
+    /**
+     * Whether a segment would be deleted at once, as it is older than the snapshots that are kept.
+     *
+     * @param epochEnd last position of the segment's epoch: snapshots behind it were given up.
+     */
+    boolean isPruned(final ObjectName segment, final List<ObjectName> later, final long epochEnd)
     {
         final int kept = target.config().snapshotsKept();
 
-        return 0 != kept && kept <= later.stream().filter((name) ->
-            ObjectName.Kind.SNAPSHOT == name.kind() && name.last() > segment.last() && name.epoch() == segment.epoch()).count();
+        return 0 != kept && kept <= later.stream().filter((name) -> ObjectName.Kind.SNAPSHOT == name.kind() &&
+            name.last() > segment.last() && name.last() <= epochEnd && name.epoch() == segment.epoch()).count();
     }
 }

@@ -71,6 +71,11 @@ final class StoredState
                 receipt.append(chunk, 0, count);
             }
 
+            if (receipt.length() < length)
+            {
+                throw new DamagedObjectException(store, name, "ends too early");
+            }
+
             receipt.commit();
         }
         catch (final SnapshotException ex)
