@@ -1,0 +1,130 @@
+package io.belay.files.cold;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+import io.belay.files.segment.ObjectName;
+import io.belay.files.store.Pace;
+import io.belay.journal.JournalReader;
+import io.belay.journal.MemoryJournal;
+import org.agrona.DirectBuffer;
+
+/** A store, a clock, and writers beside nodes. Segments have 16 positions. */
+abstract class ColdRig
+{
+    static final long REST_NS = TimeUnit.MINUTES.toNanos(1);
+    static final RebuildGoal ALL = new RebuildGoal(RebuildGoal.ALL, RebuildGoal.ALL, false);
+
+    final MemoryStore store = new MemoryStore();
+    ColdConfig config = new ColdConfig(16, 1 << 20, REST_NS, 2);
+    /** Monotonic time has its origin anywhere. */
+    long nowNs = Long.MAX_VALUE - REST_NS;
+
+    ColdMarket writer(final Story node)
+    {
+        return new ColdMarket(new ColdTarget(config, store, MemorySpool::new, node.snapshots, Pace.NONE), Story.MARKET);
+    }
+
+    ColdMarket resume(final Story node) throws IOException
+    {
+        final ColdMarket writer = writer(node);
+        writer.resume(node.history, false, nowNs);
+
+        return writer;
+    }
+
+    /** Gives it what it has not had. */
+    ColdMarket feed(final ColdMarket writer, final Story node) throws IOException
+    {
+        return feed(writer, node.entries(writer.position().position() + 1, node.last()));
+    }
+
+    ColdMarket feed(final ColdMarket writer, final List<DirectBuffer> entries) throws IOException
+    {
+        for (final DirectBuffer entry : entries)
+        {
+            assertTrue(writer.onEntry(entry, nowNs));
+        }
+
+        return writer;
+    }
+
+    ColdMarket flush(final ColdMarket writer, final Story node) throws IOException
+    {
+        feed(writer, node).flush(nowNs);
+
+        return writer;
+    }
+
+    /** A process begins, writes all, and ends. */
+    void write(final Story node) throws IOException
+    {
+        flush(resume(node), node).close();
+    }
+
+    /** With a duty cycle each second. */
+    void pass(final int seconds, final ColdMarket owner, final ColdMarket... standbys) throws IOException
+    {
+        for (int i = 0; i < seconds; i++)
+        {
+            nowNs += TimeUnit.SECONDS.toNanos(1);
+            for (final ColdMarket standby : standbys)
+            {
+                standby.doWork(nowNs, false);
+            }
+
+            if (null != owner)
+            {
+                owner.doWork(nowNs, true);
+            }
+        }
+    }
+
+    /** As "1-16.segment 17-20.rest", without the origin. */
+    String stored()
+    {
+        return inShort(store.objects.keySet().stream());
+    }
+
+    static String inShort(final Stream<String> names)
+    {
+        return String.join(" ", names.filter((name) -> !name.endsWith(".origin"))
+            .map((name) -> name.replaceFirst(".*/0*(\\d+)-0*(\\d+)-\\w+", "$1-$2")).toList());
+    }
+
+    MarketPlan plan(final RebuildGoal goal) throws IOException
+    {
+        final MemoryStore now = store.copy();
+
+        return new MarketPlan(now, Story.MARKET_ID, ObjectName.list(now, Story.MARKET_ID, 0), goal);
+    }
+
+    /** The entries of a rebuilt journal, without its base. */
+    List<DirectBuffer> rebuilt(final RebuildGoal goal) throws IOException
+    {
+        final MarketPlan plan = plan(goal);
+        assertNull(plan.refusal(), this::stored);
+        final MemoryJournal journal = new MemoryJournal(7);
+        plan.appendTo(journal, () -> { });
+        journal.sync();
+        final List<DirectBuffer> entries = new ArrayList<>();
+        try (JournalReader reader = journal.newReader(plan.beginsWithSnapshot() ? 2 : 1))
+        {
+            reader.poll((sequence, buffer, offset, length) -> entries.add(Story.copyOf(buffer, offset, length)), 1_000);
+        }
+
+        return entries;
+    }
+
+    void assertRebuilt(final Story node, final long first) throws IOException
+    {
+        assertEquals(node.entries(first, node.last()), rebuilt(ALL), this::stored);
+    }
+}

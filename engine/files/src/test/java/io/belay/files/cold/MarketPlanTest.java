@@ -1,0 +1,197 @@
+package io.belay.files.cold;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+
+import io.belay.files.segment.DamagedObjectException;
+import io.belay.journal.FileSnapshotStore;
+import io.belay.journal.MarketHistory;
+import io.belay.journal.MemoryJournal;
+import io.belay.journal.SnapshotConfig;
+import io.belay.journal.SnapshotStore;
+import io.belay.wire.Entry;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class MarketPlanTest extends ColdRig
+{
+    private final Story node = Story.of(20).handOver(2).to(60);
+
+    private static RebuildGoal toTxid(final long txid)
+    {
+        return new RebuildGoal(txid, RebuildGoal.ALL, false);
+    }
+
+    private RebuildGoal toTimeOf(final long position, final long step)
+    {
+        return new RebuildGoal(RebuildGoal.ALL, Entry.hlc(node.entry(position), 0) + step, false);
+    }
+
+    private void assertRefused(final RebuildGoal goal, final String words) throws IOException
+    {
+        final String refusal = plan(goal).refusal();
+
+        assertTrue(null != refusal && refusal.contains(words), refusal);
+    }
+
+    @Test
+    void shouldRefuseAMarketWithoutEntries() throws IOException
+    {
+        assertRefused(ALL, "no entry");
+    }
+
+    @Test
+    void shouldRefuseAGoalBeforeTheFirstEntryOrBehindTheLastTxid() throws IOException
+    {
+        write(node);
+
+        assertRefused(toTimeOf(1, -1), "before its first entry");
+        assertTrue(plan(toTimeOf(1, -1)).isBegunLater());
+        assertFalse(plan(toTimeOf(1, 0)).isBegunLater());
+        assertRefused(toTxid(57), "txid 57 lies behind the last one there, 56");
+        assertEquals(node.entries(1, 60), rebuilt(toTxid(56)));
+        assertEquals(node.entries(1, 60), rebuilt(toTimeOf(60, 1L << 40)));
+    }
+
+    @Test
+    void shouldNameAGapAndCrossItOnlyWhenTold() throws IOException
+    {
+        node.put(store, 1, 16);
+        node.put(store, 33, 48);
+
+        assertEquals(List.of("positions 17 to 32 are missing, with txids 15 to 28"), plan(ALL).gaps());
+        assertRefused(ALL, "txids 15 to 28, and no snapshot stands for them");
+        assertRefused(toTxid(20), "--to txid:14 ends before it");
+        assertEquals(node.entries(1, 16), rebuilt(toTxid(14)));
+        assertEquals(node.entries(33, 48), rebuilt(new RebuildGoal(RebuildGoal.ALL, RebuildGoal.ALL, true)));
+    }
+
+    @Test
+    void shouldRefuseAMarketWithoutItsBeginning() throws IOException
+    {
+        node.put(store, 17, 32);
+
+        assertRefused(ALL, "positions 1 to 16 are missing, with txids 1 to 14");
+    }
+
+    @Test
+    void shouldRefuseASegmentOfAnotherClusterThatOnlyFitsByItsName() throws IOException
+    {
+        node.put(store, 1, 16);
+        Story.of(5).mark().to(20).put(store, 17, 20);
+
+        assertTrue(assertThrows(DamagedObjectException.class, () -> rebuilt(ALL)).getMessage().contains("another cluster"));
+    }
+
+    @Test
+    void shouldEndAtAnyTxidAndAnyTime() throws IOException
+    {
+        write(node);
+
+        for (int position = 3; position <= 60; position++)
+        {
+            assertEquals(node.entries(1, position), rebuilt(toTimeOf(position, 0)));
+            if (position < 21 || position > 22)
+            {
+                assertEquals(node.entries(1, position), rebuilt(toTxid(Entry.txid(node.entry(position), 0))));
+            }
+        }
+    }
+
+    @Test
+    void shouldTakeEachEntryOnceOfObjectsThatOverlap() throws IOException
+    {
+        node.put(store, 1, 10);
+        node.put(store, 4, 25);
+        node.put(store, 6, 8);
+        node.put(store, 19, 60);
+
+        assertRebuilt(node, 1);
+    }
+
+    @Test
+    void shouldTakeOfAGivenUpObjectWhatBothHistoriesShare() throws IOException
+    {
+        final Story live = node.upTo(18).force().to(30);
+        node.put(store, 1, 32);
+        live.put(store, 19, 30);
+
+        assertRebuilt(live, 1);
+        assertEquals(live.history.lastEpoch(), plan(toTxid(3)).highestEpoch());
+    }
+
+    @Test
+    void shouldNotCloseAGapWithGivenUpEntries() throws IOException
+    {
+        node.put(store, 1, 32);
+        node.upTo(18).force().to(40).put(store, 30, 40);
+
+        assertRefused(ALL, "no snapshot stands for them");
+    }
+
+    @Test
+    void shouldBeginWithTheOldestSnapshotAndCopyThoseUpToTheGoal(@TempDir final Path folder) throws IOException
+    {
+        write(node.store(40));
+        write(node.store(50));
+        final SnapshotStore target = snapshotsIn(folder);
+
+        assertRefused(toTxid(35), "before its oldest snapshot, of txid 36");
+        assertEquals(List.of(), rebuilt(toTxid(36)));
+        assertRebuilt(node, 41);
+        assertEquals(36, plan(ALL).txidBefore());
+        assertEquals(36, plan(ALL).copySnapshots(target, 49));
+        assertEquals(46, plan(ALL).copySnapshots(snapshotsIn(Files.createDirectory(folder.resolve("all"))), 60));
+
+        final MemoryJournal journal = new MemoryJournal(7);
+        plan(ALL).appendTo(journal, () -> { });
+        final MarketHistory history = journal.markets().get(Story.MARKET_ID);
+        assertEquals(60, history.lastPosition());
+        assertEquals(node.history.chain().ownerJournalId(0), history.chain().ownerJournalId(0), "it is the same market");
+    }
+
+    @Test
+    void shouldRefuseASnapshotWithAnyByteAlteredOrCutOff(@TempDir final Path folder) throws IOException
+    {
+        write(node.store(60));
+        final Map.Entry<String, byte[]> file = store.objects.lastEntry();
+        final SnapshotStore target = snapshotsIn(folder);
+
+        for (int i = 0; i < file.getValue().length; i++)
+        {
+            final byte[] altered = file.getValue().clone();
+            altered[i] ^= (byte)0x80;
+            for (final byte[] bytes : List.of(altered, Arrays.copyOf(file.getValue(), i)))
+            {
+                store.objects.put(file.getKey(), bytes);
+                assertThrows(DamagedObjectException.class, () -> plan(ALL).copySnapshots(target, 60), "byte " + i);
+            }
+        }
+
+        assertEquals(List.of(), target.list(Story.MARKET_ID));
+    }
+
+    @Test
+    void shouldPassByTheSnapshotOfAGivenUpHistory(@TempDir final Path folder) throws IOException
+    {
+        write(node.store(30));
+        write(node.upTo(25).force().to(40));
+
+        assertEquals(0, plan(ALL).copySnapshots(snapshotsIn(folder), 40));
+    }
+
+    private static SnapshotStore snapshotsIn(final Path folder)
+    {
+        return FileSnapshotStore.open(new SnapshotConfig(folder, 2, 0), (error) -> assertNull(error));
+    }
+}

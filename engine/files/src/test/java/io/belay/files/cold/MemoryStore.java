@@ -1,0 +1,135 @@
+package io.belay.files.cold;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.NoSuchFileException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+
+import io.belay.files.store.Content;
+import io.belay.files.store.SegmentStore;
+import io.belay.files.store.StoredObject;
+
+/** A store in memory that fails, loses answers and lists late on command. */
+public final class MemoryStore implements SegmentStore
+{
+    public final NavigableMap<String, byte[]> objects = new TreeMap<>();
+    /** Names of the objects that were made, in their order. */
+    public final List<String> written = new ArrayList<>();
+    private BooleanSupplier fails = () -> false;
+    private NavigableMap<String, byte[]> listed = objects;
+    private int callCount;
+
+    /** Asked before each call, and once more behind each change: then the answer is lost. */
+    public void failWhen(final BooleanSupplier condition)
+    {
+        fails = condition;
+    }
+
+    /** Whether listings show what is there now, whatever changes from here on. */
+    public void listLate(final boolean isLate)
+    {
+        listed = isLate ? new TreeMap<>(objects) : objects;
+    }
+
+    /** The same objects, without faults. */
+    public MemoryStore copy()
+    {
+        final MemoryStore copy = new MemoryStore();
+        copy.objects.putAll(objects);
+
+        return copy;
+    }
+
+    int callCount()
+    {
+        return callCount;
+    }
+
+    private void mayFail() throws IOException
+    {
+        callCount++;
+        if (fails.getAsBoolean())
+        {
+            throw new IOException(this + " does not answer");
+        }
+    }
+
+    @Override
+    public String type()
+    {
+        return "memory";
+    }
+
+    @Override
+    public void init()
+    {
+    }
+
+    @Override
+    public List<StoredObject> list(final String prefix, final String after) throws IOException
+    {
+        mayFail();
+
+        return listed.tailMap(after, false).entrySet().stream().filter((object) -> object.getKey().startsWith(prefix))
+            .map((object) -> new StoredObject(object.getKey(), object.getValue().length)).toList();
+    }
+
+    @Override
+    public InputStream open(final String name, final long offset, final long length) throws IOException
+    {
+        mayFail();
+        final byte[] bytes = objects.get(name);
+        if (null == bytes)
+        {
+            throw new NoSuchFileException(name);
+        }
+
+        final int from = (int)Math.min(offset, bytes.length);
+
+        return new ByteArrayInputStream(bytes, from, (int)Math.min(length, bytes.length - from));
+    }
+
+    @Override
+    public boolean write(final String name, final Content content) throws IOException
+    {
+        mayFail();
+        final boolean isNew = !objects.containsKey(name);
+        if (isNew)
+        {
+            try (InputStream in = content.open(0))
+            {
+                objects.put(name, in.readNBytes((int)content.length()));
+            }
+
+            written.add(name);
+        }
+
+        mayFail();
+
+        return isNew;
+    }
+
+    @Override
+    public void delete(final String name) throws IOException
+    {
+        mayFail();
+        objects.remove(name);
+        mayFail();
+    }
+
+    @Override
+    public void close()
+    {
+    }
+
+    @Override
+    public String toString()
+    {
+        return "a store in memory";
+    }
+}
