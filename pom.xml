@@ -151,6 +151,12 @@
       </dependency>
       <dependency>
         <groupId>io.belay</groupId>
+        <artifactId>belay-files</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.belay</groupId>
         <artifactId>belay-replication</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -136,6 +136,18 @@ public final class SnapshotFiles
     }
 
     /**
+     * Reads all bytes of a snapshot, and compares their digest.
+     *
+     * @param snapshot that was found here.
+     * @throws IOException       when it is not there any more.
+     * @throws SnapshotException when it is damaged.
+     */
+    public void verify(final StoredSnapshot snapshot) throws IOException
+    {
+        copy(snapshot, source(snapshot, files(snapshot.marketId())), List.of(), OutputStream.nullOutputStream());
+    }
+
+    /**
      * Opens the file of a snapshot, head and all. It can be read to its end though the node deletes it meanwhile.
      *
      * @param snapshot that was found here.

@@ -98,7 +98,8 @@ class OperationsPageTest
     void shouldListEachCommand()
     {
         // They are left out of the list that 'belay' shows, which fills a screen.
-        final Set<String> expected = new TreeSet<>(Set.of("crash", "completion", "coordinator", "cluster", "link"));
+        final Set<String> expected =
+            new TreeSet<>(Set.of("crash", "completion", "coordinator", "cluster", "link", "files", "rebuild"));
         Belay.commandLine().getSubcommands().forEach((name, command) ->
         {
             if (!command.getCommandSpec().usageMessage().hidden())

@@ -246,6 +246,7 @@ public record NodeConfig(
             CoordinatorConfig.membersIn(settings),
             CoordinatorConfig.inside(settings, settings.path("belay.dir")));
         config.check(settings);
+        FilesSettings.check(settings);
         settings.refuseUnknown();
 
         return config;
@@ -528,7 +529,7 @@ public record NodeConfig(
         }
     }
 
-    private static boolean isHostAndPort(final String endpoint)
+    static boolean isHostAndPort(final String endpoint)
     {
         if (!endpoint.matches("[^:\\s]+:\\d{1,5}|\\[[0-9a-fA-F:]+]:\\d{1,5}"))
         {

@@ -42,8 +42,7 @@ final class NodeDriver implements AutoCloseable
     {
         if (!config.driverEmbedded())
         {
-            return new NodeDriver(
-                config, null, config.aeron().getOrDefault("aeron.dir", CommonContext.getAeronDirectoryName()));
+            return new NodeDriver(config, null, directoryOf(config));
         }
 
         final BelayDriver driver = NodeConfig.Threading.SHARED == config.threading() ?
@@ -60,18 +59,19 @@ final class NodeDriver implements AutoCloseable
 
     private static DriverConfig embeddedConfig(final NodeConfig config)
     {
-        DriverConfig driver = DriverConfig.of(config.driverProfile()).withLink(config.link());
-        if (!config.aeron().containsKey("aeron.dir"))
-        {
-            driver = driver.withDirectory(embeddedDirectory(config));
-        }
-
+        DriverConfig driver = DriverConfig.of(config.driverProfile()).withLink(config.link()).withDirectory(directoryOf(config));
         for (final Map.Entry<String, String> setting : config.aeron().entrySet())
         {
             driver = driver.with(setting.getKey(), setting.getValue(), "configuration of the node");
         }
 
         return driver;
+    }
+
+    static String directoryOf(final NodeConfig config)
+    {
+        return config.aeron().getOrDefault(
+            "aeron.dir", config.driverEmbedded() ? embeddedDirectory(config) : CommonContext.getAeronDirectoryName());
     }
 
     /** The same at every start, so that what a killed node has left there is replaced. */

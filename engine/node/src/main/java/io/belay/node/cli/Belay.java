@@ -25,6 +25,7 @@ import io.belay.driver.DriverRefusedException;
 import io.belay.driver.SecretFile;
 import io.belay.driver.StopSignal;
 import io.belay.fanout.ReaderException;
+import io.belay.files.segment.DamagedObjectException;
 import io.belay.journal.CorruptJournalException;
 import io.belay.journal.JournalException;
 import io.belay.journal.OutputFile;
@@ -63,7 +64,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
     mixinStandardHelpOptions = true,
     version = "belay 0.2.0",
     footer = {
-        "'belay help COMMAND' also for: coordinator, cluster, link, crash, exit-codes."})
+        "Also: coordinator, cluster, link, files, rebuild, crash; 'help exit-codes'."})
 public final class Belay implements Callable<Integer>
 {
     private static final List<Class<?>> COMMANDS = List.of(
@@ -82,6 +83,8 @@ public final class Belay implements Callable<Integer>
         CoordinatorCommand.class,
         ClusterCommand.class,
         LinkCommand.class,
+        FilesCommand.class,
+        RebuildCommand.class,
         DumpCommand.class,
         TailCommand.class,
         ReplayCommand.class,
@@ -316,7 +319,7 @@ public final class Belay implements Callable<Integer>
             return ExitCodes.USAGE;
         }
 
-        if (ex instanceof CorruptJournalException)
+        if (ex instanceof CorruptJournalException || ex instanceof DamagedObjectException)
         {
             return ExitCodes.CORRUPTION;
         }
@@ -353,8 +356,10 @@ public final class Belay implements Callable<Integer>
 
     private static boolean isTimed(final String... args)
     {
-        return args.length > 0 && SERVICES.contains(args[0]) && null == System.getenv(SYSTEMD_JOURNAL) &&
-            !Progress.isTerminal();
+        final boolean isService =
+            args.length > 0 && (SERVICES.contains(args[0]) || String.join(" ", args).startsWith("files run"));
+
+        return isService && null == System.getenv(SYSTEMD_JOURNAL) && !Progress.isTerminal();
     }
 
     /**

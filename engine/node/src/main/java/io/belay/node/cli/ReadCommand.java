@@ -16,6 +16,7 @@ import io.belay.journal.tools.base.Line;
 import io.belay.journal.tools.base.OutputReader;
 import io.belay.journal.tools.base.Stop;
 import io.belay.journal.tools.print.Payload;
+import io.belay.node.FilesSettings;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -73,6 +74,10 @@ public final class ReadCommand implements Callable<Integer>
         description = "Keeps all that it reads in a journal of its own, each frame before it is printed. The next run goes on " +
             "from there, without --resume. 'belay verify' and the other tools for journals read it.")
     private Path journal;
+
+    @Option(names = "--archive", paramLabel = "PLACE",
+        description = "Cold tier for what retention has deleted, as belay.files.cold names it. With --all it begins there.")
+    private String archive;
 
     @Option(names = "--limit", paramLabel = "COUNT", description = "Ends after so many frames.")
     private long limit = Long.MAX_VALUE;
@@ -222,6 +227,11 @@ public final class ReadCommand implements Callable<Integer>
         if (null != server)
         {
             context.link(link.config()).aeronDirectoryName(link.driverOrOwn(aeronDirectory));
+        }
+
+        if (null != archive)
+        {
+            context.archive(new FilesSettings(new FilesOptions().settings()).coldTier(archive).archive());
         }
 
         try

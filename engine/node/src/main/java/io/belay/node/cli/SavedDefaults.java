@@ -62,6 +62,12 @@ final class SavedDefaults implements IDefaultValueProvider
             (folder.isEmpty() ? Path.of(home, ".config") : Path.of(folder)).resolve("belay/belay.properties"), INSTALLED));
     }
 
+    /** The first file that is there; none when there is none. */
+    List<Path> file()
+    {
+        return files.stream().filter(Files::exists).limit(1).toList();
+    }
+
     /** Gives all commands their defaults, and tells of them in their help. */
     void serve(final CommandLine commandLine)
     {

@@ -1,0 +1,135 @@
+package io.belay.files;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.security.SecureRandom;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+import io.belay.fanout.ReadPosition;
+import io.belay.files.peer.Fetch;
+import io.belay.files.peer.Peer;
+import io.belay.files.peer.PeerStream;
+import io.belay.files.peer.PeerStreams;
+import io.belay.files.peer.Wanted;
+import io.belay.files.pull.Announcement;
+import io.belay.files.pull.AnnouncementLog;
+import io.belay.files.pull.Manifest;
+import io.belay.files.pull.Puller;
+import io.belay.transfer.ReceiverConfig;
+import io.belay.wire.Entry;
+import org.agrona.DirectBuffer;
+import org.agrona.collections.MutableLong;
+
+/** The announcements that this machine knows. Those that its node has deleted before they were read come from a peer. */
+final class KnownAnnouncements implements AutoCloseable
+{
+    private static final long MOMENT_NS = TimeUnit.MILLISECONDS.toNanos(2);
+
+    final Manifest manifest = new Manifest();
+
+    private final FilesFolder folder;
+    private final AnnouncementLog log;
+    private long count;
+
+    KnownAnnouncements(final Path folder) throws IOException
+    {
+        this.folder = new FilesFolder(folder);
+        log = new AnnouncementLog(folder, (entry) ->
+        {
+            count++;
+            Optional.ofNullable(Announcement.of(entry)).ifPresent(manifest::apply);
+        });
+    }
+
+    ReadPosition position()
+    {
+        return log.position();
+    }
+
+    /** How many before the last one are not here. */
+    long missingCount()
+    {
+        return log.position().txid() - count;
+    }
+
+    /** The puller comes first: a removal that is in the log is never carried out again. */
+    void add(final DirectBuffer frame, final Puller puller)
+    {
+        if (Entry.txid(frame, 0) > log.position().txid())
+        {
+            puller.onAnnouncement(Announcement.of(frame));
+            append(frame);
+        }
+    }
+
+    private void append(final DirectBuffer frame)
+    {
+        try
+        {
+            log.append(frame);
+            count++;
+        }
+        catch (final IOException ex)
+        {
+            throw new UncheckedIOException("announcements cannot be kept: " + ex.getMessage(), ex);
+        }
+    }
+
+    /**
+     * Takes a peer's log in place of this one, when that has more. Manifest and puller are of no use then.
+     *
+     * @return whether it has.
+     */
+    boolean adopt(final Peer peer, final PeerStreams streams, final Puller puller) throws IOException
+    {
+        final Fetch fetch = new Fetch(ReceiverConfig.DEFAULT, new SecureRandom().nextLong());
+        try (InputStream in = new PeerStream(peer, fetch, Wanted.ANNOUNCEMENTS, () -> streams.idle(0, MOMENT_NS)))
+        {
+            Files.copy(in, folder.scratch(), StandardCopyOption.REPLACE_EXISTING);
+        }
+        catch (final IOException ex)
+        {
+            return false; // Another peer may have it.
+        }
+
+        final MutableLong theirs = new MutableLong();
+        readScratch((frame) -> theirs.increment());
+        final boolean hasMore = theirs.get() > count;
+        if (hasMore)
+        {
+            readScratch((frame) -> add(frame, puller));
+            clear();
+            readScratch(this::append);
+        }
+
+        Files.delete(folder.scratch());
+
+        return hasMore;
+    }
+
+    private void readScratch(final Consumer<DirectBuffer> frames) throws IOException
+    {
+        try (InputStream in = Files.newInputStream(folder.scratch()))
+        {
+            AnnouncementLog.read(in, frames);
+        }
+    }
+
+    void clear() throws IOException
+    {
+        log.clear();
+        count = 0;
+    }
+
+    @Override
+    public void close()
+    {
+        log.close();
+    }
+}

@@ -1,0 +1,212 @@
+package io.belay.files;
+
+import java.io.IOException;
+import java.security.SecureRandom;
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+import io.belay.fanout.BelayReader;
+import io.belay.fanout.CommittedFrame;
+import io.belay.fanout.ReadPosition;
+import io.belay.fanout.ReaderException;
+import io.belay.files.peer.Peer;
+import io.belay.files.peer.PeerStreams;
+import io.belay.files.pull.FolderShelf;
+import io.belay.files.pull.PullCount;
+import io.belay.files.pull.Puller;
+import io.belay.files.store.Pace;
+
+/** Reads the market of files, has a puller fetch what that announces, and shows how far it is. */
+final class PullSession implements Duty.Session
+{
+    private static final int BATCH = 4_096;
+    private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(20);
+    private static final long SHOW_NS = TimeUnit.MILLISECONDS.toNanos(200);
+    private static final long PEERS_HEARD_NS = TimeUnit.SECONDS.toNanos(2);
+    private static final long ADOPT_NS_MAX = TimeUnit.MINUTES.toNanos(5);
+    private static final long SWEEP_NS = TimeUnit.HOURS.toNanos(1);
+
+    private final FilesConfig config;
+    private final String driverDirectory;
+    private final FilesFolder folder;
+    private final FolderShelf shelf;
+    private boolean isRetired;
+    private KnownAnnouncements known;
+    private Puller puller;
+    /** Up to which announcements are read before the next walk; negative while none is owed. */
+    private long goalTxid;
+    private long asked;
+    private long answered;
+    private long heardNs;
+    private long sweptNs = System.nanoTime();
+    private Map<String, Long> shown = Map.of();
+
+    PullSession(final FilesConfig config, final String driverDirectory, final Pace pace)
+    {
+        this.config = config;
+        this.driverDirectory = driverDirectory;
+        folder = new FilesFolder(config.folder());
+        shelf = new FolderShelf(config.folder(), pace);
+    }
+
+    @Override
+    public void run(final Duty duty) throws IOException
+    {
+        try (KnownAnnouncements announcements = new KnownAnnouncements(config.folder()))
+        {
+            known = announcements;
+            try
+            {
+                pull(duty);
+            }
+            catch (final ReaderException ex)
+            {
+                if (ReaderException.Code.ANOTHER_HISTORY == ex.code())
+                {
+                    duty.say("market '" + config.market() + "' has gone on in another way, and is read anew. Files stay");
+                    known.clear();
+                }
+                else if (ReaderException.Code.RETIRED == ex.code() && !isRetired)
+                {
+                    isRetired = true;
+                }
+                else
+                {
+                    throw ex;
+                }
+            }
+        }
+    }
+
+    private BelayReader.Context reader()
+    {
+        return config.reader(driverDirectory).markets(config.market());
+    }
+
+    private void pull(final Duty duty) throws IOException
+    {
+        aimAt(folder.asked());
+        final BelayReader.Context context = reader().name(config.name().isEmpty() ? "" : "announced-" + config.name())
+            .positions(Map.of(config.market(), isRetired ? ReadPosition.BEGINNING : known.position()));
+        try (BelayReader reader = BelayReader.connect(context);
+            PeerStreams streams = new PeerStreams(driverDirectory, (error) -> duty.say(error.getMessage()));
+            Peers peers = new Peers(config, streams, duty::say);
+            Puller made = new Puller(known.manifest, shelf, config.name(), peers, new SecureRandom()::nextLong, duty::say))
+        {
+            puller = made;
+            duty.onWell();
+            follow(reader, streams, peers, duty);
+        }
+    }
+
+    /** A walk is owed, once all is read that is committed now. */
+    private void aimAt(final long request)
+    {
+        try (BelayReader look = BelayReader.connect(reader().liveOnly(true)))
+        {
+            goalTxid = look.positions().get(config.market()).txid();
+        }
+
+        asked = request;
+        heardNs = System.nanoTime();
+    }
+
+    private void follow(final BelayReader reader, final PeerStreams streams, final Peers peers, final Duty duty)
+        throws IOException
+    {
+        long showNs = System.nanoTime();
+        long adoptPauseNs = PEERS_HEARD_NS;
+        long adoptNs = showNs + adoptPauseNs;
+        while (!duty.isToEnd())
+        {
+            final long nowNs = System.nanoTime();
+            peers.doWork(nowNs);
+            final int read = goalTxid >= 0 && !puller.isCaughtUp() ?
+                reader.await(this::onFrame, BATCH, POLL_NS) : reader.poll(this::onFrame, BATCH);
+            if (goalTxid >= 0 && known.position().txid() >= goalTxid)
+            {
+                goalTxid = -1;
+                puller.walk();
+            }
+
+            if (nowNs - adoptNs >= 0 && (known.missingCount() > 0 || (goalTxid >= 0 && nowNs - heardNs >= PEERS_HEARD_NS)))
+            {
+                if (adopt(streams, peers, duty))
+                {
+                    return;
+                }
+
+                adoptPauseNs = Math.min(2 * adoptPauseNs, ADOPT_NS_MAX);
+                adoptNs = System.nanoTime() + adoptPauseNs;
+            }
+
+            if (nowNs - showNs >= 0)
+            {
+                showNs = nowNs + SHOW_NS;
+                lookAround(nowNs);
+            }
+
+            streams.idle(read + puller.doWork(System.nanoTime()), POLL_NS);
+        }
+    }
+
+    private void onFrame(final CommittedFrame frame)
+    {
+        heardNs = System.nanoTime();
+        isRetired &= frame.txid() <= known.position().txid();
+        known.add(frame.entry(), puller);
+    }
+
+    private boolean adopt(final PeerStreams streams, final Peers peers, final Duty duty) throws IOException
+    {
+        for (final Peer peer : peers.get())
+        {
+            if (peer.isThere() && known.adopt(peer, streams, puller))
+            {
+                isRetired = false;
+
+                return true;
+            }
+        }
+
+        if (known.missingCount() > 0)
+        {
+            duty.say(known.missingCount() + " announcements were deleted by retention before they were read here, and no peer " +
+                "that answers has them. Their files are not pulled until one does, or they are added again");
+        }
+
+        return false;
+    }
+
+    private void lookAround(final long nowNs) throws IOException
+    {
+        final boolean isSettled = goalTxid < 0 && puller.isSettled();
+        answered = isSettled ? asked : answered;
+        final Map<String, Long> state = new LinkedHashMap<>();
+        state.put(FilesFolder.ANSWERED, answered);
+        state.put(FilesFolder.CAUGHT_UP, puller.isCaughtUp() ? 1L : 0);
+        state.put(FilesFolder.COMPLETE, isSettled && puller.isComplete() && 0 == known.missingCount() ? 1L : 0);
+        state.put("queue_depth", (long)puller.queueLength());
+        Stream.of(PullCount.values()).forEach((count) -> state.put(count.name().toLowerCase(Locale.ROOT), puller.count(count)));
+        if (!state.equals(shown))
+        {
+            folder.show(state);
+            shown = state;
+        }
+
+        if (isSettled && nowNs - sweptNs >= SWEEP_NS)
+        {
+            sweptNs = nowNs;
+            shelf.sweep(known.manifest.all().stream().filter((file) -> !shelf.has(file)));
+        }
+
+        final long request = folder.asked();
+        if (request != asked)
+        {
+            aimAt(request);
+        }
+    }
+}

@@ -1,0 +1,254 @@
+package io.belay.node;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+import io.belay.client.BelayClient;
+import io.belay.client.BelayException;
+import io.belay.driver.BelayDriver;
+import io.belay.driver.LinkConfig;
+import io.belay.files.ColdTier;
+import io.belay.files.FilesConfig;
+import io.belay.files.NodeHere;
+import io.belay.files.cold.ColdConfig;
+
+/** The keys {@code belay.files.*}. A node checks them too, for it shares its file with {@code belay files}. */
+public final class FilesSettings
+{
+    /** Key of the market whose frames announce files. */
+    public static final String MARKET = "belay.files.market";
+    /** Key of the cold tier. */
+    public static final String COLD = "belay.files.cold";
+
+    private static final String PREFIX = "belay.files.";
+    private static final String FROM = PREFIX + "from";
+    private static final String DIRECTORY = PREFIX + "dir";
+    private static final String NODES = "belay.node.";
+    private static final String CLIENTS = ".clients";
+    private static final String ADDRESS = ".files";
+
+    private final Settings settings;
+    private final String name;
+    private final String market;
+    private final String from;
+    private final String place;
+    private final ColdConfig cold;
+    private final long bytesPerSecond;
+    private final Map<String, String> addresses = new TreeMap<>();
+
+    /**
+     * Reads all keys, but opens nothing that they name.
+     *
+     * @param settings of a node, or of a machine without one.
+     * @throws ConfigException naming what is wrong.
+     */
+    public FilesSettings(final Settings settings)
+    {
+        this.settings = settings;
+        name = settings.text("belay.node", "");
+        market = settings.text(MARKET, "");
+        from = settings.text(FROM, "");
+        place = settings.text(COLD, "");
+        cold = ColdConfig.of(
+            settings.durationNs(PREFIX + "cold.interval", "1m", TimeUnit.MILLISECONDS.toNanos(100), TimeUnit.DAYS.toNanos(1)),
+            settings.count(PREFIX + "cold.snapshots", "2", 0, Integer.MAX_VALUE));
+        bytesPerSecond = settings.sizeBytes(PREFIX + "rate", "32m", 0, Long.MAX_VALUE);
+        Stream.of(DIRECTORY, PREFIX + "s3.endpoint", PREFIX + "s3.region", PREFIX + "s3.keys.file")
+            .forEach((key) -> settings.text(key, ""));
+        Stream.of(".id", ADDRESS).flatMap((suffix) -> settings.between(NODES, suffix).stream()).forEach(this::readAddress);
+        if (!from.isEmpty() && !Stream.of(from.split(",", -1)).allMatch(NodeConfig::isHostAndPort))
+        {
+            throw settings.wrong(FROM, from, "is not host:port of a 'belay serve', or of several with commas between");
+        }
+
+        if (!market.isEmpty() && settings.has("belay.markets") &&
+            !List.of(settings.text("belay.markets", null).strip().split("\\s*,\\s*", -1)).contains(market))
+        {
+            throw settings.wrong(MARKET, market, "is not in belay.markets: add it there, on all nodes");
+        }
+    }
+
+    static void check(final Settings settings)
+    {
+        final FilesSettings unused = new FilesSettings(settings);
+    }
+
+    private void readAddress(final String node)
+    {
+        final String key = NODES + node + ADDRESS;
+        final String address = settings.text(key, "");
+        if (address.isEmpty() || addresses.containsKey(node))
+        {
+            return;
+        }
+
+        if (!NodeConfig.isHostAndPort(address) || addresses.containsValue(address) || Stream.of(".endpoint", CLIENTS)
+            .flatMap(this::all).anyMatch((other) -> other.getValue().equals(address)))
+        {
+            throw settings.wrong(key, address, "is not host:port, with a port of its own");
+        }
+
+        addresses.put(node, address);
+    }
+
+    /** By the name of the node. */
+    private Stream<Map.Entry<String, String>> all(final String suffix)
+    {
+        return settings.between(NODES, suffix).stream().filter((node) -> settings.has(NODES + node + suffix))
+            .map((node) -> Map.entry(node, settings.text(NODES + node + suffix, null)));
+    }
+
+    /** Null on a machine that has no node. */
+    private NodeConfig node()
+    {
+        return settings.has(NODES + name + ".id") ? NodeConfig.from(settings) : null;
+    }
+
+    /**
+     * @return all but the cold tier, for which keys may be needed.
+     * @throws ConfigException when something is missing, or a key is not known.
+     */
+    public FilesConfig withoutColdTier()
+    {
+        return config(null);
+    }
+
+    /**
+     * @return all.
+     * @throws ConfigException when something is missing, or a key is not known.
+     */
+    public FilesConfig config()
+    {
+        if (market.isEmpty() && place.isEmpty())
+        {
+            settings.refuseUnknown(PREFIX);
+            throw new ConfigException("there is nothing to do: set " + COLD + ", " + MARKET + ", or both");
+        }
+
+        final FilesConfig config = config(place.isEmpty() ? null : coldTier(place));
+        if (null == node() && !place.isEmpty() && market.isEmpty() && null == config.address())
+        {
+            throw settings.wrong(COLD, place, "is written beside a node, and none is named: set belay.node");
+        }
+
+        return config;
+    }
+
+    private FilesConfig config(final ColdTier coldTier)
+    {
+        settings.refuseUnknown(PREFIX);
+        final boolean isBesideNode = null != node();
+        if (!isBesideNode && !market.isEmpty() && from.isEmpty())
+        {
+            throw new ConfigException("announcements are read at a node: name that of this machine in belay.node, or a " +
+                "'belay serve' of another one in " + FROM);
+        }
+
+        final Path folder = settings.has(DIRECTORY) || !settings.has("belay.dir") ?
+            settings.path(DIRECTORY) : settings.path("belay.dir").resolve("files");
+
+        return new FilesConfig(name, folder, market, isBesideNode ? "" : from, addresses, coldTier, cold, bytesPerSecond,
+            settings.count("belay.wal.mtu", "8192", 1408, 65504));
+    }
+
+    /**
+     * @param where a folder, or a bucket with the keys and server that are set.
+     * @return the cold tier.
+     * @throws ConfigException when it cannot be one.
+     */
+    public ColdTier coldTier(final String where)
+    {
+        try
+        {
+            return ColdTier.of(where, settings.text(PREFIX + "s3.endpoint", ""), settings.text(PREFIX + "s3.region", ""),
+                settings.has(PREFIX + "s3.keys.file") ? settings.path(PREFIX + "s3.keys.file") : null, System.getenv());
+        }
+        catch (final IllegalArgumentException ex)
+        {
+            throw new ConfigException(ex.getMessage());
+        }
+    }
+
+    /**
+     * @return the node of this machine; null when there is none.
+     */
+    public NodeHere nodeHere()
+    {
+        final NodeConfig node = node();
+
+        return null == node ? null : new NodeHere(node.directory(), () -> NodeStatus.read(node.directory()).markets().stream()
+            .filter(NodeStatus.Market::isOwner).map(NodeStatus.Market::name).collect(Collectors.toSet()));
+    }
+
+    /**
+     * @return the directory of the media driver that is to be used; null where the process is to have its own.
+     */
+    public String driverDirectory()
+    {
+        final NodeConfig node = node();
+
+        return null == node ? runningDriver() : NodeDriver.directoryOf(node);
+    }
+
+    /**
+     * @return the directory of the media driver that is named, if that runs; else null.
+     */
+    public String runningDriver()
+    {
+        final String named = settings.aeron().get("aeron.dir");
+
+        return null != named && BelayDriver.isAliveIn(named) ? named : null;
+    }
+
+    /**
+     * @return how links are sealed.
+     */
+    public LinkConfig link()
+    {
+        return LinkSettings.from(settings);
+    }
+
+    /**
+     * Connects to the owner of the market of files: by the addresses for clients, or where there are none by shared memory.
+     *
+     * @param context of the client.
+     * @return the client.
+     * @throws BelayException when it is not reached.
+     */
+    public BelayClient connect(final BelayClient.Context context)
+    {
+        final NodeConfig node = node();
+        context.link(link()).aeronDirectoryName(driverDirectory());
+        if (all(CLIENTS).findAny().isPresent())
+        {
+            all(CLIENTS).filter((each) -> null == node).forEach((each) -> context.remoteNode(each.getKey(), each.getValue()));
+
+            return BelayClient.connect(context.remote(true).node(null == node ? null : name));
+        }
+
+        final String owner = null == node ? "" : NodeStatus.read(node.directory()).markets().stream()
+            .filter((each) -> each.name().equals(market)).map(NodeStatus.Market::owner).findFirst().orElse(name);
+        try
+        {
+            if (!owner.isEmpty())
+            {
+                return BelayClient.connect(context.node(owner));
+            }
+        }
+        catch (final BelayException ex)
+        {
+            if (BelayException.Code.NO_NODE != ex.code() || owner.equals(name))
+            {
+                throw ex;
+            }
+        }
+
+        throw new ConfigException("the owner of market '" + market + "' is not on this machine: run this beside it" +
+            (owner.isEmpty() ? "" : " (node " + owner + ")") + ", or set belay.node.NAME.clients for all nodes");
+    }
+}

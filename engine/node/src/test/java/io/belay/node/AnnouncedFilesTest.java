@@ -1,0 +1,156 @@
+package io.belay.node;
+
+import static io.belay.node.Cluster.ALPHA;
+import static io.belay.node.Cluster.BETA;
+import static io.belay.node.Cluster.GAMMA;
+import static io.belay.node.Site.BTC;
+import static io.belay.node.Site.expect;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+import io.belay.transport.Await;
+import io.belay.transport.UdpPorts;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Real processes that pull files from each other, and the commands that people type beside them. */
+@Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class AnnouncedFilesTest
+{
+    @TempDir
+    private Path directory;
+    private Path source;
+    private Site site;
+
+    @BeforeEach
+    void prepare() throws IOException
+    {
+        source = Files.createDirectories(directory.resolve("rates/2026")).getParent();
+        Files.writeString(source.resolve("\u20ac rates.csv"), "1.08");
+        Files.createFile(source.resolve("empty"));
+        final byte[] large = new byte[5_000_000];
+        new Random(34).nextBytes(large);
+        Files.write(source.resolve("2026/ticks"), large);
+        site = new Site(directory);
+        site.cluster.with("belay.markets", BTC + ",files").with(FilesSettings.MARKET, "files");
+    }
+
+    @AfterEach
+    void stop()
+    {
+        site.close();
+    }
+
+    private Path folderOf(final String machine)
+    {
+        return site.cluster.directoryOf(machine).resolve("files");
+    }
+
+    private void assertHasAll(final String machine) throws IOException
+    {
+        try (Stream<Path> files = Files.walk(source))
+        {
+            for (final Path file : files.filter(Files::isRegularFile).toList())
+            {
+                assertEquals(-1, Files.mismatch(file, folderOf(machine).resolve(directory.relativize(file))), file::toString);
+            }
+        }
+    }
+
+    private Child addAtAlpha()
+    {
+        site.startNodes();
+        final Child process = site.runFiles(ALPHA);
+        expect(0, "added name=\"rates/empty\" bytes=0", site.files(ALPHA, "add", source));
+        expect(0, "files=3 missing=0", site.files(ALPHA, "pull"));
+
+        return process;
+    }
+
+    @Test
+    void shouldRefuseNamesThatLeaveTheFolderOrClashAndAnnounceNoneOfTheBatch() throws IOException
+    {
+        expect(2, "is not in belay.markets", site.files(ALPHA, "list", "-Dbelay.files.market=other"));
+        expect(6, "has never run in", site.files(ALPHA, "add", source));
+        addAtAlpha();
+
+        for (final String name : List.of("/etc/passwd", "../up", "a//b", "a\0b", ".belay/lock", "RATES/EMPTY", "rates"))
+        {
+            expect(2, "belay: '", site.files(ALPHA, "add", source.resolve("empty"), "--as", name));
+        }
+
+        expect(2, "is not announced", site.files(ALPHA, "rm", "rates/empty", "unknown"));
+        expect(6, "there is no", site.files(ALPHA, "add", source.resolve("empty"), directory.resolve("none")));
+        expect(2, "nobody could pull", site.files(ALPHA, "add", source, "-Dbelay.node.alpha.files="));
+        Files.createSymbolicLink(source.resolve("link"), site.cluster.file(ALPHA));
+        expect(6, "is a link", site.files(ALPHA, "add", source, "--as", "again"));
+        expect(0, "files=3 missing=0", site.files(ALPHA, "pull"));
+    }
+
+    @Test
+    void shouldPullFromWhoeverHasThemMendDamageAndRemoveEverywhere() throws IOException
+    {
+        final Child origin = addAtAlpha();
+        site.runFiles(BETA);
+        expect(0, "\"complete\":true", site.files(BETA, "pull", "--format", "json"));
+        assertHasAll(BETA);
+
+        origin.kill();
+        final Path ticks = folderOf(ALPHA).resolve("rates/2026/ticks");
+        final FileTime time = Files.getLastModifiedTime(ticks);
+        Files.setLastModifiedTime(Files.write(ticks, new byte[5_000_000]), time);
+        Files.delete(folderOf(ALPHA).resolve("rates/empty"));
+        expect(3, "damaged=1 good=1 missing=1", site.files(ALPHA, "verify"));
+        expect(0, "pulled=1", site.files(ALPHA, "pull"));
+        assertHasAll(ALPHA);
+        expect(0, "good=3", site.files(ALPHA, "verify"));
+
+        expect(0, "removed name=\"rates/2026/ticks\"", site.files(BETA, "rm", "rates/2026/ticks"));
+        for (final String machine : List.of(ALPHA, BETA))
+        {
+            Await.until("it is gone", () -> site.files(machine, "pull").out().contains("files=2 missing=0"), site::said);
+            assertFalse(Files.exists(folderOf(machine).resolve("rates/2026")));
+        }
+    }
+
+    @Test
+    void shouldBeCaughtUpButNotCompleteWhileNobodyHasAFile()
+    {
+        addAtAlpha().kill();
+
+        expect(1, "missing=2 running=true caughtUp=true complete=false", site.files(BETA, "pull"));
+        expect(0, "missing name=\"rates/2026/ticks\"", site.files(BETA, "list"));
+    }
+
+    @Test
+    void shouldGiveAThirdMachineAllFilesThoughRetentionHasDeletedTheirAnnouncements() throws IOException
+    {
+        site.cluster.with("belay.journal.retention.bytes", "4m");
+        addAtAlpha();
+        site.append(ALPHA, 16, 900_000);
+        site.awaitRetired(site.alpha, 4);
+        final String server = "127.0.0.1:" + UdpPorts.free();
+        site.start("serve", "--listen", server, "--aeron-dir", site.cluster.aeronDirectory(), "--node", ALPHA).awaitLine("READY");
+        expect(2, "belay.files.from", site.files(GAMMA, "pull"));
+
+        site.runFiles(GAMMA, "-Dbelay.files.from=" + server, "-Daeron.dir=");
+        expect(0, "files=3 missing=0", site.files(GAMMA, "pull", "-Dbelay.files.from=" + server));
+        Files.writeString(source.resolve("empty"), "no more");
+        expect(0, "bytes=7", site.files(ALPHA, "add", source.resolve("empty"), "--as", "rates/empty"));
+
+        Await.until("the new bytes are there", () -> 7 == folderOf(GAMMA).resolve("rates/empty").toFile().length(), site::said);
+        assertHasAll(GAMMA);
+    }
+}
