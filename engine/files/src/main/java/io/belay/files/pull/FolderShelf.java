@@ -65,9 +65,18 @@ public final class FolderShelf implements Shelf
 
     private static FileTime stampOf(final Announcement file)
     {
-        final long digestPart = HexFormat.fromHexDigitsToLong(file.sha256().hex(), 0, 8) % NANOS_A_MILLISECOND;
+        return FileTime.from(Instant.ofEpochMilli(file.timeMs()).plusNanos(nanosOf(file.sha256())));
+    }
 
-        return FileTime.from(Instant.ofEpochMilli(file.timeMs()).plusNanos(digestPart));
+    private static long nanosOf(final Sha256 sha256)
+    {
+        return HexFormat.fromHexDigitsToLong(sha256.hex(), 0, 8) % NANOS_A_MILLISECOND;
+    }
+
+    /** Else it was never announced, or has other bytes. */
+    private static boolean isStamped(final Path path, final Sha256 sha256) throws IOException
+    {
+        return nanosOf(sha256) == Files.getLastModifiedTime(path).to(TimeUnit.NANOSECONDS) % NANOS_A_MILLISECOND;
     }
 
     /** Where a file belongs. */
@@ -250,7 +259,8 @@ public final class FolderShelf implements Shelf
         {
             try
             {
-                if (Files.isRegularFile(path) && Files.size(path) == wanted.length())
+                if (Files.isRegularFile(path) && Files.size(path) == wanted.length() &&
+                    (path.startsWith(parts) || isStamped(path, wanted.sha256())))
                 {
                     return Served.of(FileChannel.open(path, LinkOption.NOFOLLOW_LINKS), 0, wanted.length());
                 }

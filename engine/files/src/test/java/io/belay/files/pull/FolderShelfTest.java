@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -63,7 +64,7 @@ class FolderShelfTest
         shelf = new FolderShelf(here, Pace.NONE);
         rig = new PullRig(shelf);
         rig.peers.retainAll(List.of(rig.alpha.peer));
-        rig.alpha.source = origin::open;
+        rig.alpha.source = (wanted) -> Served.of(FileChannel.open(there.resolve(wanted.name())), 0, wanted.length());
         Stream.of(logged).forEach(rig.puller::onAnnouncement);
         rig.following();
     }
@@ -145,7 +146,13 @@ class FolderShelfTest
             assertThrows(NoSuchFileException.class, () -> origin.open(PullRig.file(name, BYTES, "").wanted()), name);
         }
 
-        assertThrows(NoSuchFileException.class, () -> origin.open(PullRig.file(NAME, new byte[5], "").wanted()));
+        assertThrows(NoSuchFileException.class, () -> origin.open(FILE.wanted()), "it was never announced there");
+        pull();
+        shelf.open(FILE.wanted()).close();
+        for (final byte[] other : List.of(new byte[5], Noise.spoilt(BYTES)))
+        {
+            assertThrows(NoSuchFileException.class, () -> shelf.open(PullRig.file(NAME, other, "").wanted()));
+        }
     }
 
     @Test
