@@ -1,13 +1,8 @@
 package io.belay.bench.build;
 
-import io.belay.transport.UdpPorts;
-import org.agrona.IoUtil;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -22,9 +17,14 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import io.belay.transport.UdpPorts;
+import org.agrona.IoUtil;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Unpacks what a firm installs, far from the sources, and does the main job with it. Runs after the product was put
@@ -121,7 +121,8 @@ class PackageTest
             run(new ProcessBuilder("sh", "-c", "command -v systemd-analyze")).exitCode() == 0, "no systemd-analyze here");
         final List<String> verify = new ArrayList<>(List.of("systemd-analyze", "verify"));
         for (final String name : List.of(
-            "belay-driver.service", "belay-node@.service", "belay-serve.service", "belay-coordinator@.service"))
+            "belay-driver.service", "belay-node@.service", "belay-serve.service", "belay-coordinator@.service",
+            "belay-files@.service"))
         {
             final Path copy = Files.createDirectories(folder.resolve("units")).resolve(name);
             Files.writeString(copy, unit(name, root.resolve("usr/bin/belay")).textWithProgram());

@@ -1,9 +1,8 @@
 package io.belay.bench.build;
 
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -14,9 +13,10 @@ import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the scripts on a system made up for the purpose, where Java, Maven and apt are what the test says. */
 @Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -137,7 +137,7 @@ class ScriptsTest
 
         assertEquals(1, system.calls().size(), system.calls()::toString);
         assertTrue(lastCall().endsWith(
-            " -Dmaven.test.skip=true -Pclient install -pl engine/client,engine/fanout -am -o"), lastCall());
+            " -Dmaven.test.skip=true -Pclient install -pl engine/client,engine/files -am -o"), lastCall());
     }
 
     @Test

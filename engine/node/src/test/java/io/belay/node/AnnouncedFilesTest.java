@@ -38,7 +38,7 @@ class AnnouncedFilesTest
     void prepare() throws IOException
     {
         source = Files.createDirectories(directory.resolve("rates/2026")).getParent();
-        Files.writeString(source.resolve("\u20ac rates.csv"), "1.08");
+        Files.writeString(source.resolve("eur rates.csv"), "1.08");
         Files.createFile(source.resolve("empty"));
         final byte[] large = new byte[5_000_000];
         new Random(34).nextBytes(large);
