@@ -49,6 +49,12 @@ final class FollowedMarket
     /** Of the last entry in this log, and where that epoch begins as far as was read. */
     private long lastEpoch;
     private long lastEpochPosition;
+    /** The last ceiling of that epoch, 0 for none. */
+    private long ceilingPosition;
+    /** Up to here all is committed, as the ceilings say. */
+    private long provenPosition;
+    /** The last entry that was passed on their word alone. */
+    private long provenPassed;
 
     FollowedMarket(final String name, final long marketId, final boolean isWhole)
     {
@@ -76,6 +82,8 @@ final class FollowedMarket
         markedPosition = 0;
         markedTxid = 0;
         lastEpoch = 0;
+        provenPosition = 0;
+        provenPassed = 0;
     }
 
     ReadPosition position()
@@ -115,6 +123,7 @@ final class FollowedMarket
         else if (Entry.HISTORY_BASE == templateId)
         {
             lastEpoch = 0;
+            provenPosition = 0;
             held.clear(); // A snapshot covers them.
         }
         else
@@ -123,6 +132,14 @@ final class FollowedMarket
             {
                 lastEpoch = Entry.epoch(buffer, offset);
                 lastEpochPosition = Entry.position(buffer, offset);
+                ceilingPosition = 0;
+            }
+
+            if (Entry.CEILING_LEASE == templateId)
+            {
+                // An owner writes one only when its last is committed. At a standby nothing else says so of a quiet market.
+                provenPosition = Math.max(provenPosition, ceilingPosition);
+                ceilingPosition = Entry.position(buffer, offset);
             }
 
             committedTxid = Math.max(committedTxid, Entry.committedTxid(buffer, offset));
@@ -141,6 +158,13 @@ final class FollowedMarket
             throw new ReaderException(ReaderException.Code.ANOTHER_HISTORY, "market '" + name + "' goes on from position " +
                 first + " in another way, though position " + handledPosition + " was read: an operator has accepted the loss " +
                 "of what came between. Undo that, and read again from there");
+        }
+
+        provenPosition = Math.min(provenPosition, first - 1);
+        if (first <= provenPassed) // None of them was handed over, so there is nothing to undo.
+        {
+            passed = first - 1;
+            provenPassed = passed;
         }
     }
 
@@ -190,7 +214,7 @@ final class FollowedMarket
     {
         final DirectBuffer buffer = held.buffer();
         int count = 0;
-        while (count < limit && !held.isEmpty() && isCommitted(buffer, held.offset()))
+        while (count < limit && !held.isEmpty() && (isCommitted(buffer, held.offset()) || isProven(buffer, held.offset())))
         {
             final int offset = held.offset();
             final long next = Entry.position(buffer, offset);
@@ -214,7 +238,9 @@ final class FollowedMarket
             isMatched = true;
             isAnywhere = false;
             passed = next;
-            handledPosition = next;
+            final boolean isHandled = isCommitted(buffer, offset);
+            handledPosition = isHandled ? next : Math.max(handledPosition, position);
+            provenPassed = isHandled ? provenPassed : next;
             held.removeFirst();
         }
 
@@ -231,6 +257,11 @@ final class FollowedMarket
     private boolean isCommitted(final DirectBuffer buffer, final int offset)
     {
         return Entry.position(buffer, offset) <= committedPosition || Entry.txidBefore(buffer, offset) < committedTxid;
+    }
+
+    private boolean isProven(final DirectBuffer buffer, final int offset)
+    {
+        return Entry.position(buffer, offset) <= provenPosition;
     }
 
     private void requireNext(final long next, final DirectBuffer buffer, final int offset)

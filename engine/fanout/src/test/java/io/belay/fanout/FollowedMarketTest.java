@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.fail;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 import io.belay.journal.tools.WalEntries;
 import io.belay.wire.Entry;
@@ -335,6 +336,46 @@ class FollowedMarketTest
         take(log.frame("later"));
         commit(5);
         assertEquals(List.of("2 later"), deliver());
+    }
+
+    /** A standby knows no committed position, and a quiet market brings no later frame: they would pile up in memory. */
+    @Test
+    void shouldLetGoOfACeilingWhenTheNextOneOfItsEpochComes()
+    {
+        final FollowedMarket whole = new FollowedMarket(MARKET, MarketId.of(MARKET), true);
+        whole.begin(ReadPosition.BEGINNING);
+        final Consumer<WalEntries> take = (entry) -> whole.onEntry(entry.buffer(), 0, entry.length());
+        take.accept(log.epochStart(ALPHA));
+        take.accept(log.frame("a"));
+        take.accept(log.ceilingLease(WalEntries.START_MS));
+        take.accept(log.ceilingLease(WalEntries.START_MS + 1));
+        whole.deliver((frame) -> { }, view, 100);
+        assertEquals(3, whole.position().position());
+
+        take.accept(log.epochStart(2));
+        take.accept(log.ceilingLease(WalEntries.START_MS + 2));
+        whole.deliver((frame) -> { }, view, 100);
+        assertEquals(3, whole.position().position());
+    }
+
+    /** An operator has accepted their loss, and no frame was among them. */
+    @Test
+    void shouldGoOnWhenCeilingsThatWereLetGoAreSuperseded()
+    {
+        take(log.epochStart(ALPHA));
+        take(log.frame("a"));
+        for (int i = 0; i < 4; i++)
+        {
+            take(log.ceilingLease(WalEntries.START_MS + i));
+        }
+
+        assertEquals(List.of("1 a"), deliver());
+        take(log.supersede(4, 0, log.epoch()));
+        take(log.epochStart(2));
+        take(log.frame("b"));
+        assertEquals(List.of(), deliver());
+        commit(4);
+        assertEquals(List.of("2 b"), deliver());
     }
 
     @Test
