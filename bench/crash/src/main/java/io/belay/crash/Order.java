@@ -30,11 +30,12 @@ record Order(String command, int code, String said)
     /**
      * Has a command look at journals.
      *
+     * @param command with its options, a blank between them.
      * @throws InterruptedException when this thread was told to stop, which says nothing about the journals.
      */
     static Order inspect(final String command, final Path... journals) throws InterruptedException
     {
-        final Order order = run(Stream.concat(Stream.of(command), Stream.of(journals).map(Path::toString)).toList());
+        final Order order = run(Stream.concat(Stream.of(command.split(" ")), Stream.of(journals).map(Path::toString)).toList());
         if (EXIT_INTERRUPTED == order.code)
         {
             throw new InterruptedException("while the journals were checked");

@@ -268,7 +268,8 @@ final class Round
         {
             tool("verify", alpha.journal());
             tool("verify", beta.journal());
-            tool("diff", alpha.journal(), beta.journal());
+            // The nodes run, and go on raising the ceilings of markets that resting traders have open.
+            tool("diff --common", alpha.journal(), beta.journal());
         }
         else if (appends.stream().noneMatch((append) -> append.fate().isOpen()))
         {
