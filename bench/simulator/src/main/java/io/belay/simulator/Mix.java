@@ -96,6 +96,12 @@ enum Mix
         return TRADERS == this || asksForHeld();
     }
 
+    /** The worlds of ARBITER stay what they were: some planted faults show in one of thousands. Two other mixes have a group. */
+    boolean renewsQuietCeilings()
+    {
+        return ARBITER != this;
+    }
+
     boolean storesSnapshots()
     {
         return SNAPSHOTS == this;

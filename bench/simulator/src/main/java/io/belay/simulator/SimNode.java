@@ -144,10 +144,19 @@ final class SimNode
 
     void stepSnapshots()
     {
-        if (null != snapshots && world.nowNs() >= pauseEndNs && world.nowNs() >= journalPauseEndNs)
+        if (null == owner || world.nowNs() < pauseEndNs || world.nowNs() < journalPauseEndNs)
+        {
+            return;
+        }
+
+        if (null != snapshots)
         {
             world.tally().steps++;
             snapshots.agent().doWork();
+        }
+        else if (world.mix().renewsQuietCeilings())
+        {
+            owner.reminder().remind(world.nowNs() + nanoOffset); // All that the agent does in a world without snapshots.
         }
     }
 

@@ -2,6 +2,8 @@ package io.belay.simulator;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.List;
+
 import org.junit.jupiter.api.Test;
 
 /** Lives of nodes are told apart by their numbers, from which their sessions are counted. */
@@ -26,5 +28,24 @@ class SimNodeTest
         world.dice().seed(1);
         alpha.start();
         assertTrue(Math.abs(alpha.instance - before) > SESSIONS_MAX, alpha.instance + " " + before);
+    }
+
+    /** Else only worlds with snapshots would meet renewals, and those have no changes of owner. */
+    @Test
+    void shouldRenewTheCeilingsOfQuietMarketsWithAndWithoutSnapshots()
+    {
+        for (final Mix mix : List.of(Mix.SNAPSHOTS, Mix.HEIRS))
+        {
+            try (SimWorld world = new SimWorld(1, mix, new Trace(false)))
+            {
+                world.nodes().forEach(SimNode::start);
+                world.addClient(world.node(SimWorld.ALPHA));
+                world.passChecked(100 * SimNode.HEARTBEAT_NS);
+                world.refreshDurable();
+
+                final SimMarket market = world.ledger().market(world.markets().get(0).marketId());
+                assertTrue(world.durable(SimWorld.BETA).ceilingMs(market) > world.wallMs(), mix::name);
+            }
+        }
     }
 }

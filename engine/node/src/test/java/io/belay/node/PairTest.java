@@ -26,6 +26,7 @@ import io.belay.client.Market;
 import io.belay.client.Outcome;
 import io.belay.node.NodeCounters.NodeField;
 import io.belay.transport.Await;
+import io.belay.wire.Entry;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -97,6 +98,24 @@ class PairTest
         assertTrue(tooLong.getMessage().contains("1048576 bytes; belay.frame.length.max"), tooLong.getMessage());
         appendDurably(market, bytes(100, 1));
         assertEquals(1, JournalContent.of(alpha.directory()).frames(BTC).size());
+    }
+
+    @Test
+    void shouldRaiseTheCeilingOfAnOpenMarketWithoutAnAppend()
+    {
+        final RunningNode alpha = cluster.start(ALPHA);
+        final RunningNode beta = cluster.start(BETA);
+        alpha.awaitLive(BTC);
+        cluster.connect(ALPHA).market(BTC);
+
+        Await.until("two ceilings at the standby", () -> ceilingCount(beta, BTC) >= 2);
+        assertEquals(0, ceilingCount(beta, ETH));
+    }
+
+    private static long ceilingCount(final RunningNode node, final String market)
+    {
+        return JournalContent.of(node.directory()).entries(market).stream()
+            .filter((item) -> Entry.CEILING_LEASE == item.templateId()).count();
     }
 
     @Test

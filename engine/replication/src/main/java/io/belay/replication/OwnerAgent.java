@@ -61,6 +61,7 @@ public final class OwnerAgent implements Agent
     private final List<OutboundStream> outStreams = new ArrayList<>();
     private final List<InboundStream> peerStreams = new ArrayList<>();
     private final PeerAdapter peerAdapter;
+    private final CeilingReminder reminder;
     private InboundStream appendStream;
     private InboundStream remoteAppendStream;
     private OwnerSnapshots snapshots;
@@ -112,6 +113,7 @@ public final class OwnerAgent implements Agent
         node = new OwnerNode(config, instance, nanoClock, clock, shelf, errorHandler);
         nextHeartbeatNs = nanoClock.nanoTime();
         nextLookNs = nextHeartbeatNs;
+        reminder = new CeilingReminder(nextHeartbeatNs);
         nodes = new PeerNodes(config.nodeId());
         links = new OwnerLinks(node);
         defects = new Defects(errorHandler);
@@ -192,11 +194,18 @@ public final class OwnerAgent implements Agent
         }
     }
 
-    /** Who stores the snapshots of this node's clients. Before the agent starts. */
+    /** Who stores the snapshots of this node's clients, and reminds of ceilings. Before the agents start. */
     public void snapshots(final SnapshotAgent agent)
     {
         snapshots = new OwnerSnapshots(markets, sessions, agent.desk(), agent.errands());
         clientAdapter.snapshots(snapshots);
+        agent.reminder(reminder);
+    }
+
+    /** For whoever stands in for the snapshots' agent, where a node has none. */
+    public CeilingReminder reminder()
+    {
+        return reminder;
     }
 
     /** From any thread: the other nodes are to go on without this one, which is about to be closed. */
@@ -311,8 +320,9 @@ public final class OwnerAgent implements Agent
         }
 
         commands.step();
+        final int renewed = reminder.take() ? markets.renewQuietCeilings(nowNs) : 0;
 
-        return work + markets.step(nowNs) + links.catchUp();
+        return work + renewed + markets.step(nowNs) + links.catchUp();
     }
 
     /** Takes leave of the clients; when a step has failed without a word, as a process that dies. */

@@ -36,8 +36,8 @@ import org.agrona.concurrent.ManyToOneConcurrentLinkedQueue;
 import org.agrona.concurrent.NanoClock;
 
 /**
- * Stores what clients hand over of their state, sends it to other nodes, and fetches theirs. It has a thread of its own,
- * which may wait for the disk.
+ * Stores what clients hand over of their state, sends it to other nodes, and fetches theirs. It also has the owner renew the
+ * ceilings of quiet markets. It has a thread of its own, which may wait for the disk.
  */
 public final class SnapshotAgent implements Agent
 {
@@ -69,6 +69,7 @@ public final class SnapshotAgent implements Agent
     private final SnapshotAdapter adapter;
     private final MessageHandler onMessage = this::onMessage;
     private InboundStream inbound;
+    private CeilingReminder reminder;
 
     /** Is told which snapshot of a market counts. */
     @FunctionalInterface
@@ -159,6 +160,11 @@ public final class SnapshotAgent implements Agent
         inbound = stream;
     }
 
+    void reminder(final CeilingReminder ofOwner)
+    {
+        reminder = ofOwner;
+    }
+
     SnapshotDesk desk()
     {
         return desk;
@@ -184,6 +190,11 @@ public final class SnapshotAgent implements Agent
     public int doWork()
     {
         final long nowNs = clock.nanoTime();
+        if (null != reminder)
+        {
+            reminder.remind(nowNs);
+        }
+
         givenUp.doWork();
         needed.doWork(nowNs);
         if (0 == intake.openCount())

@@ -3,7 +3,8 @@
  * <p>
  * {@link io.belay.replication.Replication} wires the agents of one node together, for production, the simulator and tests alike;
  * it is the way in. {@code OwnerAgent} takes appends and counts acks, {@code JournalAgent} stores what owners send and
- * acknowledges, {@code SnapshotAgent} keeps what applications know. Adapters decode messages and hand them to a room.
+ * acknowledges, {@code SnapshotAgent} keeps what applications know, and reminds the owner of the ceilings of quiet markets.
+ * Adapters decode messages and hand them to a room.
  * <p>
  * The rooms behind use each other one way: {@code log} below all, {@code client} and {@code feed} above it, {@code term}
  * above those; {@code replica} and {@code snapshot} know the log alone. {@code FrameSink} and {@code MarketDefinition}

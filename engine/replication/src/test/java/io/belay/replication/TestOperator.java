@@ -8,6 +8,7 @@ import java.util.Map;
 
 import io.belay.sbe.client.AppendEncoder;
 import io.belay.sbe.client.BooleanType;
+import io.belay.sbe.client.CloseSessionEncoder;
 import io.belay.sbe.client.Command;
 import io.belay.sbe.client.CommandAnswerDecoder;
 import io.belay.sbe.client.CommandRequestEncoder;
@@ -64,6 +65,13 @@ public final class TestOperator
         open.wrapAndApplyHeader(buffer, 0, header).correlationId(1).clientId(0)
             .responseStreamId(1).newClient(BooleanType.T).name("test");
         requests.offer(buffer, 0, open.limit());
+    }
+
+    public void close()
+    {
+        final CloseSessionEncoder close = new CloseSessionEncoder();
+        close.wrapAndApplyHeader(buffer, 0, header).clientSession(sessionId);
+        requests.offer(buffer, 0, close.limit());
     }
 
     /** At once, or as soon as there is a session. */

@@ -4,7 +4,8 @@ import io.belay.replication.log.MarketLog;
 import io.belay.sbe.client.RefusalCode;
 
 /**
- * Appends of one market that the clock's ceiling holds up: the market was not in use for a while, or the clock was set.
+ * Appends of one market that the clock's ceiling holds up: the market was only just opened, a renewal is late, or the clock was
+ * set.
  */
 final class CeilingWait
 {

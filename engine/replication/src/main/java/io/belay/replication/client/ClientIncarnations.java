@@ -28,6 +28,7 @@ public final class ClientIncarnations
     private final MarketLog log;
     private final CeilingWait ceiling;
     private final ClientSessions sessions;
+    private final Openers openers = new Openers();
     private long lastGiven;
     private boolean isAnyUntold;
 
@@ -108,6 +109,12 @@ public final class ClientIncarnations
         return readyNs;
     }
 
+    /** Whether a process has opened the market here, and is still connected. */
+    public boolean isOpen()
+    {
+        return openers.isAny();
+    }
+
     /** Now and then: whoever there was no room to tell. */
     public void beat()
     {
@@ -133,6 +140,7 @@ public final class ClientIncarnations
         }
 
         session.life(log.marketId(), number);
+        openers.add(session);
 
         return true;
     }

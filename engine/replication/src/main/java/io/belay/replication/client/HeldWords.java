@@ -1,8 +1,5 @@
 package io.belay.replication.client;
 
-import java.util.ArrayList;
-import java.util.List;
-
 /**
  * Tells the clients of one market that have asked for it which of their appends both replicas hold, in the order of the market.
  * A word that finds no room is not owed: DURABLE says more.
@@ -12,8 +9,8 @@ public final class HeldWords
     private final long marketId;
     private final PendingAppends pending;
     private final ClientPublisher publisher;
-    /** Those who ask, of the clients that have opened the market; some may have gone. */
-    private final List<ClientSession> askers = new ArrayList<>();
+    /** Those who ask, of the clients that have opened the market. */
+    private final Openers askers = new Openers();
     private long toldPosition;
     private long count;
 
@@ -27,12 +24,7 @@ public final class HeldWords
     /** Whether the replicas should say what they hold. */
     public boolean isWanted()
     {
-        while (!askers.isEmpty() && askers.get(askers.size() - 1).isClosed())
-        {
-            askers.remove(askers.size() - 1);
-        }
-
-        return !askers.isEmpty();
+        return askers.isAny();
     }
 
     /** How many appends were told. */
@@ -44,9 +36,8 @@ public final class HeldWords
     /** A client has opened the market. */
     void openedBy(final ClientSession session)
     {
-        if (session.wantsHeld && !askers.contains(session))
+        if (session.wantsHeld)
         {
-            askers.removeIf(ClientSession::isClosed);
             askers.add(session);
         }
     }

@@ -5,11 +5,15 @@ import io.belay.clock.Hlc;
 /**
  * Up to where the clock may stamp one market's frames: a ceiling counts once the entry that raises it is committed. So
  * whoever owns the market next, this node after a restart included, knows a bound that no timestamp has passed.
+ * <p>
+ * One ceiling is on its way at a time. Readers rely on that: the next one of an epoch tells them that the last is committed.
  */
 final class CeilingLease
 {
     static final long WINDOW_MS = 3_000;
     static final long RENEWAL_MS = 1_000;
+    /** Rarer, since all that a quiet market writes are these. A wider window would put the next owner's clock further ahead. */
+    static final long QUIET_RENEWAL_MS = 2_000;
 
     private long committedMs;
     private long proposedMs;
@@ -27,6 +31,14 @@ final class CeilingLease
     static long next(final long nowMs)
     {
         return Math.min(nowMs + WINDOW_MS, Hlc.MILLIS_MAX);
+    }
+
+    /** Rounded down, so that the ceilings of all quiet markets run out together, and their renewals share a sync. */
+    static long nextWhileQuiet(final long nowMs)
+    {
+        final long ceilingMs = next(nowMs);
+
+        return ceilingMs - ceilingMs % QUIET_RENEWAL_MS;
     }
 
     void propose(final long position, final long ceilingMs)
@@ -53,6 +65,12 @@ final class CeilingLease
     boolean isDue(final long nowMs)
     {
         return 0 == proposedPosition && committedMs - nowMs < WINDOW_MS - RENEWAL_MS;
+    }
+
+    /** The same for one that is only open. Never so while it is in use: that renews earlier. */
+    boolean isDueWhileQuiet(final long nowMs)
+    {
+        return 0 == proposedPosition && committedMs - nowMs <= WINDOW_MS - QUIET_RENEWAL_MS;
     }
 
     /** The highest timestamp that may be issued now; none when nothing is committed. */

@@ -205,6 +205,17 @@ public final class MarketLog
         }
     }
 
+    /**
+     * The same for a market without appends, whose next one is not to wait.
+     *
+     * @param nowMs of the node's clock, the same for all markets that are to share a sync.
+     * @return whether an entry was written.
+     */
+    public boolean renewQuietCeiling(final long nowMs)
+    {
+        return lease.isDueWhileQuiet(nowMs) && raiseCeiling(CeilingLease.nextWhileQuiet(nowMs));
+    }
+
     /** The clock has reached the ceiling. */
     public void awaitCeiling()
     {
@@ -216,12 +227,20 @@ public final class MarketLog
 
     private void raiseCeiling()
     {
-        final long ceilingMs = CeilingLease.next(node.clock().nowMs());
+        raiseCeiling(CeilingLease.next(node.clock().nowMs()));
+    }
+
+    private boolean raiseCeiling(final long ceilingMs)
+    {
         final long hlc = stampControl();
-        if (hlc >= 0 && take(entries.ceilingLease(number(hlc, history.lastTxid()), ceilingMs)))
+        if (hlc < 0 || !take(entries.ceilingLease(number(hlc, history.lastTxid()), ceilingMs)))
         {
-            lease.propose(next.position, ceilingMs);
+            return false;
         }
+
+        lease.propose(next.position, ceilingMs);
+
+        return true;
     }
 
     /** All up to a position is durable where the term asks for it. */

@@ -107,6 +107,12 @@ public final class OwnerMarket extends PlacedMarket implements FedMarket
         }
     }
 
+    /** Whether a client may append at any moment. While appends are held, a change waits for the log to stand still. */
+    boolean expectsAppends(final long nowNs)
+    {
+        return OwnerState.LIVE == state() && clients.incarnations.isOpen() && !clients.admission.isHeld(nowNs);
+    }
+
     @Override
     public ReplicaSlot own()
     {

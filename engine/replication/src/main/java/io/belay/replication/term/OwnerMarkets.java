@@ -118,6 +118,33 @@ public final class OwnerMarkets
         }
     }
 
+    /**
+     * Raises the ceilings that are about to run out, of all markets that clients have open, in one duty cycle. What finds no
+     * room in its stream is due the next time, too.
+     *
+     * @return how many entries were written.
+     */
+    public int renewQuietCeilings(final long nowNs)
+    {
+        if (!canStore.getAsBoolean())
+        {
+            return 0; // Appends are refused anyway, and the room that is left is for changes of owner.
+        }
+
+        final long nowMs = node.clock().nowMs();
+        int count = 0;
+        for (int i = all.size() - 1; i >= 0; i--)
+        {
+            final OwnerMarket market = all.get(i);
+            if (market.expectsAppends(nowNs) && market.log().renewQuietCeiling(nowMs))
+            {
+                count++;
+            }
+        }
+
+        return count;
+    }
+
     /** The own journal does not hear meanwhile who has gone on with a market. */
     private void askForSuccessors()
     {
