@@ -69,6 +69,7 @@ public final class ColdMarket implements AutoCloseable
     /** Up to there the store was seen to have all. */
     private long storedTo;
     private boolean isLookOwed;
+    private boolean isOutdated;
 
     /**
      * @param target that is written.
@@ -96,6 +97,7 @@ public final class ColdMarket implements AutoCloseable
         close();
         advance(0, 0, 0, 0);
         epochs.clear();
+        isOutdated = false;
         if (null == node || node.chain().newestEstablished() < 0)
         {
             return;
@@ -234,14 +236,15 @@ public final class ColdMarket implements AutoCloseable
             return next <= position;
         }
 
+        isOutdated = isOutdated || isGivingUpSnapshots(entry); // For the rest of a batch, too.
+        if (isOutdated)
+        {
+            return false;
+        }
+
         if (0 != position && next != position + 1)
         {
             throw new IllegalStateException("position " + next + " of market '" + market + "' follows " + position);
-        }
-
-        if (isGivingUpSnapshots(entry))
-        {
-            return false;
         }
 
         origin = 1 == next ? Entry.firstWord(entry, 0) : origin;
