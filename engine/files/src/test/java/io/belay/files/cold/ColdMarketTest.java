@@ -357,6 +357,7 @@ class ColdMarketTest extends ColdRig
 
         live.force().to(24);
         assertFalse(running.onEntry(live.entry(21), nowNs));
+        assertFalse(running.onEntry(live.entry(22), nowNs));
         write(live);
         assertRebuilt(live, 1);
     }

@@ -1,0 +1,89 @@
+package io.belay.files.cold;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.LongStream;
+
+import org.agrona.DirectBuffer;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** What the simulator leaves out: snapshots and their pruning, while two writers die and the store fails or lists late. */
+class TwoWritersTest extends ColdRig
+{
+    private static final long FIRST_SEED = Long.getLong("belay.test.seed", 1);
+    private static final int SEED_COUNT = Integer.getInteger("belay.test.seeds", 20);
+
+    private final ColdMarket[] writers = new ColdMarket[2];
+    private long storedTo;
+
+    static LongStream seeds()
+    {
+        return LongStream.range(FIRST_SEED, FIRST_SEED + SEED_COUNT);
+    }
+
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
+    void shouldAlwaysBringBackAllThatWasStored(final long seed) throws IOException
+    {
+        final Random dice = new Random(seed);
+        config = new ColdConfig(16, 1_000, REST_NS, 1 + dice.nextInt(2));
+        final Story node = Story.of(3);
+        store.failWhen(() -> 0 == dice.nextInt(15));
+        for (int i = 0; i < 200; i++)
+        {
+            final int any = dice.nextInt(writers.length);
+            switch (dice.nextInt(20))
+            {
+                case 0 -> writers[any] = null;
+                case 1 -> store.listLate(dice.nextBoolean());
+                case 2 -> node.to(node.last() + 1).snapshot();
+                case 3 -> node.handOver(1 + any);
+                case 4, 5, 6, 7 -> node.to(node.last() + dice.nextInt(8));
+                default -> work(any, node, dice);
+            }
+        }
+
+        store.failWhen(() -> false);
+        store.listLate(false);
+        write(node);
+        storedTo = node.last();
+        assertKept(node);
+    }
+
+    private void work(final int which, final Story node, final Random dice) throws IOException
+    {
+        nowNs += dice.nextLong(REST_NS / 2);
+        try
+        {
+            writers[which] = null == writers[which] ? resume(node) : writers[which];
+            final long position = writers[which].position().position();
+            feed(writers[which], node.entries(position + 1, Math.min(node.last(), position + dice.nextInt(20))))
+                .doWork(nowNs, 0 == which);
+            storedTo = Math.max(storedTo, writers[which].storedPosition());
+        }
+        catch (final IOException ex)
+        {
+            assertTrue(ex instanceof NoSuchFileException || ex.getMessage().endsWith("does not answer"), ex::toString);
+        }
+
+        if (storedTo > 0)
+        {
+            assertKept(node);
+        }
+    }
+
+    private void assertKept(final Story node) throws IOException
+    {
+        final List<DirectBuffer> rebuilt = rebuilt(ALL);
+        final long last = plan(ALL).end().lastPosition();
+
+        assertTrue(last >= storedTo, this::stored);
+        assertEquals(node.entries(last - rebuilt.size() + 1, last), rebuilt, this::stored);
+    }
+}
