@@ -28,6 +28,15 @@
     </dependency>
     <dependency>
       <groupId>io.belay</groupId>
+      <artifactId>belay-files</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.belay</groupId>
+      <artifactId>belay-files</artifactId>
+      <type>test-jar</type>
+    </dependency>
+    <dependency>
+      <groupId>io.belay</groupId>
       <artifactId>belay-replication</artifactId>
     </dependency>
     <dependency>

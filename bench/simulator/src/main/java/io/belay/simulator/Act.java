@@ -72,7 +72,15 @@ enum Act
     CUT_MEMBER(6, false, (acts) -> acts.leaders().cutOrJoin(), Mix.LEADERS::equals),
     PAUSED_MEMBER(3, false, (acts) -> acts.leaders().pause(), Mix.LEADERS::equals),
     MEMBER_DEATH(3, false, (acts) -> acts.leaders().kill(), Mix.LEADERS::equals),
-    LEADER_STEPS_DOWN(4, false, (acts) -> acts.leaders().stepDown(), Mix.LEADERS::equals);
+    LEADER_STEPS_DOWN(4, false, (acts) -> acts.leaders().stepDown(), Mix.LEADERS::equals),
+    COLD_WORK(100, true, (acts) -> acts.cold().work(), Mix.COLD::equals),
+    COLD_DEATH(6, false, (acts) -> acts.cold().kill(), Mix.COLD::equals),
+    DISTURBED_STORE(10, true, (acts) -> acts.cold().disturb(), Mix.COLD::equals),
+    REBUILD(4, true, (acts) -> acts.cold().checkKept(), Mix.COLD::equals),
+    PULL_WORK(300, true, (acts) -> acts.pulls().work(), Mix.PULLS::equals),
+    ANNOUNCEMENT(10, true, (acts) -> acts.pulls().announce(), Mix.PULLS::equals),
+    PULLER_DEATH(6, false, (acts) -> acts.pulls().killOrStart(), Mix.PULLS::equals),
+    DISTURBED_PULL(30, true, (acts) -> acts.pulls().disturb(), Mix.PULLS::equals);
 
     @SuppressWarnings("ImmutableEnumChecker") // A method of SimActs.
     final Consumer<SimActs> run;
@@ -131,7 +139,7 @@ enum Act
     {
         return switch (this)
         {
-            case WORK, APPENDS, APPENDS_AGAIN, MOMENT, BEATS, ROUND, TIMEOUT, ABSENCE -> true;
+            case WORK, APPENDS, APPENDS_AGAIN, MOMENT, BEATS, ROUND, TIMEOUT, ABSENCE, COLD_WORK, PULL_WORK -> true;
             default -> false;
         };
     }

@@ -30,6 +30,7 @@ enum Fault
     GROUP_ELECTION,
     GROUP_PAUSE,
     GROUP_CUT_OFF,
+    FAILING_STORE,
     OPERATOR,
     POWER_CUT,
     BIT_FLIP;

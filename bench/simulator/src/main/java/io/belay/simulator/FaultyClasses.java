@@ -33,6 +33,7 @@ import io.belay.client.BelayClient;
 import io.belay.clock.HybridLogicalClock;
 import io.belay.coordination.CoordinationState;
 import io.belay.fanout.CommittedFrames;
+import io.belay.files.cold.ColdMarket;
 import io.belay.journal.Journal;
 import io.belay.replication.OwnerAgent;
 import io.belay.transfer.FileReceiver;
@@ -50,7 +51,8 @@ final class FaultyClasses extends ClassLoader
     private static final String SIMULATOR = "io.belay.simulator.";
     /** The modules that use another one, but for the simulator, which uses all. */
     private static final Map<String, List<String>> USERS = Map.of(
-        "io.belay.journal.", List.of("io.belay.replication.", "io.belay.fanout.", "io.belay.coordination."),
+        "io.belay.journal.", List.of("io.belay.replication.", "io.belay.fanout.", "io.belay.files.", "io.belay.coordination."),
+        "io.belay.fanout.", List.of("io.belay.files."),
         "io.belay.replication.", List.of("io.belay.coordination."));
     /** One of each library that the journal alone speaks of. */
     private static final List<String> OF_THE_JOURNAL = List.of(
@@ -130,7 +132,7 @@ final class FaultyClasses extends ClassLoader
         final Set<String> places = new LinkedHashSet<>();
         for (final Class<?> type : List.of(
             OwnerAgent.class, Journal.class, FileReceiver.class, OutboundStream.class, HybridLogicalClock.class, Entry.class,
-            BelayClient.class, CommittedFrames.class, CoordinationState.class, DirectBuffer.class))
+            BelayClient.class, CommittedFrames.class, CoordinationState.class, ColdMarket.class, DirectBuffer.class))
         {
             places.add(placeOf(type));
         }

@@ -39,10 +39,14 @@ enum Mix
     /** As RESTARTS, with trading processes of both kinds that are told when both nodes hold an append. */
     HELD(2),
     /** The same where a group lets either node go on alone. */
-    HELD_ARBITER(2);
+    HELD_ARBITER(2),
+    /** As CHANGES, with writers of a cold tier; in the end a loss is accepted, and the site is lost and rebuilt. */
+    COLD(2),
+    /** No nodes, but machines that pull announced files from each other. */
+    PULLS(0);
 
     private static final List<Mix> CLUSTERS = Stream.of(values())
-        .filter((mix) -> mix.hasNodes() && TRADERS != mix && !mix.failsOver()).toList();
+        .filter((mix) -> mix.hasNodes() && TRADERS != mix && COLD != mix && !mix.failsOver()).toList();
 
     final int nodeCount;
 
@@ -59,7 +63,7 @@ enum Mix
     /** Whether operators change who keeps a market. */
     boolean isOperated()
     {
-        return CHANGES == this || TRADERS == this || failsOver() || THREE_NODES == this || LOST_DISKS == this;
+        return CHANGES == this || TRADERS == this || failsOver() || THREE_NODES == this || LOST_DISKS == this || COLD == this;
     }
 
     /** Whether standbys go on by themselves. */

@@ -38,6 +38,20 @@ enum Property
     TOLD("the group knows who holds what"),
     /** Whoever asks the group is told all that was decided before. */
     CURRENT("an answer of the group is not old"),
+    /** What stands in a folder of files under an announced name is, to the last byte, a version that was announced. */
+    SHOWN("a file is shown only when it is verified"),
+    /** Once all faults have ended, each machine has the newest version of each file, and none that was removed. */
+    PULLED("each machine gets each file"),
+    /** At any time a cold tier can be rebuilt from the first entry to the last one that it has. */
+    GAPLESS("a cold tier has no gap"),
+    /** Up to the last cut each entry stands in one object, whoever has written it. */
+    ONCE("a cold tier has each entry once"),
+    /** A committed entry is stored within its interval, and from then on each rebuild has it. */
+    KEPT("a cold tier keeps what it is given"),
+    /** A rebuild has only entries of the history that goes on. */
+    LIVE("a rebuild passes by what was given up"),
+    /** Behind a forced promotion or a rebuild, a node that comes back follows the new owner and takes its history. */
+    FOLLOWS("one owner after a loss"),
     /** Once all faults have ended, each market takes appends again. */
     ALIVE("a healed market takes appends"),
     /** Without a node that can store nothing more, each market that may go on does so within a bound. */

@@ -23,6 +23,8 @@ final class SimActs
     private final SimDiskFaults disks;
     private final SimFiles files;
     private final SimLeaders leaders;
+    private final SimCold cold;
+    private final SimPulls pulls;
 
     SimActs(final SimWorld world)
     {
@@ -32,6 +34,20 @@ final class SimActs
         disks = new SimDiskFaults(world);
         files = Mix.FILES == world.mix() ? new SimFiles(world) : null;
         leaders = Mix.LEADERS == world.mix() ? new SimLeaders(world) : null;
+        cold = Mix.COLD == world.mix() ? new SimCold(world) : null;
+        pulls = Mix.PULLS == world.mix() ? new SimPulls(world) : null;
+    }
+
+    /** Null in worlds without a cold tier. */
+    SimCold cold()
+    {
+        return cold;
+    }
+
+    /** Null in worlds of nodes. */
+    SimPulls pulls()
+    {
+        return pulls;
     }
 
     /** Null in worlds of nodes. */

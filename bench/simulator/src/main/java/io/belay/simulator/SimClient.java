@@ -207,7 +207,7 @@ final class SimClient
         final Command command, final MarketDefinition market, final SimNode to, final boolean isLossAccepted)
     {
         world.inject(Fault.OPERATOR, () -> "an operator at " + node + ": " + command + " " + market.name() +
-            (Command.PROMOTE == command ? isLossAccepted ? " --accept-loss" : "" : " to " + to));
+            (Command.PROMOTE == command ? "" : " to " + to) + (isLossAccepted ? " --accept-loss" : ""));
         final CommandRequestEncoder request = new CommandRequestEncoder();
         request.wrapAndApplyHeader(buffer, 0, header)
             .clientSession(sessionId)
@@ -361,6 +361,13 @@ final class SimClient
 
     private void onOutcome(final OutcomeDecoder outcome)
     {
+        if (world.isLossAccepted())
+        {
+            world.ledger().append(outcome.clientSequence()).outcome = outcome.kind();
+
+            return;
+        }
+
         world.refreshDurable();
         final OutcomeKind kind = outcome.kind();
         final RefusalCode code = outcome.code();

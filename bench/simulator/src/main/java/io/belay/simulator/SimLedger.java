@@ -63,7 +63,7 @@ final class SimLedger
         return append;
     }
 
-    private SimAppend append(final long sequence)
+    SimAppend append(final long sequence)
     {
         return appends.get((int)sequence - 1);
     }

@@ -95,8 +95,17 @@ final class SimNetwork
     /** What the snapshots' agents of other nodes say to that of a node: in short messages, so that a snapshot takes some. */
     SimChannel snapshotsTo(final int nodeId)
     {
-        final String name = "snapshots to " + nodeId;
+        return shortChannel("snapshots to " + nodeId);
+    }
 
+    /** The same between pullers and servers of files. */
+    SimChannel filesTo(final String endpoint)
+    {
+        return shortChannel("files to " + endpoint);
+    }
+
+    private SimChannel shortChannel(final String name)
+    {
         return channels.computeIfAbsent(name, (key) -> new SimChannel(name, this, dice, SNAPSHOT_MESSAGE_LENGTH_MAX));
     }
 

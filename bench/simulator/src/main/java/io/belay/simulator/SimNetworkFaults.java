@@ -141,6 +141,35 @@ final class SimNetworkFaults
     }
 
     /** In a copy: other ears hold the same bytes. */
+    /** One between a puller and a server, or null. */
+    void disturbFiles(final SimEar.Lane lane)
+    {
+        if (null == lane)
+        {
+            return;
+        }
+
+        if (lane.isHeld || dice.oneIn(4))
+        {
+            lane.isHeld = !lane.isHeld;
+            world.inject(Fault.LATE_MESSAGES, () -> lane + (lane.isHeld ? " stands still" : " moves again"));
+        }
+        else if (dice.nextBoolean())
+        {
+            flipLast(lane);
+            world.inject(Fault.DAMAGED_MESSAGE, () -> lane + ": a bit is flipped");
+        }
+        else if (dice.oneIn(3))
+        {
+            lane.messages.addLast(lane.messages.peekFirst());
+            world.inject(Fault.REPEATED_MESSAGE, () -> lane + " brings a message twice");
+        }
+        else
+        {
+            lose(lane, 1 + dice.nextInt(3));
+        }
+    }
+
     private void flipLast(final SimEar.Lane lane)
     {
         final byte[] damaged = lane.messages.pollLast().clone();

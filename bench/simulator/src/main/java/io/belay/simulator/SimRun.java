@@ -108,6 +108,13 @@ final class SimRun
             return;
         }
 
+        if (Mix.PULLS == world.mix())
+        {
+            playPulls();
+
+            return;
+        }
+
         world.nodes().forEach(SimNode::start);
         final SimActs acts = new SimActs(world);
         for (final Schedule.Step step : schedule.steps())
@@ -134,6 +141,11 @@ final class SimRun
             new SimFailover(world).run();
             checkHealed();
         }
+
+        if (null != acts.cold())
+        {
+            new SimDisaster(world, acts.cold()).run();
+        }
     }
 
     /** No nodes: each cut is checked as soon as the files are opened again. */
@@ -156,6 +168,22 @@ final class SimRun
     private void playLeaders()
     {
         final SimActs acts = new SimActs(world);
+        playWithoutNodes(acts);
+        acts.leaders().heal();
+    }
+
+    private void playPulls()
+    {
+        final SimActs acts = new SimActs(world);
+        try (SimPulls pulls = acts.pulls())
+        {
+            playWithoutNodes(acts);
+            pulls.heal();
+        }
+    }
+
+    private void playWithoutNodes(final SimActs acts)
+    {
         for (final Schedule.Step step : schedule.steps())
         {
             world.tally().steps++;
@@ -163,7 +191,6 @@ final class SimRun
         }
 
         world.tell(() -> "all faults end");
-        acts.leaders().heal();
     }
 
     private void checkHealed()

@@ -50,6 +50,11 @@ final class SimWire
 
     void onOwnerSent(final SimNode owner, final byte[] message)
     {
+        if (world.isLossAccepted())
+        {
+            return;
+        }
+
         world.refreshDurable();
         buffer.wrap(message);
         final int templateId = Entry.templateId(buffer, 0);
@@ -118,6 +123,11 @@ final class SimWire
 
     void onReplicaSent(final SimNode replica, final byte[] message)
     {
+        if (world.isLossAccepted())
+        {
+            return;
+        }
+
         buffer.wrap(message);
         if (WalFrameAckDecoder.TEMPLATE_ID == Entry.templateId(buffer, 0))
         {

@@ -57,6 +57,7 @@ final class SimWorld implements AutoCloseable
     private long nowNs = 1;
     private boolean isLossy;
     private boolean isCalm;
+    private boolean isLossAccepted;
     private long traderCount;
 
     SimWorld(final long seed, final Mix mix, final Trace trace)
@@ -215,6 +216,17 @@ final class SimWorld implements AutoCloseable
     boolean isCalm()
     {
         return isCalm;
+    }
+
+    /** From now on what was promised may be lost: the ledger and the oracles that rest on it are asked no more. */
+    void acceptLoss()
+    {
+        isLossAccepted = true;
+    }
+
+    boolean isLossAccepted()
+    {
+        return isLossAccepted;
     }
 
     /** Who decides which node goes on alone, and knows who has which snapshots; null where there are neither. */
@@ -447,6 +459,11 @@ final class SimWorld implements AutoCloseable
 
     void check()
     {
+        if (isLossAccepted)
+        {
+            return;
+        }
+
         wire.checkClaims();
         clients.values().forEach(SimClient::check);
         readers().forEach(SimReader::poll);

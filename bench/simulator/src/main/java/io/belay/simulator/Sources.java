@@ -16,7 +16,8 @@ final class Sources
     private static final Path MARK = Path.of("engine", "replication", "src", "main", "java");
     private static final List<Path> ROOMS = List.of(
         MARK, Path.of("engine", "client", "src", "main", "java"), Path.of("engine", "fanout", "src", "main", "java"),
-        Path.of("engine", "coordination", "src", "main", "java"), Path.of("journal", "src", "main", "java"));
+        Path.of("engine", "coordination", "src", "main", "java"), Path.of("journal", "src", "main", "java"),
+        Path.of("engine", "files", "src", "main", "java"));
 
     private Sources()
     {

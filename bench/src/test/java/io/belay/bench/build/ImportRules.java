@@ -41,7 +41,7 @@ final class ImportRules
             "files", "kv", "coordination", "coordination.cluster")),
         entry("simulator", new Room(
             "bench/simulator", "wire", "journal", "transfer", "transport", "clock", "client", "replication", "fanout",
-            "coordination")),
+            "files", "coordination")),
         entry("crash", new Room(
             "bench/crash", "wire", "journal", "transport", "client", "coordination.cluster", "node", "bench")),
         entry("bench", new Room(

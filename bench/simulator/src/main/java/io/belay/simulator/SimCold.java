@@ -1,0 +1,370 @@
+package io.belay.simulator;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+
+import io.belay.fanout.CommittedFrames;
+import io.belay.fanout.ReaderException;
+import io.belay.files.cold.ColdConfig;
+import io.belay.files.cold.ColdMarket;
+import io.belay.files.cold.ColdTarget;
+import io.belay.files.cold.ForeignStoreException;
+import io.belay.files.cold.MarketPlan;
+import io.belay.files.cold.MemorySnapshots;
+import io.belay.files.cold.MemorySpool;
+import io.belay.files.cold.MemoryStore;
+import io.belay.files.cold.RebuildGoal;
+import io.belay.files.cold.Story;
+import io.belay.files.segment.DamagedObjectException;
+import io.belay.files.segment.ObjectName;
+import io.belay.files.store.Pace;
+import io.belay.journal.Journal;
+import io.belay.journal.JournalReader;
+import io.belay.journal.MemoryJournal;
+import io.belay.replication.MarketDefinition;
+import io.belay.wire.Entry;
+import io.belay.wire.Epoch;
+import org.agrona.CloseHelper;
+import org.agrona.DirectBuffer;
+
+/**
+ * A cold tier, and beside each node a writer of production for each market. The store fails, loses answers and lists late, and
+ * the other node's writer may come between any two calls. Oracle: whatever a writer has taken for stored, a rebuild brings back.
+ */
+final class SimCold
+{
+    /** Both kinds of cuts are met within some dozens of entries. */
+    private static final ColdConfig CONFIG = new ColdConfig(16, 1_400, 3 * SimNode.HEARTBEAT_NS, 2);
+    private static final int SETTLING_BEATS = 10;
+
+    private final SimWorld world;
+    private final Dice dice;
+    private final MemoryStore store = new MemoryStore();
+    private final List<Writer> writers = new ArrayList<>();
+    /** By market: the highest position that a writer has taken for stored. */
+    private final Map<MarketDefinition, Long> claims = new HashMap<>();
+    /** Of so many calls one fails; 0 for none. */
+    private int failingOneIn;
+
+    SimCold(final SimWorld world)
+    {
+        this.world = world;
+        dice = world.dice();
+        world.nodes().forEach((node) -> world.markets().forEach((market) -> writers.add(new Writer(node, market))));
+        store.failWhen(this::onCall);
+    }
+
+    private boolean onCall()
+    {
+        final List<Writer> calling = writers.stream().filter((writer) -> writer.isBusy).toList();
+        if (1 == calling.size() && dice.oneIn(4))
+        {
+            writers.stream().filter((other) -> !other.isBusy && other.market.equals(calling.get(0).market)).forEach(Writer::step);
+        }
+
+        return 0 != failingOneIn && dice.oneIn(failingOneIn);
+    }
+
+    /** A duty cycle of the process beside one node. */
+    void work()
+    {
+        final SimNode node = dice.any(world.nodes());
+        writers.stream().filter((writer) -> writer.node == node).forEach(Writer::step);
+    }
+
+    void kill()
+    {
+        kill(dice.any(world.nodes()));
+    }
+
+    void kill(final SimNode node)
+    {
+        world.inject(Fault.PROCESS_DEATH, () -> "the writers beside " + node + " die");
+        writers.stream().filter((writer) -> writer.node == node).forEach(Writer::end);
+    }
+
+    void disturb()
+    {
+        final boolean isLate = dice.nextBoolean();
+        store.listLate(isLate);
+        failingOneIn = dice.oneIn(3) ? 0 : 2 + dice.nextInt(10);
+        world.inject(Fault.FAILING_STORE, () ->
+            "the store lists " + (isLate ? "late" : "at once") + (0 == failingOneIn ? "" : ", and fails one in " + failingOneIn));
+    }
+
+    /** The store works again, and new writers find what the old ones have left. */
+    void heal()
+    {
+        failingOneIn = 0;
+        store.listLate(false);
+        writers.forEach(Writer::end);
+        settle();
+    }
+
+    /** The writers have the time for all that is committed. */
+    void settle()
+    {
+        for (int i = 0; i < SETTLING_BEATS; i++)
+        {
+            world.passChecked(SimNode.HEARTBEAT_NS);
+            writers.forEach(Writer::step);
+        }
+    }
+
+    /**
+     * Appends a market to a journal, up to a timestamp.
+     *
+     * @return the highest epoch that the store knows of it.
+     */
+    long rebuild(final MarketDefinition market, final Journal journal, final long hlc)
+    {
+        try
+        {
+            final MemoryStore now = store.copy();
+            final List<ObjectName> names = ObjectName.list(now, market.marketId(), 0);
+            if (names.stream().noneMatch(ObjectName::hasEntries))
+            {
+                return Epoch.NONE;
+            }
+
+            final MarketPlan plan = new MarketPlan(now, market.marketId(), names, new RebuildGoal(RebuildGoal.ALL, hlc, false));
+            Property.GAPLESS.check(null == plan.refusal(), () -> market.name() + " is refused: " + plan.refusal());
+            plan.appendTo(journal, () -> { });
+
+            return plan.highestEpoch();
+        }
+        catch (final IOException ex)
+        {
+            throw new Violation(Property.GAPLESS, ex.getMessage(), ex);
+        }
+    }
+
+    List<SimEntry> rebuilt(final MarketDefinition market)
+    {
+        final MemoryJournal journal = new MemoryJournal(1);
+        rebuild(market, journal, RebuildGoal.ALL);
+        journal.sync();
+
+        return live(journal, market);
+    }
+
+    /** What a journal holds durably of a market and has not superseded, numbered and stamped in order. */
+    static List<SimEntry> live(final Journal journal, final MarketDefinition market)
+    {
+        final List<SimEntry> live = new ArrayList<>();
+        try (JournalReader reader = journal.newReader(1))
+        {
+            reader.poll((sequence, buffer, offset, length) ->
+            {
+                if (market.marketId() == Entry.marketId(buffer, offset))
+                {
+                    add(live, SimEntry.of(buffer, offset, length));
+                }
+
+                return true;
+            }, Integer.MAX_VALUE);
+        }
+
+        return live;
+    }
+
+    private static void add(final List<SimEntry> live, final SimEntry entry)
+    {
+        if (entry.isSuperseded())
+        {
+            live.subList((int)entry.position - 1, live.size()).clear();
+
+            return;
+        }
+
+        Property.S4.checkEqual(live.size() + 1L, entry.position, () -> "position of " + entry);
+        Property.S16.check(live.isEmpty() || live.get(live.size() - 1).hlc < entry.hlc, () -> entry + " is stamped no higher");
+        live.add(entry);
+    }
+
+    /** How many entries two histories have in common. */
+    static int common(final List<SimEntry> one, final List<SimEntry> other)
+    {
+        int count = 0;
+        while (count < Math.min(one.size(), other.size()) && one.get(count).isSame(other.get(count)))
+        {
+            count++;
+        }
+
+        return count;
+    }
+
+    /** At any time before a loss is accepted. */
+    void checkKept()
+    {
+        checkKept(dice.any(world.markets()));
+    }
+
+    private void checkKept(final MarketDefinition market)
+    {
+        final List<SimEntry> rebuilt = rebuilt(market);
+        final long claimed = claims.getOrDefault(market, 0L);
+        Property.KEPT.check(rebuilt.size() >= claimed,
+            () -> market.name() + " was stored up to position " + claimed + ", and comes back up to " + rebuilt.size());
+        Property.LIVE.check(
+            world.nodes().stream().anyMatch((node) -> common(live(node.disk.journal(), market), rebuilt) == rebuilt.size()),
+            () -> "no disk has " + market.name() + " as it is rebuilt");
+    }
+
+    /** Once the writers have settled: a rebuild is the owner's history, but for what it has written since. */
+    void checkEqual(final MarketDefinition market, final SimNode owner)
+    {
+        final List<SimEntry> held = live(owner.disk.journal(), market);
+        final List<SimEntry> rebuilt = rebuilt(market);
+        final int common = common(held, rebuilt);
+        Property.LIVE.check(common == rebuilt.size(),
+            () -> market.name() + " comes back with " + rebuilt.get(common) + ", which " + owner + " has not");
+        Property.KEPT.check(held.stream().skip(common).noneMatch(SimEntry::isFrame),
+            () -> market.name() + " comes back without " + held.get(common));
+    }
+
+    /** Up to the last cut; behind it rests of two writers may overlap. Only where no history was given up. */
+    void checkOnce(final MarketDefinition market)
+    {
+        final List<ObjectName> names = store.objects.keySet().stream().map(ObjectName::parse)
+            .filter((name) -> name.marketId() == market.marketId() && name.hasEntries()).toList();
+        final long cut = names.stream().filter((name) -> ObjectName.Kind.SEGMENT == name.kind())
+            .mapToLong(ObjectName::last).max().orElse(0);
+        final long count =
+            names.stream().filter((name) -> name.first() <= cut).mapToLong((name) -> name.last() - name.first() + 1).sum();
+        Property.ONCE.check(count == cut, () -> count + " entries are stored for " + cut + " positions of " + market.name());
+    }
+
+    /** What the process beside a node does for one market. It outlives the node's process. */
+    private final class Writer
+    {
+        private final SimNode node;
+        private final MarketDefinition market;
+        private final List<DirectBuffer> untaken = new ArrayList<>();
+        /** By time: the position that it had by then. */
+        private final NavigableMap<Long, Long> arrivals = new TreeMap<>();
+        private ColdMarket cold;
+        private CommittedFrames frames;
+        private long instance;
+        private boolean isBusy;
+
+        Writer(final SimNode node, final MarketDefinition market)
+        {
+            this.node = node;
+            this.market = market;
+        }
+
+        void step()
+        {
+            isBusy = true;
+            try
+            {
+                if (node.isRunning())
+                {
+                    read();
+                }
+
+                if (null != frames)
+                {
+                    write();
+                }
+            }
+            catch (final IOException ex)
+            {
+                onFailure(ex);
+            }
+            catch (final ReaderException ex)
+            {
+                Property.S17.check(world.isLossAccepted() && ReaderException.Code.ANOTHER_HISTORY == ex.code(), ex::getMessage);
+                end();
+            }
+            finally
+            {
+                isBusy = false;
+            }
+        }
+
+        private void read() throws IOException
+        {
+            if (null == frames)
+            {
+                cold = null != cold ? cold : new ColdMarket(
+                    new ColdTarget(CONFIG, store, MemorySpool::new, new MemorySnapshots(), Pace.NONE), market.name());
+                cold.resume(node.disk.journal().markets().get(market.marketId()), false, world.nowNs());
+                frames = new CommittedFrames(true);
+                frames.add(market.name(), cold.position());
+                instance = 0;
+            }
+
+            if (instance != node.instance)
+            {
+                instance = node.instance;
+                frames.follow(SimFollower.log(node, frames));
+            }
+
+            frames.poll((frame) -> untaken.add(Story.copyOf(frame.entry(), 0, frame.entry().capacity())),
+                world.isCalm() ? Integer.MAX_VALUE : 1 + dice.nextInt(20));
+        }
+
+        private void write() throws IOException
+        {
+            final long nowNs = world.nowNs();
+            while (!untaken.isEmpty())
+            {
+                Property.SANE.check(cold.onEntry(untaken.get(0), nowNs), () -> this + " wants to begin anew");
+                untaken.remove(0);
+            }
+
+            arrivals.put(nowNs, cold.position().position());
+            final boolean isOwner = node.owns(market.marketId());
+            final int count = store.written.size();
+            cold.doWork(nowNs, isOwner);
+            for (final String name : store.written.subList(count, store.written.size()))
+            {
+                world.tell(() -> "the store has " + name);
+                world.mix(name.hashCode());
+            }
+
+            claims.merge(market, cold.storedPosition(), Math::max);
+            final Map.Entry<Long, Long> due = arrivals.floorEntry(nowNs - (isOwner ? 1 : 2) * CONFIG.restNs());
+            Property.KEPT.check(null == due || due.getValue() <= cold.storedPosition(),
+                () -> this + " has not stored position " + due.getValue() + " in time");
+        }
+
+        private void onFailure(final IOException failure)
+        {
+            world.tell(() -> this + ": " + failure);
+            Property.SANE.check(
+                !(failure instanceof DamagedObjectException || failure instanceof ForeignStoreException), failure::getMessage);
+            if (!world.isLossAccepted())
+            {
+                checkKept(market);
+            }
+
+            if (dice.oneIn(3))
+            {
+                end();
+            }
+        }
+
+        void end()
+        {
+            CloseHelper.close(cold);
+            cold = null;
+            frames = null;
+            untaken.clear();
+            arrivals.clear();
+        }
+
+        @Override
+        public String toString()
+        {
+            return "the writer of " + market.name() + " beside " + node;
+        }
+    }
+}

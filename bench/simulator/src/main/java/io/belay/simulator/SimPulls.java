@@ -1,0 +1,268 @@
+package io.belay.simulator;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+
+import io.belay.files.peer.FileServer;
+import io.belay.files.peer.Peer;
+import io.belay.files.pull.Announcement;
+import io.belay.files.pull.FolderShelf;
+import io.belay.files.pull.Manifest;
+import io.belay.files.pull.Puller;
+import io.belay.files.store.Pace;
+import io.belay.journal.Sha256;
+import io.belay.transport.OutboundStream;
+
+/**
+ * Three machines with the puller, server and shelf of production, and files that are added, replaced and removed at any of them.
+ * Oracle: what a folder shows is a version that was announced, and once all is healed each has the newest ones and no others.
+ */
+final class SimPulls implements AutoCloseable
+{
+    private static final List<String> NAMES = List.of("a", "b", "c", "rates/eur", "rates/usd", "x/y/z");
+    private static final int MACHINE_COUNT = 3;
+    private static final int LENGTH_MAX = 5_000;
+    private static final long HEAL_NS = TimeUnit.MINUTES.toNanos(15);
+    /** The network of this world has no nodes, so no partitions: lanes stand still in their place. */
+    private static final int NO_NODE = 0;
+
+    private final SimWorld world;
+    private final Dice dice;
+    private final SimFolder folders = new SimFolder();
+    private final Path source = folders.next().resolve("added");
+    private final List<Machine> machines = new ArrayList<>();
+    private final List<Announcement> log = new ArrayList<>();
+    private final Manifest announced = new Manifest();
+    private final Map<String, Set<ByteBuffer>> versions = new HashMap<>();
+
+    SimPulls(final SimWorld world)
+    {
+        this.world = world;
+        dice = world.dice();
+        for (int id = 1; id <= MACHINE_COUNT; id++)
+        {
+            machines.add(new Machine(id));
+        }
+
+        machines.forEach(Machine::start);
+    }
+
+    void work()
+    {
+        world.advance(dice.nextLong(dice.oneIn(10) ? 4_000_000_000L : 50_000_000L));
+        dice.any(machines).step();
+    }
+
+    void announce()
+    {
+        final Machine at = dice.any(machines);
+        final String name = dice.any(NAMES);
+        world.advance(1_000_000); // As timestamps of frames rise.
+        final Announcement made = dice.oneIn(5) ? Announcement.removal(name, at.toString()) : stage(at, name);
+        final Announcement next =
+            new Announcement(name, made.length(), made.sha256(), made.origin(), made.isRemoved(), world.wallMs());
+        world.tell(() -> at + (next.isRemoved() ? " removes " : " adds " + next.length() + " bytes as ") + name);
+        log.add(next);
+        announced.apply(next);
+    }
+
+    private Announcement stage(final Machine at, final String name)
+    {
+        final byte[] bytes = new byte[dice.oneIn(8) ? 0 : dice.nextInt(LENGTH_MAX)];
+        new Random(dice.nextLong()).nextBytes(bytes);
+        versions.computeIfAbsent(name, (key) -> new HashSet<>()).add(ByteBuffer.wrap(bytes));
+        try
+        {
+            return at.shelf.stage(Files.write(source, bytes), name, at.toString());
+        }
+        catch (final IOException ex)
+        {
+            throw new UncheckedIOException(ex);
+        }
+    }
+
+    void killOrStart()
+    {
+        final Machine machine = dice.any(machines);
+        if (null == machine.puller)
+        {
+            machine.start();
+        }
+        else
+        {
+            world.inject(Fault.PROCESS_DEATH, () -> machine + " dies");
+            machine.end();
+        }
+    }
+
+    private List<SimEar.Lane> lanes()
+    {
+        return machines.stream().flatMap((machine) -> machine.ears.values().stream())
+            .flatMap((ear) -> ear.lanes().stream()).toList();
+    }
+
+    /** Questions and answers alike. */
+    void disturb()
+    {
+        new SimNetworkFaults(world).disturbFiles(
+            dice.any(lanes().stream().filter((lane) -> lane.isHeld || !lane.messages.isEmpty()).toList()));
+    }
+
+    void heal()
+    {
+        lanes().forEach((lane) -> lane.isHeld = false);
+        machines.stream().filter((machine) -> null == machine.puller).forEach(Machine::start);
+        final long endNs = world.nowNs() + HEAL_NS;
+        while (world.nowNs() < endNs && !machines.stream().allMatch(Machine::isComplete))
+        {
+            world.advance(SimNode.HEARTBEAT_NS);
+            machines.forEach(Machine::step);
+        }
+
+        machines.forEach(Machine::checkComplete);
+    }
+
+    @Override
+    public void close()
+    {
+        machines.forEach(Machine::end);
+        folders.close();
+    }
+
+    /** A process of files, and its folder, which outlives it. */
+    private final class Machine
+    {
+        private final int id;
+        private final Path folder = folders.next();
+        private final FolderShelf shelf = new FolderShelf(folder, Pace.NONE);
+        private final Map<SimChannel, SimEar> ears = new LinkedHashMap<>();
+        private Puller puller;
+        private FileServer server;
+        private int readCount;
+
+        Machine(final int id)
+        {
+            this.id = id;
+        }
+
+        void start()
+        {
+            world.tell(() -> this + " starts");
+            final List<Peer> peers = machines.stream().filter((other) -> other != this).map((other) ->
+                new Peer(other.toString(), send(other.endpoint(0)), listen(endpoint(other.id)), endpoint(other.id))).toList();
+            server = new FileServer(listen(endpoint(0)), this::send, shelf::open, Pace.NONE, this::onTrouble);
+            puller = new Puller(new Manifest(), shelf, toString(), () -> peers, dice::nextLong, this::onTrouble);
+            log.forEach(puller::onAnnouncement);
+            readCount = log.size();
+            puller.walk();
+        }
+
+        /** Only the name of a simulated channel: of the answers of a machine, or with 0 of questions. */
+        private String endpoint(final int fromId)
+        {
+            return "127.0.0." + id + ":" + (9_000 + fromId);
+        }
+
+        private OutboundStream send(final String endpoint)
+        {
+            return world.network().filesTo(endpoint).open(NO_NODE, (message) -> { });
+        }
+
+        private SimEar listen(final String endpoint)
+        {
+            return ears.computeIfAbsent(
+                world.network().filesTo(endpoint), (channel) -> channel.listen(NO_NODE, null, SimEar.ALL_SOURCES));
+        }
+
+        private void onTrouble(final String words)
+        {
+            world.tell(() -> this + ": " + words);
+        }
+
+        void step()
+        {
+            if (null != puller)
+            {
+                if (readCount < log.size())
+                {
+                    puller.onAnnouncement(log.get(readCount++));
+                }
+
+                server.serve(world.nowNs());
+                if (puller.doWork(world.nowNs()) > 0)
+                {
+                    NAMES.forEach(this::checkShown);
+                }
+            }
+        }
+
+        private ByteBuffer shown(final String name)
+        {
+            try
+            {
+                final Path place = folder.resolve(name);
+
+                return place.toFile().exists() ? ByteBuffer.wrap(Files.readAllBytes(place)) : null;
+            }
+            catch (final IOException ex)
+            {
+                throw new UncheckedIOException(ex);
+            }
+        }
+
+        private void checkShown(final String name)
+        {
+            final ByteBuffer shown = shown(name);
+            Property.SHOWN.check(null == shown || versions.getOrDefault(name, Set.of()).contains(shown),
+                () -> this + " shows " + shown.capacity() + " bytes as '" + name + "' that nobody has announced");
+        }
+
+        boolean isComplete()
+        {
+            return readCount == log.size() && puller.isComplete();
+        }
+
+        void checkComplete()
+        {
+            for (final String name : NAMES)
+            {
+                final ByteBuffer shown = shown(name);
+                final Announcement file = announced.get(name);
+                Property.PULLED.checkEqual(null == file ? null : file.sha256(), null == shown ? null : Sha256.digest(shown),
+                    () -> "'" + name + "' at " + this);
+            }
+
+            Property.PULLED.check(isComplete(), () -> this + " has all, and does not say so");
+        }
+
+        void end()
+        {
+            if (null != puller)
+            {
+                puller.close();
+                server.end();
+                ears.forEach(SimChannel::deafen);
+                ears.clear();
+                puller = null;
+            }
+        }
+
+        @Override
+        public String toString()
+        {
+            return "m" + id;
+        }
+    }
+}
