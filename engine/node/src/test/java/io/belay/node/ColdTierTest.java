@@ -107,6 +107,7 @@ class ColdTierTest
         assertEquals(143, process.terminate());
 
         expect(6, "is there and not empty", belay("rebuild", site.alpha.directory(), "--from", cold));
+        expect(2, "is for reading", belay("rebuild", copy, "--from", cold, "--after-gap", "--accept-loss"));
         expect(2, "--to wants txid:N", belay("rebuild", copy, "--from", cold, "--to", "17"));
         expect(6, "lies behind the last one there, 1000", belay("rebuild", copy, "--from", cold, "--to", "txid:1001"));
         expect(6, "lies before its first entry", belay("rebuild", copy, "--from", cold, "--to", "2020-01-01", "--market", BTC));

@@ -104,6 +104,12 @@ public final class RebuildCommand implements Callable<Integer>
             throw new ParameterException(spec.commandLine(), "--node-id goes with --accept-loss, and is 1 to " + NODE_ID_MAX);
         }
 
+        if (acceptsLoss && mayLackStart)
+        {
+            throw new ParameterException(spec.commandLine(), "what --after-gap takes is for reading: no standby could be " +
+                "filled from it. For --accept-loss end before the gap, with --to");
+        }
+
         final RebuildGoal goal = goal();
         final FilesSettings settings = new FilesSettings(options.settings());
         line = format.newLine();
