@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
+import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.stream.IntStream;
@@ -20,6 +21,7 @@ import io.belay.node.cli.ExitCodes;
 import io.belay.node.cli.SubCommand;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
@@ -36,11 +38,12 @@ import picocli.CommandLine.Spec;
         "through them, and checks that both journals hold exactly what was acknowledged.",
     footerHeading = "%nExit codes:%n",
     footer = {
-        "  0 all checks passed, 1 something acknowledged was lost or doubled by a kill,",
-        "  2 usage or a malformed file, 3 a check failed, 4 a process could not be",
-        "  reached, 5 something was not acknowledged in time, 6 cannot run here, 70 a",
-        "  defect, 130 interrupted. A rate that was missed is marked, in summary.json",
-        "  too (rateReached), and changes no exit code."
+        "  0 all checks passed, 1 something acknowledged was lost or doubled by a kill",
+        "  (--cold: more than the last moments; --pull: a file did not come), 2 usage",
+        "  or a malformed file, 3 a check failed, 4 a process could not be reached,",
+        "  5 something was not acknowledged in time, 6 cannot run here, 70 a defect,",
+        "  130 interrupted. A rate that was missed is marked, in summary.json too",
+        "  (rateReached), and changes no exit code."
     })
 public final class DemoCommand implements SubCommand, Callable<Integer>
 {
@@ -49,6 +52,9 @@ public final class DemoCommand implements SubCommand, Callable<Integer>
     private static final int READERS_MAX = 64;
     /** A history is one mapped file, and has room for some more. */
     private static final int COUNT_MAX = 26_843_545;
+    private static final List<String> WITH_COLD =
+        List.of("--orders", "--rate", "--markets", "--seed", "--out", "--keep", "--format");
+    private static final List<String> WITH_PULL = List.of("--seed", "--out", "--keep", "--format");
 
     @Option(names = "--orders", paramLabel = "FILE", description = "Order events as a LOBSTER message file, also " +
         "as a spreadsheet saves it; they are repeated, with new order ids, as often as needed. Default: made-up events.")
@@ -95,6 +101,16 @@ public final class DemoCommand implements SubCommand, Callable<Integer>
         "with a wrong secret must hear nothing, and one with the right secret all, while that is replaced.")
     private boolean sealed;
 
+    @Option(names = "--cold", paramLabel = "DIR", description = "Another demo: the markets are written into DIR, an empty " +
+        "or new folder or s3://bucket/prefix, which stays. Both nodes are killed and their disks deleted, and 'belay " +
+        "rebuild' brings the markets back. Goes only with --orders, --rate N (default: 5,000), --markets, --seed, --out, " +
+        "--keep and --format.")
+    private String cold;
+
+    @Option(names = "--pull", description = "Another demo: files are announced, and a third machine without a node must " +
+        "get each. Goes only with --seed, --out, --keep and --format.")
+    private boolean pull;
+
     @Option(names = "--format", paramLabel = "text|json", defaultValue = "text",
         description = "json: nothing but the summary is written to standard output. Default: ${DEFAULT-VALUE}.")
     private Format format;
@@ -128,26 +144,56 @@ public final class DemoCommand implements SubCommand, Callable<Integer>
             "%s  java %s  %d cpus, so profile %s. Times are for a look; 'belay bench' measures",
             spec.root().version()[0], System.getProperty("java.version"), Runtime.getRuntime().availableProcessors(),
             DriverProfile.ofMachine()));
-        screen.step("flow", config.flowText());
-        final RunDirectories directories = RunDirectories.create(config.out());
-        final DemoRun run = new DemoRun(config, screen, directories);
+        final Demo run = demo(config, screen);
         final Thread onInterrupt = new Thread(run::interrupt, "demo-cleanup");
         Runtime.getRuntime().addShutdownHook(onInterrupt);
         try
         {
-            final Verdict verdict = run.run();
+            final int exitCode = run.run();
             if (Format.JSON == format)
             {
                 stdout.print(run.summary());
                 stdout.flush();
             }
 
-            return verdict.exitCode(config.fault());
+            return exitCode;
         }
         finally
         {
             run.close();
             forget(onInterrupt);
+        }
+    }
+
+    private Demo demo(final DemoConfig config, final Screen screen) throws RunException, IOException
+    {
+        if (null != cold)
+        {
+            RunDirectories.requireEmpty(config.out()); // So that a refusal of either leaves nothing behind.
+            final String place = ColdDemo.prepare(cold, config.out());
+
+            return new ColdDemo(config, screen, RunDirectories.create(config.out()), place);
+        }
+
+        if (pull)
+        {
+            return new PullDemo(config, screen, RunDirectories.create(config.out()));
+        }
+
+        screen.step("flow", config.flowText());
+
+        return new DemoRun(config, screen, RunDirectories.create(config.out()));
+    }
+
+    private void requireOnly(final String option, final List<String> others)
+    {
+        final List<String> given = spec.commandLine().getParseResult().matchedOptions().stream()
+            .map(OptionSpec::longestName).toList();
+        final List<String> excluded = given.stream().filter((name) -> !option.equals(name) && !others.contains(name)).toList();
+        if (given.contains(option) && !excluded.isEmpty())
+        {
+            throw wrong(option + " excludes " + String.join(" and ", excluded) + ": it is a demo of its own, and goes only " +
+                "with " + String.join(", ", others));
         }
     }
 
@@ -179,6 +225,13 @@ public final class DemoCommand implements SubCommand, Callable<Integer>
 
     private DemoConfig config() throws RunException
     {
+        requireOnly("--cold", WITH_COLD);
+        requireOnly("--pull", WITH_PULL);
+        if (null != cold && null != rate && (rate < ColdDemo.RATE_MIN || rate > ColdDemo.RATE_MAX))
+        {
+            throw wrong("with --cold, --rate is " + ColdDemo.RATE_MIN + " to " + ColdDemo.RATE_MAX);
+        }
+
         if (null != rate && null != speed)
         {
             throw wrong("--rate and --speed exclude each other");
@@ -216,7 +269,7 @@ public final class DemoCommand implements SubCommand, Callable<Integer>
             null == orders ? 0 : eventsIn(orders),
             null == seed ? System.nanoTime() & 0xFFFF_FFFFL : seed,
             (int)count,
-            null != rate && !asap ? rate : RATE_DEFAULT,
+            null != rate && !asap ? rate : null == cold ? RATE_DEFAULT : ColdDemo.RATE_DEFAULT,
             asap || null != rate ? 0 : null != speed ? speed : null == orders ? 1 : 0,
             asap,
             IntStream.rangeClosed(1, markets).mapToObj((i) -> String.format(Locale.ROOT, "DEMO-%02d", i)).toList(),

@@ -30,12 +30,11 @@ import io.belay.node.cli.Belay;
 import io.belay.node.cli.ExitCodes;
 
 /**
- * One demo, step by step. It may be closed from another thread at any time, which ends its processes and deletes what it
- * shares in memory.
+ * The demo of two nodes and their order flow, step by step.
  */
-final class DemoRun implements AutoCloseable
+final class DemoRun implements Demo
 {
-    private static final int WINDOW = 1024;
+    static final int WINDOW = 1024;
     private static final String HISTORY = "history";
     private static final long LOOK_INTERVAL_MS = 100;
     private static final long SHORT_INTERVAL_MS = 10;
@@ -61,8 +60,8 @@ final class DemoRun implements AutoCloseable
         processes = new RunProcesses(JavaCommand.ofThisProcess(), directories);
     }
 
-    /** Runs it all, and checks it. */
-    Verdict run() throws RunException, IOException, InterruptedException
+    @Override
+    public int run() throws RunException, IOException, InterruptedException
     {
         final NodeFile nodes = NodeFile.onFreePorts();
         links = config.sealed() ? new DemoLinks(config, screen, directories, processes) : null;
@@ -98,7 +97,7 @@ final class DemoRun implements AutoCloseable
                 accident.awaitBack();
                 readers.await(config.count());
 
-                return check(history, readers);
+                return check(history, readers).exitCode(config.fault());
             }
         }
     }
@@ -152,7 +151,7 @@ final class DemoRun implements AutoCloseable
      * As {@code belay diff} finds. What the owner wrote of itself while it was stopped, its standby need not have; that
      * every event is in both is counted elsewhere.
      */
-    private static boolean isSame(final Path one, final Path other)
+    static boolean isSame(final Path one, final Path other)
     {
         final PrintWriter nobody = new PrintWriter(new StringWriter());
 
@@ -177,8 +176,8 @@ final class DemoRun implements AutoCloseable
             "were in " + where + "; removed (--keep keeps them)";
     }
 
-    /** On another thread, for Ctrl-C: says how far it came. */
-    void interrupt()
+    @Override
+    public void interrupt()
     {
         if (!OutputReader.isGone())
         {
@@ -189,7 +188,8 @@ final class DemoRun implements AutoCloseable
         close();
     }
 
-    String summary()
+    @Override
+    public String summary()
     {
         return summary;
     }

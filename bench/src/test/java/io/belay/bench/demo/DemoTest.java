@@ -113,6 +113,78 @@ class DemoTest
         assertSurvived("kill-standby");
     }
 
+    @Test
+    void shouldNameTheOptionsThatColdAndPullExclude()
+    {
+        final String cold = directory.resolve("cold").toString();
+
+        assertEquals(2, demo("--cold", cold, "--pull"));
+        assertEquals(2, demo("--cold", cold, "--kill-owner", "--count", "5"));
+        assertEquals(2, demo("--cold", cold, "--rate", "max"));
+        assertEquals(2, demo("--pull", "--sealed"));
+
+        for (final String words : List.of("--cold excludes --pull:", "--cold excludes --kill-owner and --count:",
+            "--rate is 100 to", "--pull excludes --sealed:"))
+        {
+            assertTrue(err.toString().contains(words), err::toString);
+        }
+
+        assertFalse(Files.exists(Path.of(cold)));
+    }
+
+    @Test
+    void shouldLeaveAColdTierAloneThatIsNoEmptyFolder() throws IOException
+    {
+        final Path cold = Files.createDirectory(directory.resolve("cold"));
+        final Path mine = Files.writeString(cold.resolve("mine"), "kept");
+        final Path results = directory.resolve("out");
+
+        assertEquals(6, demo("--cold", cold.toString(), "--out", results.toString()));
+        assertEquals(6, demo("--cold", mine.toString(), "--out", results.toString()));
+        assertEquals(2, demo("--cold", results.resolve("alpha").toString(), "--out", results.toString()));
+        assertEquals(2, demo("--cold", "", "--out", results.toString()));
+
+        assertTrue(err.toString().contains(cold + " is not empty"), err::toString);
+        assertEquals("kept", Files.readString(mine));
+        assertFalse(Files.exists(results));
+    }
+
+    @Test
+    void shouldBringTheMarketsBackFromTheColdTierWhenBothDisksAreLost() throws IOException
+    {
+        final Path cold = directory.resolve("cold tier");
+        final Path results = directory.resolve("out");
+
+        final int exitCode = demo("--cold", cold.toString(), "--rate", "500", "--markets", "2", "--out", results.toString());
+
+        assertEquals(0, exitCode, () -> out + System.lineSeparator() + err);
+        final String summary = Files.readString(results.resolve("summary.json"));
+        assertTrue(number(summary, "ackedBeforeBound") > 0, summary);
+        assertTrue(number(summary, "oldestLostMs") < number(summary, "boundMs"), summary);
+        assertEquals(500, number(summary, "ackedAfter"));
+        assertTrue(out.toString().contains(" --from '" + cold.toRealPath() + "'"), out::toString);
+        try (Stream<Path> objects = Files.walk(cold))
+        {
+            assertTrue(objects.anyMatch((object) -> object.toString().endsWith(".rest")), "the cold tier stays");
+        }
+
+        assertNoTraceIn(Path.of("/dev/shm"));
+    }
+
+    @Test
+    void shouldGiveAThirdMachineEveryFileWhenItPulls() throws IOException
+    {
+        final Path results = directory.resolve("out");
+
+        final int exitCode = demo("--pull", "--format", "json", "--out", results.toString());
+
+        assertEquals(0, exitCode, () -> out + System.lineSeparator() + err);
+        assertEquals(Files.readString(results.resolve("summary.json")), out.toString());
+        assertEquals(6, out.toString().lines().filter((line) -> line.contains("\"equal\": true")).count(), out::toString);
+        assertFalse(Files.exists(results.resolve("gamma")));
+        assertNoTraceIn(Path.of("/dev/shm"));
+    }
+
     private void assertSurvived(final String fault) throws IOException
     {
         final Path outDirectory = directory.resolve("out");

@@ -1,0 +1,279 @@
+package io.belay.bench.demo;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+import io.belay.bench.audit.Append;
+import io.belay.bench.audit.History;
+import io.belay.bench.flow.OrderEvent;
+import io.belay.bench.process.ChildProcess;
+import io.belay.bench.process.NodeFile;
+import io.belay.bench.process.RunDirectories;
+import io.belay.bench.process.RunException;
+import io.belay.bench.process.RunProcesses;
+import io.belay.bench.result.BenchJson;
+import io.belay.bench.trade.TraderCommand;
+import io.belay.files.ColdTier;
+import io.belay.files.store.SegmentStore;
+import io.belay.journal.JournalException;
+import io.belay.node.FilesSettings;
+import io.belay.node.cli.ExitCodes;
+import org.agrona.IoUtil;
+
+/**
+ * A site is lost while orders flow, and its markets come back from the cold tier.
+ */
+final class ColdDemo extends FilesDemo
+{
+    /** Less than in the other demos: two more processes share the cores. */
+    static final double RATE_DEFAULT = 5_000;
+    static final int RATE_MIN = 100;
+    static final int RATE_MAX = 100_000;
+
+    /** In place of the minute, which nobody wants to sit through: what was acknowledged longer ago must come back. */
+    private static final int BOUND_S = 5;
+    /** Below the bound: writing gets the last tenth of an interval, and takes no less time because that is short. */
+    private static final int INTERVAL_S = 2;
+    /** Beyond the bound, or nothing would have to come back. */
+    private static final int FLOW_S = 8;
+    /** The orders must not run out before the kill, on a machine that stalls either. */
+    private static final int ROOM_S = 3 * FLOW_S;
+
+    private final String place;
+    private long killNs;
+
+    ColdDemo(final DemoConfig config, final Screen screen, final RunDirectories directories, final String place)
+    {
+        super(config, screen, directories);
+        this.place = place;
+    }
+
+    /** Makes sure that a place is there and empty, and answers its whole name. */
+    static String prepare(final String named, final Path out) throws RunException
+    {
+        try
+        {
+            final ColdTier tier = ColdTier.of(named, "", "", null, System.getenv());
+            final boolean isS3 = named.startsWith("s3:");
+            if (!(isS3 ? isEmpty(tier) : isEmptyFolder(Path.of(named), out)))
+            {
+                throw new RunException(ExitCodes.PRECONDITION,
+                    "--cold: " + named + " is not empty, and is left as it is: name an empty or a new one");
+            }
+
+            return isS3 ? named : Path.of(named).toRealPath().toString();
+        }
+        catch (final IllegalArgumentException ex)
+        {
+            throw new RunException(ExitCodes.USAGE, "--cold: " + ex.getMessage(), ex);
+        }
+        catch (final IOException ex)
+        {
+            throw new RunException(ExitCodes.PRECONDITION, "--cold: " + named + " cannot be used: " + ex, ex);
+        }
+    }
+
+    private static boolean isEmpty(final ColdTier tier) throws IOException
+    {
+        try (SegmentStore store = tier.open())
+        {
+            store.init();
+
+            return store.list("", "").isEmpty();
+        }
+    }
+
+    private static boolean isEmptyFolder(final Path folder, final Path out) throws RunException, IOException
+    {
+        final Path whole = folder.toAbsolutePath().normalize();
+        final Path results = out.toAbsolutePath().normalize();
+        if (whole.startsWith(results) || results.startsWith(whole))
+        {
+            throw new IllegalArgumentException(folder + " must lie apart from --out " + out + ", where the nodes' disks are");
+        }
+
+        if (Files.exists(folder) && !Files.isDirectory(folder))
+        {
+            throw new RunException(ExitCodes.PRECONDITION, "--cold: " + folder + " is no folder, and is left as it is");
+        }
+
+        try (Stream<Path> entries = Files.list(Files.isDirectory(folder) ? folder : Files.createDirectories(folder)))
+        {
+            return entries.findAny().isEmpty();
+        }
+    }
+
+    @Override
+    List<String> filesSettings(final String machine)
+    {
+        return List.of(FilesSettings.COLD + "=" + place, FilesSettings.COLD + ".interval=" + INTERVAL_S + "s",
+            FilesSettings.MARKET + "=");
+    }
+
+    @Override
+    public int run() throws RunException, IOException, InterruptedException
+    {
+        screen.step("flow", text("%s, %d market%s, evenly at %,.0f/s", null == config.orders() ? config.flowText() :
+            "events of " + config.orders(), config.markets().size(), 1 == config.markets().size() ? "" : "s", config.rate()));
+        final List<Append> before = tradeUntilTheSiteIsLost();
+        final long acked = before.stream().filter(Append::isDurable).count();
+        final long rebuildMs = rebuild();
+
+        final long boundNs = killNs - TimeUnit.SECONDS.toNanos(BOUND_S);
+        final Predicate<Append> isOld = (append) -> append.isDurable() && append.endedNs() - boundNs <= 0;
+        final long old = before.stream().filter(isOld).count();
+        final ColdLoss loss = read(NodeFile.OWNER, before, isOld);
+        check("check", loss.isSound(), text(
+            "%,d frames came back: each once, in order, without a gap, byte for byte as it was sent", loss.frames()));
+        check("check", old > 0 && !loss.isShort(), text("of %,d orders acknowledged %d s or more before the kill, %,d are there",
+            old, BOUND_S, before.stream().filter(isOld).filter(loss::holds).count()));
+        loss.violations().lines().forEach(screen::line);
+        screen.step("loss", 0 == loss.lost() ? "none: the cold tier had just been written" : text("%,d acknowledged orders of " +
+            "the last moments are lost; the oldest was acknowledged %.2f s before the kill", loss.lost(), loss.oldestNs() / 1e9));
+
+        final List<Append> after = tradeAgain(before.size());
+        final long onTwoDisks = after.stream().filter((append) -> append.isDurable() && 2 == append.w()).count();
+        check("orders", after.size() == onTwoDisks,
+            text("%,d of %,d new ones acknowledged on two disks", onTwoDisks, after.size()));
+        final boolean isKept = checkJournals(before, after, loss);
+
+        final boolean isPassed = report("belay-demo-cold/1", BenchJson.object(
+            "cold", place,
+            "intervalMs", TimeUnit.SECONDS.toMillis(INTERVAL_S), "boundMs", TimeUnit.SECONDS.toMillis(BOUND_S),
+            "acked", acked, "ackedBeforeBound", old,
+            "rebuiltFrames", loss.frames(), "lost", loss.lost(), "oldestLostMs", TimeUnit.NANOSECONDS.toMillis(loss.oldestNs()),
+            "rebuildMs", rebuildMs, "ackedAfter", onTwoDisks, "seed", config.seed()));
+        screen.step("try", "belay rebuild " + quoted(directories.out().resolve("rebuilt").toString()) + " --from " +
+            quoted(place) + "  # it stays, as the lost site left it");
+
+        return isPassed ? ExitCodes.OK : loss.isShort() || !isKept ? ExitCodes.NEGATIVE : ExitCodes.CORRUPTION;
+    }
+
+    /** For a shell. */
+    private static String quoted(final String word)
+    {
+        return word.matches("[\\w/.:-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
+    }
+
+    private List<Append> tradeUntilTheSiteIsLost() throws RunException, IOException, InterruptedException
+    {
+        startNodes(config.markets(), "");
+        startFilesBesideNodes("cold=" + place);
+        screen.step("interval", text("belay.files.cold.interval is %ds here, not 1m; with time to write, at most the last " +
+            "%d s may be lost", INTERVAL_S, BOUND_S));
+        try (History history = newHistory("trader", 1, (int)(config.rate() * ROOM_S)))
+        {
+            watched(startTrader("trader", 0));
+            await("no order is acknowledged", () -> history.durableCount() > 0);
+            final long firstNs = System.nanoTime();
+            await("the orders do not flow", () ->
+            {
+                screen.progress("orders", history.durableCount(), (long)(config.rate() * FLOW_S));
+
+                return System.nanoTime() - firstNs >= TimeUnit.SECONDS.toNanos(FLOW_S);
+            });
+
+            // Straight behind an acknowledgement: in a pause the cold tier would catch up, and nothing would be shown.
+            final long seen = history.durableCount();
+            await("the orders do not flow", () -> history.durableCount() > seen);
+            killNs = kill(allWatched());
+            final List<Append> appends = List.copyOf(history.appends(0));
+            screen.step("orders", text("%,d acknowledged in %.1f s, and they still flow",
+                appends.stream().filter(Append::isDurable).count(), (killNs - firstNs) / 1e9));
+            NODES.forEach(directories::deleteNode);
+            IoUtil.delete(directories.aeron().toFile(), true);
+            check("kill", NODES.stream().map(directories::node).noneMatch(Files::exists),
+                "kill -9 of both nodes, both 'belay files run', driver and trader at once; both disks deleted");
+
+            return appends;
+        }
+    }
+
+    private long rebuild() throws RunException, InterruptedException
+    {
+        final long startNs = System.nanoTime();
+        processes.awaitDone(startCommand("rebuild", filesCommand(NodeFile.OWNER, "rebuild",
+            directories.node(NodeFile.OWNER).toString(), "--from", place, "--accept-loss")), PATIENCE_MS);
+        final long ms = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs);
+        screen.verdict("rebuild", true,
+            text("'belay rebuild --accept-loss' made a journal for %s in %.1f s", NodeFile.OWNER, ms / 1e3));
+
+        return ms;
+    }
+
+    /** For a second, by a new client: the old one was lost with its site. */
+    private List<Append> tradeAgain(final int firstNumber) throws RunException, IOException, InterruptedException
+    {
+        final List<ChildProcess> nodes = startNodes(config.markets(), "-again");
+        try (History history = newHistory("trader-again", 2, (int)config.rate()))
+        {
+            final ChildProcess trader = startTrader("trader-again", firstNumber);
+            await("the rebuilt markets do not take all orders",
+                () -> !trader.isAlive() || (history.isFull() && history.isAtRest()));
+            history.wish(History.Wish.END);
+            processes.awaitDone(trader, PATIENCE_MS);
+            nodes.forEach(ChildProcess::close);
+
+            return List.copyOf(history.appends(0));
+        }
+    }
+
+    /** Answers whether both journals lack nothing. */
+    private boolean checkJournals(final List<Append> before, final List<Append> after, final ColdLoss loss)
+        throws RunException, IOException
+    {
+        final List<Append> all = Stream.concat(before.stream(), after.stream()).toList();
+        boolean isKept = true;
+        for (final String node : NODES)
+        {
+            final ColdLoss now = read(node, all, (append) -> append.number() >= before.size() || loss.holds(append));
+            check("check", now.violations().isEmpty() && now.frames() == loss.frames() + after.size(),
+                text("the journal of %s has %,d frames: those that came back, then the new ones", node, now.frames()));
+            now.violations().lines().forEach(screen::line);
+            isKept &= !now.isShort();
+        }
+
+        check("check", DemoRun.isSame(directories.journal(NodeFile.OWNER), directories.journal(NodeFile.STANDBY)),
+            "'belay diff' finds both journals equal");
+
+        return isKept;
+    }
+
+    private ColdLoss read(final String node, final List<Append> appends, final Predicate<Append> isToBeHeld)
+        throws RunException, IOException
+    {
+        try
+        {
+            return ColdLoss.read(directories.journal(node), node, appends, killNs, isToBeHeld);
+        }
+        catch (final JournalException ex)
+        {
+            check("check", false, directories.journal(node) + " is kept");
+            throw new RunException(ExitCodes.CORRUPTION, "the journal of " + node + " cannot be read: " + ex.getMessage(), ex);
+        }
+    }
+
+    private History newHistory(final String trader, final long clientId, final int count)
+    {
+        return History.create(directories.shared().resolve(trader),
+            new History.Room(count, DemoRun.WINDOW, OrderEvent.LENGTH, true), clientId, config.markets());
+    }
+
+    private ChildProcess startTrader(final String name, final int firstNumber) throws RunException, InterruptedException
+    {
+        final List<String> command = new ArrayList<>(List.of("trader", "--resend", "--first-number=" + firstNumber,
+            "--place=" + NodeFile.OWNER + "=" + directories.aeron(), "--market=" + String.join(",", config.markets()),
+            "--history=" + directories.shared().resolve(name), "--seed=" + config.seed(), "--rate=" + config.rate()));
+        Stream.ofNullable(config.orders()).forEach((file) -> command.add("--orders=" + file.toAbsolutePath()));
+        final ChildProcess trader = processes.start(name, command, TraderCommand.READY, RunProcesses.IGNORE);
+        processes.awaitReady(trader);
+
+        return trader;
+    }
+}

@@ -1,0 +1,182 @@
+package io.belay.bench.demo;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+
+import io.belay.bench.process.ChildProcess;
+import io.belay.bench.process.NodeFile;
+import io.belay.bench.process.RunDirectories;
+import io.belay.bench.process.RunException;
+import io.belay.bench.process.RunProcesses;
+import io.belay.bench.result.BenchJson;
+import io.belay.journal.Sha256;
+import io.belay.node.FilesSettings;
+import io.belay.node.cli.ExitCodes;
+import io.belay.transport.UdpPorts;
+import org.agrona.IoUtil;
+
+/**
+ * Files are announced at two nodes, and a third machine without a node gets each.
+ */
+final class PullDemo extends FilesDemo
+{
+    /** The machine without a node. */
+    static final String THIRD = "gamma";
+
+    private static final String MARKET = "files";
+    private static final String BEFORE = "before";
+    private static final String ORPHANED = "orphaned";
+    private static final String AFTER = "after";
+    private static final List<Sample> SAMPLES = List.of(
+        new Sample(BEFORE + "/rates.csv", 2_000),
+        new Sample(BEFORE + "/empty", 0),
+        new Sample(BEFORE + "/2026/ticks.bin", 32 << 20),
+        new Sample(ORPHANED + "/report.bin", 1_000_000),
+        new Sample(AFTER + "/limits.csv", 500),
+        new Sample(AFTER + "/model.bin", 3_000_000));
+
+    private final String server = freeAddress();
+    private final Map<String, String> addresses = Map.of(NodeFile.OWNER, freeAddress(), NodeFile.STANDBY, freeAddress());
+
+    /** The first part of its name is the folder that it is announced with. */
+    private record Sample(String name, int length)
+    {
+        boolean isOf(final String batch)
+        {
+            return name.startsWith(batch + "/");
+        }
+    }
+
+    PullDemo(final DemoConfig config, final Screen screen, final RunDirectories directories)
+    {
+        super(config, screen, directories);
+    }
+
+    private static String freeAddress()
+    {
+        return "127.0.0.1:" + UdpPorts.free();
+    }
+
+    private Path thirdDriver()
+    {
+        return NodeFile.driverOf(THIRD, directories);
+    }
+
+    @Override
+    List<String> filesSettings(final String machine)
+    {
+        final List<String> settings = new ArrayList<>(List.of(FilesSettings.MARKET + "=" + MARKET, FilesSettings.COLD + "="));
+        NODES.forEach((node) -> settings.add("belay.node." + node + ".files=" + addresses.get(node)));
+        if (THIRD.equals(machine))
+        {
+            settings.addAll(List.of("belay.files.from=" + server, "aeron.dir=" + thirdDriver()));
+        }
+
+        return settings;
+    }
+
+    @Override
+    public int run() throws RunException, IOException, InterruptedException
+    {
+        writeSamples();
+        startNodes(List.of(MARKET), "");
+        final ChildProcess serve = watched(processes.start("serve", List.of("serve", "--listen", server,
+            "--aeron-dir", directories.aeron().toString(), "--node", NodeFile.OWNER), "READY", RunProcesses.IGNORE));
+        final ChildProcess origin = startFilesBesideNodes("market=" + MARKET).get(1);
+        announce(NodeFile.OWNER, BEFORE);
+        announce(NodeFile.STANDBY, ORPHANED);
+
+        // Its node stays: without coordinators the owner would take no announcement on one disk.
+        await(NodeFile.OWNER + " has not pulled the file of " + NodeFile.STANDBY, () -> has(NodeFile.OWNER, ORPHANED));
+        kill(List.of(origin));
+        IoUtil.delete(folderOf(NodeFile.STANDBY).toFile(), true);
+        check("kill", !Files.exists(folderOf(NodeFile.STANDBY)), text("%s has pulled '%s'; then kill -9 of its origin, 'belay " +
+            "files run' at %s, whose folder is deleted", NodeFile.OWNER, ORPHANED, NodeFile.STANDBY));
+
+        processes.awaitReady(serve);
+        startThird();
+        // Nobody asks it to pull. That it has caught up first makes the later ones news to it.
+        if (comes(() -> has(THIRD, BEFORE) && has(THIRD, ORPHANED)))
+        {
+            announce(NodeFile.OWNER, AFTER);
+            comes(() -> has(THIRD, AFTER));
+        }
+
+        return compare();
+    }
+
+    private void writeSamples() throws IOException
+    {
+        final SplittableRandom random = new SplittableRandom(config.seed());
+        for (final Sample sample : SAMPLES)
+        {
+            final byte[] bytes = new byte[sample.length()];
+            random.nextBytes(bytes);
+            final Path file = directories.data().resolve(sample.name());
+            Files.createDirectories(file.resolveSibling(""));
+            Files.write(file, bytes);
+        }
+
+        screen.step("samples", SAMPLES.size() + " files of made-up bytes, seed " + config.seed());
+    }
+
+    private void announce(final String node, final String batch) throws RunException, InterruptedException
+    {
+        processes.awaitDone(startCommand("add-" + batch,
+            filesCommand(node, "files", "add", directories.data().resolve(batch).toString())), PATIENCE_MS);
+        screen.verdict("announce", true, "'belay files add' at " + node + ": " +
+            String.join(", ", SAMPLES.stream().filter((sample) -> sample.isOf(batch)).map(Sample::name).toList()));
+    }
+
+    private void startThird() throws RunException, IOException, InterruptedException
+    {
+        Files.write(fileOf(THIRD), List.of("belay.node=" + THIRD));
+        final ChildProcess driver = startDriver("driver-" + THIRD, thirdDriver());
+        final ChildProcess puller = startFiles(THIRD, "files-" + THIRD);
+        processes.awaitReady(puller);
+        screen.verdict("third", true, text("%s has no node: 'belay files run' pid %d, own media driver pid %d, announcements " +
+            "from 'belay serve' at %s", THIRD, puller.pid(), driver.pid(), server));
+    }
+
+    /** A file is visible only when it is whole. */
+    private boolean has(final String machine, final String batch)
+    {
+        return SAMPLES.stream().filter((sample) -> sample.isOf(batch))
+            .allMatch((sample) -> Files.exists(folderOf(machine).resolve(sample.name())));
+    }
+
+    /** With the sources, not with the announcements: those are part of what is checked. */
+    private int compare() throws IOException
+    {
+        final List<Map<String, Object>> files = new ArrayList<>();
+        int missing = 0;
+        for (final Sample sample : SAMPLES)
+        {
+            final Path pulled = folderOf(THIRD).resolve(sample.name());
+            final String wanted = digest(directories.data().resolve(sample.name()));
+            final String found = Files.exists(pulled) ? digest(pulled) : "";
+            missing += found.isEmpty() ? 1 : 0;
+            check("check", wanted.equals(found), text("%-22s %,11d bytes  %s", sample.name(), sample.length(),
+                found.isEmpty() ? "is not at " + THIRD :
+                "SHA-256 at " + THIRD + " " + found.substring(0, 16) + ", of the source " + wanted.substring(0, 16)));
+            files.add(BenchJson.object(
+                "name", sample.name(), "bytes", sample.length(), "sha256", wanted, "equal", wanted.equals(found)));
+        }
+
+        final boolean isPassed =
+            report("belay-demo-pull/1", BenchJson.object("missing", missing, "files", files, "seed", config.seed()));
+
+        return isPassed ? ExitCodes.OK : missing > 0 ? ExitCodes.NEGATIVE : ExitCodes.CORRUPTION;
+    }
+
+    private static String digest(final Path file) throws IOException
+    {
+        return Sha256.digest(ByteBuffer.wrap(Files.readAllBytes(file))).hex();
+    }
+}
