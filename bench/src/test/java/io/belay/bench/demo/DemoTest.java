@@ -222,7 +222,7 @@ class DemoTest
         {
             try (Stream<Path> entries = Files.list(sharedMemory))
             {
-                final String prefix = "belay-demo-" + ProcessHandle.current().pid() + "-";
+                final String prefix = "belay-run-" + ProcessHandle.current().pid() + "-";
                 assertEquals(List.of(), entries
                     .filter((path) -> String.valueOf(path.getFileName()).startsWith(prefix))
                     .toList());
