@@ -8,6 +8,7 @@ import io.belay.bench.compare.CompareCommand;
 import io.belay.bench.compare.FanoutCommand;
 import io.belay.bench.compare.FloorCommand;
 import io.belay.bench.compare.LinksCommand;
+import io.belay.bench.files.FilesCommand;
 import io.belay.bench.report.CheckCommand;
 import io.belay.bench.report.ReportCommand;
 import io.belay.node.cli.SubCommand;
@@ -34,6 +35,7 @@ import picocli.CommandLine.Spec;
         RecoveryCommand.class,
         FanoutCommand.class,
         LinksCommand.class,
+        FilesCommand.class,
         PartsCommand.class,
         ReportCommand.class,
         CheckCommand.class

@@ -62,18 +62,24 @@ public record Measurement(
      */
     public Measurement markedDisturbed(final boolean isDisturbed)
     {
-        return as(round, isDisturbed);
+        return as(system, round, isDisturbed);
     }
 
     /** The same measurement in another round. */
     public Measurement inRound(final int number)
     {
-        return as(number, disturbed);
+        return as(system, number, disturbed);
     }
 
-    private Measurement as(final int number, final boolean isDisturbed)
+    /** The same measurement under another name. */
+    public Measurement ofSystem(final String name)
     {
-        return new Measurement(system, load, number, startedAt, windowNs, count, failed, rate, valid, invalidReason,
+        return as(name, round, disturbed);
+    }
+
+    private Measurement as(final String name, final int number, final boolean isDisturbed)
+    {
+        return new Measurement(name, load, number, startedAt, windowNs, count, failed, rate, valid, invalidReason,
             isDisturbed, foreignCpu, cpu, loadCpu, p50Ns, p90Ns, p99Ns, p999Ns, maxNs, histogram, intervals, stages,
             hiccups);
     }

@@ -114,7 +114,8 @@ public final class BelaySystem
         }
     }
 
-    static String marketName(final int index)
+    /** Of its markets, from 0. */
+    public static String marketName(final int index)
     {
         return String.format(Locale.ROOT, "BENCH-%05d", index);
     }

@@ -206,6 +206,14 @@ public final class FilesSettings
     }
 
     /**
+     * @return the most that a process packs and moves; 0 for no limit.
+     */
+    public long bytesPerSecond()
+    {
+        return bytesPerSecond;
+    }
+
+    /**
      * @return how links are sealed.
      */
     public LinkConfig link()

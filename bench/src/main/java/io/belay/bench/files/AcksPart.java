@@ -1,0 +1,164 @@
+package io.belay.bench.files;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+import io.belay.bench.load.LoadPlan;
+import io.belay.bench.process.ChildProcess;
+import io.belay.bench.process.LoadedSystem;
+import io.belay.bench.process.NodeFile;
+import io.belay.bench.process.RunException;
+import io.belay.bench.result.FileGoals;
+import io.belay.bench.result.Goal;
+import io.belay.bench.result.Goals;
+import io.belay.bench.result.Measurement;
+import io.belay.bench.run.Findings;
+import io.belay.bench.system.BelaySystem;
+import io.belay.files.pull.Announcement;
+import io.belay.node.FilesSettings;
+import io.belay.node.Settings;
+import org.agrona.IoUtil;
+
+/**
+ * Appends at one pair, with and without the processes for files. These are started for each measurement, with an empty cold tier
+ * and without the announced file: so they have more to do than the time allows, and work as fast as they may all through it.
+ */
+final class AcksPart implements Part
+{
+    private static final String RATE_KEY = "belay.files.rate";
+    private static final String FILE = "noise";
+    private static final int BYTES = 256;
+    private static final double APPENDS_A_SECOND = 5000;
+    /** What is made ready for each second, where the rate is higher or has no limit. */
+    private static final long PULLED_A_SECOND_MAX = 512 << 20;
+    private static final long PACKED_A_SECOND_MAX = 128 << 20;
+    private static final int ENTRY_BYTES = 100;
+    /** For the start of the processes. */
+    private static final long SPARE_NS = TimeUnit.SECONDS.toNanos(3);
+
+    private final ColdPlaces places;
+    private final long bytesPerSecond;
+    private final List<LoadPlan> warmups;
+    private final LoadPlan plan;
+    private final long mebibytes;
+    private final long frames;
+
+    /** The rate is null for the default. */
+    AcksPart(final ColdPlaces places, final String rate, final long warmupNs, final long windowNs)
+    {
+        final Properties keys = new Properties();
+        keys.putAll(null == rate ? Map.of() : Map.of(RATE_KEY, rate));
+        this.places = places;
+        bytesPerSecond = new FilesSettings(Settings.of(keys)).bytesPerSecond();
+        warmups = List.of(LoadPlan.closed(64, BYTES, warmupNs, 0), LoadPlan.openWarmup(BYTES, warmupNs / 3));
+        plan = LoadPlan.open(APPENDS_A_SECOND, BYTES, warmupNs / 2, windowNs);
+        mebibytes = 1 + (enough(PULLED_A_SECOND_MAX) >> 20);
+        // A whole segment more than can be packed, since the cold tier shows only those.
+        frames = enough(PACKED_A_SECOND_MAX) / ENTRY_BYTES + (1 << 16);
+    }
+
+    private long enough(final long most)
+    {
+        return (long)((0 == bytesPerSecond ? most : Math.min(most, bytesPerSecond)) * ((plan.lengthNs() + SPARE_NS) / 1e9));
+    }
+
+    @Override
+    public String name()
+    {
+        return "acks";
+    }
+
+    @Override
+    public void measure(final Machines machines, final Notes notes, final int rounds)
+        throws RunException, IOException, InterruptedException
+    {
+        final BelaySystem system = machines.start(((3 * mebibytes) << 20) + 8 * frames * ENTRY_BYTES);
+        final List<LoadPlan> plans = Stream.concat(warmups.stream(), Stream.of(plan)).toList();
+        notes.found().describe(Goals.BELAY, machines.settings.describe(), LoadPlan.warmUp(plans));
+        notes.found().describe(FileGoals.BUSY, machines.settings.with(List.of(
+            RATE_KEY + "=" + bytesPerSecond, "cold tier=" + places.kind())).describe(), LoadPlan.warmUp(plans));
+        Contents.orders(machines.site, frames);
+        try (ChildProcess origin = machines.runFiles(NodeFile.OWNER, Machines.UNLIMITED))
+        {
+            machines.add(Contents.noise(machines.scratch(FILE), mebibytes));
+            final Path shown = machines.folder(NodeFile.OWNER).resolve(FILE);
+            machines.await("the file is not shown", 20, () -> Files.exists(shown), origin);
+        }
+
+        final LoadedSystem load = system.load(Goals.BELAY, 1, plans, null);
+        notes.found().measure(load, warmups);
+        for (int round = 1; round <= rounds; round++)
+        {
+            for (final boolean isBusy : List.of(0 == round % 2, 1 == round % 2))
+            {
+                machines.awaitQuietDisk();
+                if (isBusy)
+                {
+                    measureBusy(machines, notes, load, round);
+                }
+                else
+                {
+                    notes.found().add(load.run(plan).inRound(round));
+                }
+            }
+        }
+
+        load.end();
+    }
+
+    private void measureBusy(final Machines machines, final Notes notes, final LoadedSystem load, final int round)
+        throws RunException, IOException, InterruptedException
+    {
+        final Path pulled = machines.folder(NodeFile.STANDBY).resolve(FILE);
+        final File parts = pulled.resolveSibling(Announcement.OWN_FOLDER).resolve("parts").toFile();
+        final String rate = "-D" + RATE_KEY + "=" + bytesPerSecond;
+        try (ColdPlaces.Place cold = places.next(machines);
+            ChildProcess puller = machines.runFiles(NodeFile.STANDBY, rate, cold.define());
+            ChildProcess origin = machines.runFiles(NodeFile.OWNER, rate, cold.define()))
+        {
+            machines.await("no pull begins", 20, () -> lengthOf(parts) > 0 || Files.exists(pulled), origin, puller);
+            final long startNs = System.nanoTime();
+            final long lengthBefore = lengthOf(parts);
+            final long positionBefore = cold.lastPosition();
+            final Measurement busy = load.run(plan);
+            final long length = lengthOf(parts);
+            final long position = cold.lastPosition();
+            final double seconds = Notes.secondsSince(startNs);
+            machines.site.processes().requireAlive(origin, puller);
+            if (length <= lengthBefore || position <= positionBefore || position >= frames)
+            {
+                notes.failures().add("acks, round " + round + ": the pull or the upload stood still, or ended before the load");
+            }
+            else
+            {
+                notes.found().add(busy.inRound(round).ofSystem(FileGoals.BUSY));
+                notes.figure("acks.pulled", round, (length - lengthBefore) / seconds / (1 << 20), "MiB/s", "pulled meanwhile");
+                notes.figure("acks.stored", round, (position - positionBefore) / seconds, "/s",
+                    "entries packed and uploaded to " + places.kind() + " meanwhile");
+            }
+        }
+
+        Files.deleteIfExists(pulled);
+        IoUtil.delete(parts, true);
+    }
+
+    private static long lengthOf(final File folder)
+    {
+        final File[] files = folder.listFiles();
+
+        return null == files ? 0 : Stream.of(files).mapToLong(File::length).sum();
+    }
+
+    @Override
+    public Goal goal(final Findings found)
+    {
+        return FileGoals.acks(found.measurements());
+    }
+}

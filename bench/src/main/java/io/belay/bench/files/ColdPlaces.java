@@ -1,0 +1,113 @@
+package io.belay.bench.files;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.UUID;
+
+import io.belay.bench.load.LoadException;
+import io.belay.bench.process.RunException;
+import io.belay.files.ColdTier;
+import io.belay.files.segment.ObjectName;
+import io.belay.files.store.SegmentStore;
+import io.belay.files.store.StoredObject;
+import io.belay.node.FilesSettings;
+import io.belay.node.cli.ExitCodes;
+import io.belay.wire.MarketId;
+import org.agrona.IoUtil;
+
+/** Gives out cold tiers that nobody else has: so all that is in one may be deleted. */
+final class ColdPlaces
+{
+    private final String base;
+
+    /** Below a bucket or folder; null for the site's own. */
+    ColdPlaces(final String base)
+    {
+        this.base = base;
+        if (null != base)
+        {
+            open(base).close(); // Missing keys are to be heard of before anything is measured.
+        }
+    }
+
+    private static SegmentStore open(final String place)
+    {
+        try
+        {
+            return ColdTier.of(place, "", "", null, System.getenv()).open();
+        }
+        catch (final IllegalArgumentException ex)
+        {
+            throw new LoadException("--cold: " + ex.getMessage(), ex);
+        }
+    }
+
+    private boolean isS3()
+    {
+        return null != base && base.startsWith("s3:");
+    }
+
+    String kind()
+    {
+        return isS3() ? "S3" : "a folder";
+    }
+
+    /** An empty one, which the caller closes. */
+    Place next(final Machines machines) throws RunException
+    {
+        final String below = null == base ? machines.scratch("cold").toString() : base;
+        final String name = below + (below.endsWith("/") ? "" : "/") + "belay-bench-" + UUID.randomUUID();
+        final Place place = new Place(name, open(name), isS3());
+        try
+        {
+            if (!isS3())
+            {
+                Files.createDirectories(Path.of(name));
+            }
+
+            place.store.init();
+        }
+        catch (final IOException ex)
+        {
+            place.store.close();
+            throw new RunException(ExitCodes.PRECONDITION, "the cold tier cannot be used: " + ex.getMessage(), ex);
+        }
+
+        return place;
+    }
+
+    /** A cold tier that is deleted as it is closed. */
+    record Place(String name, SegmentStore store, boolean isS3) implements AutoCloseable
+    {
+        /** The option of a process that is to write it. */
+        String define()
+        {
+            return "-D" + FilesSettings.COLD + "=" + name;
+        }
+
+        /** Up to which it has the orders. */
+        long lastPosition() throws IOException
+        {
+            return ObjectName.list(store, MarketId.of(Machines.ORDERS), 0).stream()
+                .filter(ObjectName::hasEntries).mapToLong(ObjectName::last).max().orElse(0);
+        }
+
+        @Override
+        public void close() throws IOException
+        {
+            try (store)
+            {
+                for (final StoredObject object : store.list("", ""))
+                {
+                    store.delete(object.name());
+                }
+            }
+
+            if (!isS3)
+            {
+                IoUtil.delete(Path.of(name).toFile(), true);
+            }
+        }
+    }
+}

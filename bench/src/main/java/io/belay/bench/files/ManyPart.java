@@ -1,0 +1,113 @@
+package io.belay.bench.files;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Locale;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+import io.belay.bench.process.ChildProcess;
+import io.belay.bench.process.JavaCommand;
+import io.belay.bench.process.NodeFile;
+import io.belay.bench.process.RunException;
+import io.belay.bench.process.RunProcesses;
+import io.belay.bench.process.Until;
+import io.belay.bench.result.FileGoals;
+import io.belay.bench.result.Goal;
+import io.belay.bench.run.Findings;
+import io.belay.files.FilesFolder;
+
+/** Many small files, with processes that end when their heap is full. There is no ratio in it, so it is done once. */
+record ManyPart(int count, int heapMebibytes) implements Part
+{
+    private static final String FOLDER = "many";
+    private static final int FILES_A_FOLDER = 1000;
+    private static final int ROOM_BYTES_A_FILE = 16 << 10;
+    private static final Pattern TOTAL = Pattern.compile("Total +\\d+ +(\\d+)");
+
+    @Override
+    public String name()
+    {
+        return "many";
+    }
+
+    @Override
+    public void measure(final Machines machines, final Notes notes, final int rounds)
+        throws RunException, IOException, InterruptedException
+    {
+        machines.start((long)count * ROOM_BYTES_A_FILE);
+        notes.found().describe(name(), machines.settings.describe());
+        final Path source = machines.scratch(FOLDER);
+        for (int i = 0; i < count; i++)
+        {
+            Files.createDirectories(placeOf(source, i).getParent());
+            Files.writeString(placeOf(source, i), textOf(i));
+        }
+
+        machines.tool("sync", "--file-system", source.toString());
+        try (RunProcesses limited = machines.limitHeap(heapMebibytes))
+        {
+            final ChildProcess origin = machines.runFiles(NodeFile.OWNER);
+            final ChildProcess puller = machines.runFiles(NodeFile.STANDBY);
+            final long startNs = System.nanoTime();
+            notes.figure("many.add", 1, machines.add(source), "s", "belay files add");
+            final Path last = placeOf(machines.folder(NodeFile.STANDBY).resolve(FOLDER), count - 1);
+            final FilesFolder folder = new FilesFolder(machines.folder(NodeFile.STANDBY));
+            // The standby may hear of the last commit a moment later than who has announced it.
+            Until.holds(20, TimeUnit.SECONDS.toNanos(1), () -> Files.exists(last));
+            final long asked = folder.askForWalk();
+            machines.await("the puller has not settled", 100,
+                () -> folder.state().getOrDefault(FilesFolder.ANSWERED, 0L) >= asked, origin, puller);
+            notes.figure("many.time", 1, Notes.secondsSince(startNs), "s", "from its start until the other puller has settled");
+            notes.figure(FileGoals.MISSING, 1, missing(machines.folder(NodeFile.STANDBY).resolve(FOLDER)), "",
+                "files that are missing there, or have other bytes");
+            limited.requireAlive(origin, puller);
+            noteHeap(machines, notes, origin);
+            noteHeap(machines, notes, puller);
+        }
+    }
+
+    private static Path placeOf(final Path folder, final int index)
+    {
+        return folder.resolve(String.format(Locale.ROOT, "%04d/rates-%07d.csv", index / FILES_A_FOLDER, index));
+    }
+
+    private static String textOf(final int index)
+    {
+        return (index + ",EUR,1.08\n").repeat(64);
+    }
+
+    /** By the files themselves, not by what the puller says of them. */
+    private int missing(final Path folder) throws IOException
+    {
+        int missing = 0;
+        for (int i = 0; i < count; i++)
+        {
+            missing += Files.exists(placeOf(folder, i)) && textOf(i).equals(Files.readString(placeOf(folder, i))) ? 0 : 1;
+        }
+
+        return missing;
+    }
+
+    /** A histogram of classes collects first. Only a JDK has the tool. */
+    private static void noteHeap(final Machines machines, final Notes notes, final ChildProcess process)
+        throws RunException, InterruptedException
+    {
+        final Path jcmd = Path.of(JavaCommand.JAVA).resolveSibling("jcmd");
+        final Matcher total = TOTAL.matcher(Files.isExecutable(jcmd) ?
+            machines.tool(jcmd.toString(), Long.toString(process.pid()), "GC.class_histogram").lastWords() : "");
+        if (total.find())
+        {
+            notes.figure("many.heap." + process.name(), 1, Double.parseDouble(total.group(1)) / (1 << 20), "MiB",
+                "heap of " + process.name() + " after a collection");
+        }
+    }
+
+    @Override
+    public Goal goal(final Findings found)
+    {
+        return FileGoals.many(found.figures(), count, heapMebibytes);
+    }
+}

@@ -1,0 +1,94 @@
+package io.belay.bench.files;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+import io.belay.bench.process.ChildProcess;
+import io.belay.bench.process.NodeFile;
+import io.belay.bench.process.RunException;
+import io.belay.bench.result.FileGoals;
+import io.belay.bench.result.Goal;
+import io.belay.bench.run.Findings;
+import io.belay.files.FilesFolder;
+import io.belay.node.cli.ExitCodes;
+
+/** One long file from a peer. Both processes stay up, as they do beside nodes; both sides read from the page cache. */
+record PullPart(int mebibytes) implements Part
+{
+    private static final String FILE = "noise";
+
+    @Override
+    public String name()
+    {
+        return "pull";
+    }
+
+    @Override
+    public void measure(final Machines machines, final Notes notes, final int rounds)
+        throws RunException, IOException, InterruptedException
+    {
+        machines.start((4L * mebibytes) << 20);
+        notes.found().describe(name(), machines.settings.describe(), "one pull");
+        final ChildProcess[] peers = {
+            machines.runFiles(NodeFile.OWNER, Machines.UNLIMITED), machines.runFiles(NodeFile.STANDBY, Machines.UNLIMITED)};
+        final Path source = Contents.noise(machines.scratch(FILE), mebibytes);
+        final Path pulled = machines.folder(NodeFile.STANDBY).resolve(FILE);
+        machines.add(source);
+        machines.await("the file has not come", 20,
+            () -> Files.exists(pulled) && Files.exists(machines.folder(NodeFile.OWNER).resolve(FILE)), peers);
+        for (int round = 1; round <= rounds; round++)
+        {
+            for (final boolean isPull : List.of(1 == round % 2, 0 == round % 2))
+            {
+                if (isPull)
+                {
+                    notes.figure(FileGoals.PULL, round, pull(machines, pulled, peers), "s", "pull, until the file is shown");
+                }
+                else
+                {
+                    copy(machines, notes, round, source);
+                }
+            }
+        }
+
+        if (-1 != Files.mismatch(source, pulled))
+        {
+            throw new RunException(ExitCodes.CORRUPTION, "what was pulled is not what was announced");
+        }
+    }
+
+    private static double pull(final Machines machines, final Path pulled, final ChildProcess... peers)
+        throws RunException, IOException, InterruptedException
+    {
+        Files.delete(pulled);
+        machines.awaitQuietDisk();
+        final long startNs = System.nanoTime();
+        new FilesFolder(pulled.getParent()).askForWalk();
+        machines.await("the file has not come again", 5, () -> Files.exists(pulled), peers);
+
+        return Notes.secondsSince(startNs);
+    }
+
+    private static void copy(final Machines machines, final Notes notes, final int round, final Path source)
+        throws RunException, IOException, InterruptedException
+    {
+        final Path copy = machines.scratch("copy");
+        machines.awaitQuietDisk();
+        final long startNs = System.nanoTime();
+        machines.tool("cp", "--reflink=never", source.toString(), copy.toString()); // Else some file systems copy nothing.
+        machines.tool("sync", copy.toString());
+        final double copied = Notes.secondsSince(startNs);
+        machines.tool("sha256sum", copy.toString());
+        notes.figure(FileGoals.PULL_FLOOR, round, Notes.secondsSince(startNs), "s", "cp, sync and sha256sum");
+        notes.figure("pull.copy", round, copied, "s", "of that, cp and sync");
+        Files.delete(copy);
+    }
+
+    @Override
+    public Goal goal(final Findings found)
+    {
+        return FileGoals.pull(found.figures(), mebibytes);
+    }
+}

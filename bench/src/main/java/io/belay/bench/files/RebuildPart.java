@@ -1,0 +1,119 @@
+package io.belay.bench.files;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+import io.belay.bench.process.ChildProcess;
+import io.belay.bench.process.NodeFile;
+import io.belay.bench.process.RunException;
+import io.belay.bench.result.FileGoals;
+import io.belay.bench.result.Goal;
+import io.belay.bench.run.Findings;
+import io.belay.files.store.SegmentStore;
+import io.belay.files.store.StoredObject;
+import io.belay.node.NodeStatus;
+import io.belay.node.cli.ExitCodes;
+import io.belay.wire.MarketId;
+import org.agrona.IoUtil;
+
+/** A market is written into a cold tier by real nodes, which then end, and is brought back from there. */
+record RebuildPart(ColdPlaces places, int frames) implements Part
+{
+    private static final int ROOM_BYTES_A_FRAME = 600;
+
+    @Override
+    public String name()
+    {
+        return "rebuild";
+    }
+
+    @Override
+    public void measure(final Machines machines, final Notes notes, final int rounds)
+        throws RunException, IOException, InterruptedException
+    {
+        try (ColdPlaces.Place cold = places.next(machines))
+        {
+            notes.found().describe(name(), machines.settings.with(List.of("cold tier=" + places.kind())).describe());
+            fill(machines, notes, cold);
+            final Path directory = machines.scratch("rebuilt");
+            for (int round = 1; round <= rounds; round++)
+            {
+                final double before = 0 == round % 2 ? copy(machines, cold.store()) : 0;
+                machines.awaitQuietDisk();
+                notes.figure(FileGoals.REBUILD, round, machines.run("rebuild",
+                    List.of("rebuild", directory.toString(), "--from", cold.name(), "--market", Machines.ORDERS)),
+                    "s", "belay rebuild from " + places.kind());
+                requireAllFrames(machines);
+                final double verified = machines.run("verify", List.of("verify", directory.resolve("journal").toString()));
+                IoUtil.delete(directory.toFile(), false);
+                final double copied = 0 == round % 2 ? before : copy(machines, cold.store());
+                notes.figure(FileGoals.REBUILD_FLOOR, round, copied + verified, "s", "a copy of the objects, and belay verify");
+                notes.figure("rebuild.copy", round, copied, "s", "of that, the copy");
+            }
+        }
+    }
+
+    private void fill(final Machines machines, final Notes notes, final ColdPlaces.Place cold)
+        throws RunException, IOException, InterruptedException
+    {
+        machines.start((long)frames * ROOM_BYTES_A_FRAME);
+        Contents.orders(machines.site, frames);
+        final long startNs = System.nanoTime();
+        try (ChildProcess writer =
+            machines.runFiles(NodeFile.OWNER, Machines.UNLIMITED, cold.define(), "-Dbelay.files.cold.interval=2s"))
+        {
+            final long last = machines.site.markets(NodeFile.OWNER).stream()
+                .filter((market) -> Machines.ORDERS.equals(market.name())).mapToLong(NodeStatus.Market::position).sum();
+            machines.await("the cold tier is not filled", 500, () -> cold.lastPosition() >= Math.max(last, frames + 1L), writer);
+        }
+
+        notes.figure("rebuild.fill", 1, Notes.secondsSince(startNs), "s", "packing and uploading all frames");
+        notes.figure("rebuild.stored", 1, cold.store().list("", "").stream().mapToDouble(StoredObject::length).sum() / (1 << 20),
+            "MiB", "in the cold tier");
+        for (final String node : List.of(NodeFile.OWNER, NodeFile.STANDBY))
+        {
+            machines.site.node(node).kill();
+            machines.site.directories().deleteNode(node);
+        }
+    }
+
+    private void requireAllFrames(final Machines machines) throws RunException, IOException
+    {
+        final Path log = machines.site.directories().log("rebuild");
+        if (!Files.readString(log).contains(" lastTxid=" + frames + " "))
+        {
+            throw new RunException(ExitCodes.CORRUPTION, "the rebuild does not end with txid " + frames + "; see " + log);
+        }
+    }
+
+    /** One object after the other, onto the disk. By Belay's client, for no other one is sure to be there. */
+    private static double copy(final Machines machines, final SegmentStore store)
+        throws RunException, IOException, InterruptedException
+    {
+        final Path folder = Files.createDirectory(machines.scratch("copy"));
+        machines.awaitQuietDisk();
+        final long startNs = System.nanoTime();
+        for (final StoredObject object : store.list(MarketId.toHex(MarketId.of(Machines.ORDERS)) + "/", ""))
+        {
+            try (InputStream in = store.open(object.name(), 0, SegmentStore.TO_THE_END))
+            {
+                Files.copy(in, folder.resolve(Path.of(object.name()).getFileName()));
+            }
+        }
+
+        machines.tool("sync", "--file-system", folder.toString());
+        final double seconds = Notes.secondsSince(startNs);
+        IoUtil.delete(folder.toFile(), false);
+
+        return seconds;
+    }
+
+    @Override
+    public Goal goal(final Findings found)
+    {
+        return FileGoals.rebuild(found.figures(), frames, places.kind());
+    }
+}

@@ -1,0 +1,73 @@
+package io.belay.bench.files;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+import io.belay.bench.load.WholeBenchmark;
+import io.belay.bench.result.BenchJson;
+import io.belay.bench.result.Goal;
+import io.belay.node.cli.Belay;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Real pairs of nodes and what runs beside them, as real processes. */
+@Timeout(value = 600, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class FilesCommandTest
+{
+    private final StringWriter said = new StringWriter();
+
+    @TempDir
+    private Path directory;
+
+    private int bench(final String options, final String... more)
+    {
+        return Belay.commandLine().setOut(new PrintWriter(said)).setErr(new PrintWriter(said)).execute(Stream.of(
+            Stream.of("bench", "files", "--dir", directory.resolve("run").toString()), Stream.of(options.split(" ", -1)),
+            Stream.of(more)).flatMap((each) -> each).toArray(String[]::new));
+    }
+
+    /** Which ratios are met says nothing at these sizes, and beside other tests. */
+    @Test
+    @WholeBenchmark
+    void shouldMeasureEveryGoalAndLeaveNothingInTheColdTier() throws Exception
+    {
+        final Path json = directory.resolve("files.json");
+        final Path cold = Files.createDirectory(directory.resolve("cold"));
+        final Path other = Files.writeString(cold.resolve("other"), "not of the benchmark");
+
+        final int code = bench("--rounds 1 --mib 2 --rate 256k --warmup 300ms --duration 600ms --files 20 --frames 1000",
+            "--cold", cold.toString(), "--json", json.toString());
+
+        assertTrue(code <= 1, said::toString);
+        final List<Goal> goals = BenchJson.readBench(json).goals();
+        assertEquals(4, goals.size(), said::toString);
+        // In so short a window nothing may be uploaded, and then that round gives no ratio of acks. But the part must not fail.
+        assertFalse(said.toString().contains("not measured, acks:"), said::toString);
+        assertTrue(goals.get(0).value() > 0 && goals.get(2).isMet() && goals.get(3).value() > 0, said::toString);
+        try (Stream<Path> left = Files.list(cold))
+        {
+            assertEquals(List.of(other), left.toList());
+        }
+    }
+
+    @Test
+    void shouldRefuseWrongOptionsBeforeAnythingIsStarted()
+    {
+        for (final String options : List.of("--only push", "--rounds 0", "--heap-mib 1", "--rate fast", "--cold ftp://there"))
+        {
+            assertEquals(2, bench(options), said::toString);
+        }
+
+        assertTrue(Files.notExists(directory.resolve("run")));
+    }
+}
