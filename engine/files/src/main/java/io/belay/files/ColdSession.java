@@ -33,6 +33,8 @@ final class ColdSession implements Duty.Session
 {
     private static final int BATCH = 4_096;
     private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(100);
+    /** A backlog is read so many times as fast as it is packed: that costs less, but not nothing. */
+    private static final int READ_RATES = 4;
     private static final int OWNER_LOOKS_A_REST = 10;
 
     private final FilesConfig config;
@@ -40,12 +42,14 @@ final class ColdSession implements Duty.Session
     private final String driverDirectory;
     private final SegmentStore store;
     private final Pace pace;
+    private final Pace reading;
     private final Map<String, ColdMarket> markets = new TreeMap<>();
     /** Whose next entry the node has deleted, until the store has one behind that gap. */
     private final Set<String> retired = new HashSet<>();
     private Set<String> owned = Set.of();
     private long ownedNs;
     private long spoolCount;
+    private long readBytes;
     private boolean isStale;
 
     ColdSession(
@@ -56,6 +60,7 @@ final class ColdSession implements Duty.Session
         this.driverDirectory = driverDirectory;
         this.store = store;
         this.pace = pace;
+        reading = new Pace(Math.min(config.bytesPerSecond(), Long.MAX_VALUE / READ_RATES) * READ_RATES);
     }
 
     @Override
@@ -125,7 +130,9 @@ final class ColdSession implements Duty.Session
         lookAtOwner();
         while (!duty.isToEnd() && !isStale && 0 == reader.reconnectCount())
         {
+            readBytes = 0;
             reader.await(this::onEntry, BATCH, POLL_NS);
+            reading.take(readBytes);
             if (System.nanoTime() - ownedNs >= config.cold().restNs() / OWNER_LOOKS_A_REST)
             {
                 lookAtOwner();
@@ -146,6 +153,7 @@ final class ColdSession implements Duty.Session
     {
         try
         {
+            readBytes += frame.entry().capacity();
             isStale |= !markets.get(frame.market()).onEntry(frame.entry(), System.nanoTime());
         }
         catch (final IOException ex)

@@ -26,6 +26,8 @@ import java.util.concurrent.TimeUnit;
 public final class FolderStore implements SegmentStore
 {
     private static final String TEMPORARY_PREFIX = ".writing-";
+    /** The node's syncs may wait behind it, where the folder is on its disk. */
+    private static final int FORCED_LENGTH = 1 << 20;
     private static final long ABANDONED_MS = TimeUnit.DAYS.toMillis(1);
 
     private final Path folder;
@@ -130,8 +132,14 @@ public final class FolderStore implements SegmentStore
             try (FileChannel channel = FileChannel.open(temporary, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
                 InputStream bytes = content.open(0))
             {
-                bytes.transferTo(Channels.newOutputStream(channel));
-                channel.force(true);
+                final byte[] piece = new byte[(int)Math.min(FORCED_LENGTH, content.length() + 1)];
+                int count = piece.length;
+                while (count == piece.length)
+                {
+                    count = bytes.readNBytes(piece, 0, piece.length);
+                    Channels.newOutputStream(channel).write(piece, 0, count);
+                    channel.force(count < piece.length);
+                }
             }
 
             final boolean isWritten = publish(temporary, file);
