@@ -5,6 +5,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -48,6 +49,8 @@ final class ColdSession implements Duty.Session
     private final Set<String> retired = new HashSet<>();
     private Set<String> owned = Set.of();
     private long ownedNs;
+    private long checkedNs = System.nanoTime();
+    private long checkCount;
     private long spoolCount;
     private long readBytes;
     private boolean isStale;
@@ -139,6 +142,12 @@ final class ColdSession implements Duty.Session
             }
 
             write(duty, false);
+            if (System.nanoTime() - checkedNs >= config.cold().restNs() && hasForgotten())
+            {
+                duty.say(store + " has lost what was written there. It gets again what the node still has");
+
+                return;
+            }
         }
 
         if (duty.isToEnd())
@@ -159,6 +168,21 @@ final class ColdSession implements Duty.Session
         catch (final IOException ex)
         {
             throw new UncheckedIOException(ex.getMessage(), ex);
+        }
+    }
+
+    /** One market each time. */
+    private boolean hasForgotten()
+    {
+        checkedNs = System.nanoTime();
+        final List<ColdMarket> stored = markets.values().stream().filter((market) -> market.storedPosition() > 0).toList();
+        try
+        {
+            return !stored.isEmpty() && stored.get((int)(checkCount++ % stored.size())).isForgotten();
+        }
+        catch (final IOException ex)
+        {
+            return false; // The next write says it, and loses nothing.
         }
     }
 

@@ -2,6 +2,7 @@ package io.belay.files;
 
 import java.io.IOException;
 import java.nio.file.FileSystemException;
+import java.nio.file.NoSuchFileException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
@@ -72,8 +73,8 @@ final class Duty
     /** Says what has failed, and waits: each time longer. */
     void pause(final Exception failure)
     {
-        final String text = failure instanceof FileSystemException || null == failure.getMessage() ?
-            failure.toString() : failure.getMessage();
+        final String text = failure instanceof NoSuchFileException ? "there is no " + failure.getMessage() :
+            failure instanceof FileSystemException || null == failure.getMessage() ? failure.toString() : failure.getMessage();
         if (!isToEnd && (!text.equals(trouble) || System.nanoTime() - saidNs >= REMINDER_NS))
         {
             say("waits: " + text);

@@ -97,7 +97,6 @@ final class PullSession implements Duty.Session
             Puller made = new Puller(known.manifest, shelf, config.name(), peers, new SecureRandom()::nextLong, duty::say))
         {
             puller = made;
-            duty.onWell();
             follow(reader, streams, peers, duty);
         }
     }
@@ -147,6 +146,7 @@ final class PullSession implements Duty.Session
             {
                 showNs = nowNs + SHOW_NS;
                 lookAround(nowNs);
+                duty.onWell();
             }
 
             streams.idle(read + puller.doWork(System.nanoTime()), POLL_NS);

@@ -117,7 +117,7 @@ class AnnouncedFilesTest
         assertHasAll(ALPHA);
         expect(0, "good=3", site.files(ALPHA, "verify"));
 
-        expect(0, "removed name=\"rates/2026/ticks\"", site.files(BETA, "rm", "rates/2026/ticks"));
+        expect(0, "removed name=\"rates/2026/ticks\"", site.files(BETA, "rm", "rates/2026"));
         for (final String machine : List.of(ALPHA, BETA))
         {
             Await.until("it is gone", () -> site.files(machine, "pull").out().contains("files=2 missing=0"), site::said);

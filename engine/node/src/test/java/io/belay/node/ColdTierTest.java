@@ -141,6 +141,27 @@ class ColdTierTest
     }
 
     @Test
+    void shouldFillAStoreThatWasEmptiedAndCutOneMarketOfSeveral() throws IOException
+    {
+        site.cluster.with("belay.markets", BTC + ",QUIET");
+        site.startNodes();
+        final Child process = site.runFiles(ALPHA);
+        awaitStored(cold, site.append(ALPHA, 100, 100));
+        awaitPlan(cold, "plan QUIET");
+        Files.move(cold, directory.resolve("dead disk"));
+        Files.createDirectory(cold);
+
+        process.awaitLine("belay: cold tier: " + cold + " has lost what was written there");
+        awaitStored(cold, 100);
+        awaitPlan(cold, "plan QUIET");
+        expect(2, "say --to BTC-USD=txid:50", belay("rebuild", copy, "--from", cold, "--to", "txid:50"));
+        expect(0, "WARNING QUIET of this cold tier would be left out",
+            belay("rebuild", copy, "--from", cold, "--market", BTC, "--accept-loss", "--dry-run"));
+        expect(0, "rebuilt QUIET", belay("rebuild", copy, "--from", cold, "--to", BTC + "=txid:50", "--accept-loss"));
+        assertEquals(50, frames(copy).size());
+    }
+
+    @Test
     void shouldMakeTheSameSegmentAtBothNodesOverHandOverKillAndPromotion() throws IOException
     {
         final Path other = Files.createDirectory(directory.resolve("other"));

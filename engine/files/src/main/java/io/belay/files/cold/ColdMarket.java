@@ -3,6 +3,7 @@ package io.belay.files.cold;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -209,6 +210,29 @@ public final class ColdMarket implements AutoCloseable
         isOriginStored = !origins.isEmpty();
     }
 
+    /** Asks the store whether it still has what was written first: a disk may have been replaced, or a bucket emptied. */
+    public boolean isForgotten() throws IOException
+    {
+        try
+        {
+            if (isOriginStored)
+            {
+                store.open(originName(), 0, 1).close();
+            }
+
+            return false;
+        }
+        catch (final NoSuchFileException ex)
+        {
+            return true;
+        }
+    }
+
+    private String originName()
+    {
+        return new ObjectName(ObjectName.Kind.ORIGIN, marketId, 0, 0, origin).toString();
+    }
+
     /** Behind which the node is to be read. */
     public ReadPosition position()
     {
@@ -392,8 +416,7 @@ public final class ColdMarket implements AutoCloseable
         if (!isOriginStored)
         {
             checkOrigin(ObjectName.list(store, marketId, 0));
-            final ObjectName name = new ObjectName(ObjectName.Kind.ORIGIN, marketId, 0, 0, origin);
-            store.write(name.toString(), Content.of(market.getBytes(UTF_8)));
+            store.write(originName(), Content.of(market.getBytes(UTF_8)));
             isOriginStored = true;
         }
 

@@ -12,6 +12,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 
 import io.belay.files.store.FileRange;
+import io.belay.files.store.Folders;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.IoUtil;
@@ -54,6 +55,7 @@ public final class FileSpool implements Spool
     {
         try (RandomAccessFile out = new RandomAccessFile(file.toFile(), "rw"))
         {
+            Folders.requireRoom(file.getParent(), length);
             out.seek(fileLength);
             out.write(held.byteArray(), 0, length);
         }

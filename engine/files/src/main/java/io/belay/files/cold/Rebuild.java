@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -59,7 +60,7 @@ public final class Rebuild
     private static final long HOUSEKEEPING_IDLE_NS = TimeUnit.MILLISECONDS.toNanos(1);
 
     private final SegmentStore store;
-    private final RebuildGoal goal;
+    private final Function<String, RebuildGoal> goals;
     private final SortedMap<String, MarketPlan> plans = new TreeMap<>();
 
     /** What is done to a market behind its last entry. */
@@ -86,12 +87,13 @@ public final class Rebuild
      *
      * @param store   that is read.
      * @param markets names of those that are wanted; empty for all.
-     * @param goal    of each.
+     * @param goals   of each, by its name.
      */
-    public Rebuild(final SegmentStore store, final List<String> markets, final RebuildGoal goal) throws IOException
+    public Rebuild(final SegmentStore store, final List<String> markets, final Function<String, RebuildGoal> goals)
+        throws IOException
     {
         this.store = store;
-        this.goal = goal;
+        this.goals = goals;
         for (final String market : markets.isEmpty() ? allMarkets() : markets)
         {
             final MarketPlan plan = plan(market);
@@ -106,6 +108,7 @@ public final class Rebuild
     private MarketPlan plan(final String market) throws IOException
     {
         final long marketId = MarketId.of(market);
+        final RebuildGoal goal = goals.apply(market);
         try
         {
             return new MarketPlan(store, marketId, ObjectName.list(store, marketId, 0), goal);
@@ -116,7 +119,8 @@ public final class Rebuild
         }
     }
 
-    private List<String> allMarkets() throws IOException
+    /** Of which the store has entries. */
+    public List<String> allMarkets() throws IOException
     {
         final Map<Long, List<ObjectName>> byMarket = ObjectName.of(store.list("", "")).stream()
             .collect(Collectors.groupingBy(ObjectName::marketId));
@@ -135,6 +139,12 @@ public final class Rebuild
     /** An origin sorts first. */
     private String nameIn(final ObjectName origin) throws IOException
     {
+        if (ObjectName.Kind.ORIGIN != origin.kind())
+        {
+            throw new IOException(store + " has lost the name of market " + MarketId.toHex(origin.marketId()) +
+                ": name the markets with --market");
+        }
+
         try (InputStream in = store.open(origin.toString(), 0, MarketId.NAME_LENGTH_MAX))
         {
             final String name = new String(in.readAllBytes(), UTF_8);
@@ -148,7 +158,7 @@ public final class Rebuild
             // No name at all.
         }
 
-        throw new DamagedObjectException(store, origin, "is the first of its market, and does not have its name: say --market");
+        throw new DamagedObjectException(store, origin, "does not have the name of its market");
     }
 
     /** By the name of the market. */
@@ -299,6 +309,7 @@ public final class Rebuild
         final String market, final MarketHistory history, final long last, final Journal journal, final Runnable onEntry)
         throws IOException
     {
+        final RebuildGoal goal = goals.apply(market);
         final ReadPosition from = new ReadPosition(history.lastEpoch(), history.lastPosition(), history.lastTxid());
         try (Archive.Entries entries = new ColdArchive(store).open(market, from))
         {

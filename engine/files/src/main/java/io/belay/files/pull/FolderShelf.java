@@ -200,6 +200,7 @@ public final class FolderShelf implements Shelf
         try (FileChannel in = FileChannel.open(source);
             FileChannel out = FileChannel.open(copy, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE))
         {
+            Folders.requireRoom(parts, in.size());
             final Sha256 sha256 = digest(in, out);
             out.force(true);
             Files.move(copy, partOf(name, sha256), StandardCopyOption.ATOMIC_MOVE);
@@ -302,6 +303,8 @@ public final class FolderShelf implements Shelf
         private ByteBuffer bytes = ByteBuffer.allocate(0);
         private long length;
         private long hashedLength;
+        /** From here on it looks for room again: other files grow too. */
+        private long roomLength;
 
         FileCopy(final Announcement file, final Path path, final boolean isPart)
         {
@@ -371,6 +374,12 @@ public final class FolderShelf implements Shelf
             digest.update(bytes);
             try
             {
+                if (length >= roomLength)
+                {
+                    Folders.requireRoom(parts, file.length() - length);
+                    roomLength = length + FORCED_LENGTH;
+                }
+
                 while (bytes.hasRemaining())
                 {
                     channel.write(bytes, length + bytes.position());

@@ -147,6 +147,10 @@ public final class FolderStore implements SegmentStore
 
             return isWritten;
         }
+        catch (final IOException ex)
+        {
+            throw ex instanceof FileSystemException ? ex : new IOException(folder + " cannot be written: " + ex.getMessage(), ex);
+        }
         finally
         {
             Files.deleteIfExists(temporary);

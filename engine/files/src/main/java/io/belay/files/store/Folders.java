@@ -65,4 +65,18 @@ public final class Folders
             Files.deleteIfExists(file);
         }
     }
+
+    /**
+     * The disk may be a node's, which refuses appends when that is full: so a gigabyte stays free, or a twentieth of a small one.
+     *
+     * @throws IOException when so many bytes more would leave less.
+     */
+    public static void requireRoom(final Path folder, final long bytes) throws IOException
+    {
+        final long kept = Math.min(1L << 30, folder.toFile().getTotalSpace() / 20);
+        if (bytes > 0 && folder.toFile().getUsableSpace() - bytes < kept)
+        {
+            throw new IOException("the disk of " + folder + " is too full, for " + (kept >> 20) + " MiB stay free there");
+        }
+    }
 }

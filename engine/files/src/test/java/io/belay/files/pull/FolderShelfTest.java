@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -18,9 +19,11 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
+import io.belay.files.peer.Fetch;
 import io.belay.files.peer.Noise;
 import io.belay.files.peer.Served;
 import io.belay.files.store.Pace;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -152,6 +155,20 @@ class FolderShelfTest
         for (final byte[] other : List.of(new byte[5], Noise.spoilt(BYTES)))
         {
             assertThrows(NoSuchFileException.class, () -> shelf.open(PullRig.file(NAME, other, "").wanted()));
+        }
+    }
+
+    @Test
+    void shouldWriteNoByteOfAFileThatWouldFillTheDisk() throws IOException
+    {
+        final Announcement huge = new Announcement(NAME, here.toFile().getUsableSpace(), FILE.sha256(), "", false, 1);
+        try (Fetch.Copy copy = shelf.target(huge).create(huge.length()))
+        {
+            final UncheckedIOException refusal =
+                assertThrows(UncheckedIOException.class, () -> copy.append(new UnsafeBuffer(BYTES), 0, 1));
+
+            assertTrue(refusal.getMessage().contains("is too full"), refusal::getMessage);
+            assertEquals(0, Files.size(parts().get(0)));
         }
     }
 

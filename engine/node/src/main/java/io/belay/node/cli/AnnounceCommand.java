@@ -165,14 +165,21 @@ abstract class AnnounceCommand extends FilesAction
         mixinStandardHelpOptions = true)
     static final class Remove extends AnnounceCommand
     {
-        @Parameters(arity = "1..*", paramLabel = "NAME", description = "As 'belay files list' shows it.")
+        @Parameters(arity = "1..*", paramLabel = "NAME", description = "As 'belay files list' shows it, or a folder of such.")
         private List<String> names;
 
         @Override
         int run() throws IOException
         {
             final Manifest manifest = manifest();
-            final Set<String> distinct = new LinkedHashSet<>(names);
+            final Set<String> distinct = new LinkedHashSet<>();
+            for (final String name : names)
+            {
+                final List<String> below = null != manifest.get(name) ? List.of() : manifest.all().stream()
+                    .map(Announcement::name).filter((each) -> each.startsWith(name.endsWith("/") ? name : name + '/')).toList();
+                distinct.addAll(below.isEmpty() ? List.of(name) : below);
+            }
+
             distinct.forEach((name) -> check(manifest, Announcement.removal(name, config.name())));
 
             return announce(distinct, (name) -> Announcement.removal(name, config.name()));

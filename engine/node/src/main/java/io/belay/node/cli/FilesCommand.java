@@ -191,12 +191,30 @@ public final class FilesCommand implements Callable<Integer>
             description = "After which it waits no more (default: ${DEFAULT-VALUE}).")
         private String timeout;
 
+        /** Null where another process runs, also one that has begun just now. */
+        private Running runUnlessTaken() throws IOException
+        {
+            try
+            {
+                return folder.isTaken() ? null : new Running(settings, config, spec.commandLine().getErr());
+            }
+            catch (final IOException ex)
+            {
+                if (folder.isTaken())
+                {
+                    return null;
+                }
+
+                throw ex;
+            }
+        }
+
         @Override
         @SuppressWarnings("try") // It only has to run.
         int run() throws IOException
         {
             final long deadlineNs = System.nanoTime() + ChangeOptions.timeoutNs(spec, timeout, "leaves no time");
-            try (Running own = folder.isTaken() ? null : new Running(settings, config, spec.commandLine().getErr()))
+            try (Running own = runUnlessTaken())
             {
                 folder.requireOwn();
                 final long asked = folder.askForWalk();

@@ -76,7 +76,8 @@ public final class ReadCommand implements Callable<Integer>
     private Path journal;
 
     @Option(names = "--archive", paramLabel = "PLACE",
-        description = "Cold tier for what retention has deleted, as belay.files.cold names it. With --all it begins there.")
+        description = "Cold tier for what retention has deleted, as belay.files.cold names it. With --all it begins there. " +
+            "Keys and server of S3 are those of the saved configuration, or of the variables AWS_*.")
     private String archive;
 
     @Option(names = "--limit", paramLabel = "COUNT", description = "Ends after so many frames.")

@@ -7,8 +7,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 import io.belay.driver.BelayDriver;
 import io.belay.files.cold.MarketPlan;
@@ -68,9 +71,10 @@ public final class RebuildCommand implements Callable<Integer>
     @Option(names = "--market", split = ",", paramLabel = "NAME", description = "May be repeated (default: all).")
     private List<String> markets = new ArrayList<>();
 
-    @Option(names = "--to", paramLabel = "txid:N|TIME",
-        description = "The last frame that is wanted: a txid of one market, or a time as 2026-11-21T09:30:00Z or -1h.")
-    private String to;
+    @Option(names = "--to", paramLabel = "[MARKET=]txid:N|TIME",
+        description = "The last frame that is wanted: a txid, or a time as 2026-11-21T09:30:00Z or -1h. With a market's name " +
+            "it cuts that one alone, and may be repeated.")
+    private List<String> ends = new ArrayList<>();
 
     @Option(names = "--dry-run", description = "Prints the plan, and writes nothing.")
     private boolean isDry;
@@ -94,6 +98,9 @@ public final class RebuildCommand implements Callable<Integer>
     @Spec
     private CommandSpec spec;
     private Line line;
+    /** What --to says, by the name of the market; the empty name stands for all others. */
+    private final Map<String, String> toByMarket = new TreeMap<>();
+    private final Map<String, RebuildGoal> goals = new TreeMap<>();
 
     @Override
     public Integer call() throws IOException
@@ -110,7 +117,7 @@ public final class RebuildCommand implements Callable<Integer>
                 "filled from it. For --accept-loss end before the gap, with --to");
         }
 
-        final RebuildGoal goal = goal();
+        readGoals();
         final FilesSettings settings = new FilesSettings(options.settings());
         line = format.newLine();
         if (!isDry)
@@ -120,16 +127,31 @@ public final class RebuildCommand implements Callable<Integer>
 
         if (from.matches("[^/]+:\\d{1,5}") && !Files.isDirectory(Path.of(from)))
         {
-            return fromPeer(settings, goal);
+            return fromPeer(settings);
         }
 
         try (SegmentStore store = settings.coldTier(from).open())
         {
-            return rebuild(store, goal);
+            return rebuild(store);
         }
     }
 
-    private RebuildGoal goal()
+    private void readGoals()
+    {
+        for (final String end : ends)
+        {
+            final int sign = end.indexOf('=');
+            if (null != toByMarket.put(end.substring(0, Math.max(0, sign)), end.substring(sign + 1)))
+            {
+                throw new ParameterException(spec.commandLine(), "--to " + end + " is the second end of the same market");
+            }
+        }
+
+        goals.put("", goal(null));
+        toByMarket.forEach((market, to) -> goals.put(market, goal(to)));
+    }
+
+    private RebuildGoal goal(final String to)
     {
         try
         {
@@ -153,7 +175,7 @@ public final class RebuildCommand implements Callable<Integer>
             "'2026-11-21 09:30' (UTC) or -1h, not '" + to + "'");
     }
 
-    private int fromPeer(final FilesSettings settings, final RebuildGoal goal) throws IOException
+    private int fromPeer(final FilesSettings settings) throws IOException
     {
         final String named = settings.runningDriver();
         try (BelayDriver driver = BelayDriver.launchWhereNoneRuns(named, settings.link());
@@ -163,7 +185,7 @@ public final class RebuildCommand implements Callable<Integer>
             Peer peer = streams.connect(from, from);
             PeerStore store = new PeerStore(peer, () -> streams.idle(0, MOMENT_NS)))
         {
-            return rebuild(store, goal);
+            return rebuild(store);
         }
         catch (final ConnectException ex)
         {
@@ -171,21 +193,18 @@ public final class RebuildCommand implements Callable<Integer>
         }
     }
 
-    private int rebuild(final SegmentStore store, final RebuildGoal goal) throws IOException
+    private int rebuild(final SegmentStore store) throws IOException
     {
         store.init();
-        final Rebuild rebuild = new Rebuild(store, markets, goal);
+        final Rebuild rebuild = new Rebuild(store, markets, (market) -> goals.getOrDefault(market, goals.get("")));
+        final String to = toByMarket.get("");
         if (rebuild.plans().isEmpty())
         {
             throw new IOException(store + " has no market" + (null == to ? "" : " that was begun by " + to) +
                 ": name the place that belay.files.cold names");
         }
 
-        if (RebuildGoal.ALL != goal.txid() && rebuild.plans().size() > 1)
-        {
-            throw new ParameterException(spec.commandLine(), "each market counts its own txids: name one with --market");
-        }
-
+        checkChoice(rebuild);
         rebuild.plans().forEach(this::printPlan);
         if (rebuild.plans().values().stream().anyMatch((plan) -> null != plan.refusal()))
         {
@@ -210,6 +229,33 @@ public final class RebuildCommand implements Callable<Integer>
         return ExitCodes.OK;
     }
 
+    private void checkChoice(final Rebuild rebuild) throws IOException
+    {
+        final Set<String> chosen = rebuild.plans().keySet();
+        if (RebuildGoal.ALL != goals.get("").txid() && chosen.size() > 1)
+        {
+            throw new ParameterException(spec.commandLine(), "each market counts its own txids: say --to " +
+                chosen.iterator().next() + "=" + toByMarket.get("") + ", which leaves the others whole");
+        }
+
+        for (final String market : toByMarket.keySet())
+        {
+            if (!market.isEmpty() && !chosen.contains(market))
+            {
+                throw new ParameterException(spec.commandLine(), "--to names '" + market + "', which is none of " + chosen);
+            }
+        }
+
+        final List<String> others =
+            !acceptsLoss ? List.of() : rebuild.allMarkets().stream().filter(Predicate.not(chosen::contains)).sorted().toList();
+        if (!others.isEmpty())
+        {
+            FilesAction.warn(spec.commandLine().getErr(), "WARNING " + String.join(", ", others) + " of this cold tier " +
+                "would be left out. Take them out of belay.markets: else they begin anew with txid 1, and 'belay files run' " +
+                "refuses this cold tier");
+        }
+    }
+
     private void end(final Journal journal, final long marketId, final long highestEpoch)
     {
         if (acceptsLoss)
@@ -230,6 +276,7 @@ public final class RebuildCommand implements Callable<Integer>
 
         if (null != plan.refusal())
         {
+            final String to = toByMarket.getOrDefault(market, toByMarket.get(""));
             FilesAction.warn(spec.commandLine().getErr(), "market '" + market + "' cannot be rebuilt" +
                 (null == to ? "" : " up to " + to) + ": " + plan.refusal());
 
