@@ -3,7 +3,9 @@ package io.belay.files.cold;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.UnaryOperator;
 
+import io.belay.fanout.Archive;
 import io.belay.files.segment.ObjectName;
 import io.belay.files.segment.SegmentHead;
 import io.belay.files.store.SegmentStore;
@@ -175,13 +177,18 @@ public final class MarketPlan
      */
     public void appendTo(final Journal journal, final Runnable onEntry) throws IOException
     {
+        appendTo(journal, onEntry, UnaryOperator.identity());
+    }
+
+    void appendTo(final Journal journal, final Runnable onEntry, final UnaryOperator<Archive.Entries> way) throws IOException
+    {
         if (null != base)
         {
             final ExpandableArrayBuffer entry = new ExpandableArrayBuffer();
             journal.append(entry, 0, base.head.encodeBase(entry, journal.entryLengthMax()));
         }
 
-        try (RunReader reader = history.read(run, from()))
+        try (Archive.Entries reader = way.apply(history.read(run, from())))
         {
             for (DirectBuffer entry = reader.next(); null != entry && goal.isWanted(entry); entry = reader.next())
             {

@@ -283,7 +283,7 @@ public final class Rebuild
             {
                 if (null == history)
                 {
-                    plan.appendTo(journal, onEntry);
+                    plan.appendTo(journal, onEntry, ReadAhead::new);
                 }
                 else
                 {
