@@ -8,7 +8,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.security.SecureRandom;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 import io.belay.fanout.ReadPosition;
@@ -29,8 +28,6 @@ import org.agrona.collections.MutableLong;
 /** The announcements that this machine knows. Those that its node has deleted before they were read come from a peer. */
 final class KnownAnnouncements implements AutoCloseable
 {
-    private static final long MOMENT_NS = TimeUnit.MILLISECONDS.toNanos(2);
-
     final Manifest manifest = new Manifest();
 
     private final FilesFolder folder;
@@ -89,7 +86,7 @@ final class KnownAnnouncements implements AutoCloseable
     boolean adopt(final Peer peer, final PeerStreams streams, final Puller puller) throws IOException
     {
         final Fetch fetch = new Fetch(ReceiverConfig.DEFAULT, new SecureRandom().nextLong());
-        try (InputStream in = new PeerStream(peer, fetch, Wanted.ANNOUNCEMENTS, () -> streams.idle(0, MOMENT_NS)))
+        try (InputStream in = new PeerStream(peer, fetch, Wanted.ANNOUNCEMENTS, streams::awaitAnswer))
         {
             Files.copy(in, folder.scratch(), StandardCopyOption.REPLACE_EXISTING);
         }

@@ -40,6 +40,7 @@ public final class FilesSettings
     private final ColdConfig cold;
     private final long bytesPerSecond;
     private final Map<String, String> addresses = new TreeMap<>();
+    private NodeConfig ownNode;
 
     /**
      * Reads all keys, but opens nothing that they name.
@@ -103,10 +104,15 @@ public final class FilesSettings
             .map((node) -> Map.entry(node, settings.text(NODES + node + suffix, null)));
     }
 
-    /** Null on a machine that has no node. */
+    /** Null on a machine that has no node. Read when it is first needed, since a node's configuration reads these keys. */
     private NodeConfig node()
     {
-        return settings.has(NODES + name + ".id") ? NodeConfig.from(settings) : null;
+        if (null == ownNode && settings.has(NODES + name + ".id"))
+        {
+            ownNode = NodeConfig.from(settings);
+        }
+
+        return ownNode;
     }
 
     /**
@@ -153,7 +159,7 @@ public final class FilesSettings
             settings.path(DIRECTORY) : settings.path("belay.dir").resolve("files");
 
         return new FilesConfig(name, folder, market, isBesideNode ? "" : from, addresses, coldTier, cold, bytesPerSecond,
-            settings.count("belay.wal.mtu", "8192", 1408, 65504));
+            NodeConfig.walMtuBytes(settings));
     }
 
     /**

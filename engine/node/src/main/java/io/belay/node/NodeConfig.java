@@ -241,7 +241,7 @@ public record NodeConfig(
             retentionAgeMs(settings),
             settings.sizeBytes("belay.readers.keep.bytes", "0", 0, Long.MAX_VALUE),
             termBytes,
-            settings.count("belay.wal.mtu", "8192", 1408, 65504),
+            walMtuBytes(settings),
             LinkSettings.from(settings),
             CoordinatorConfig.membersIn(settings),
             CoordinatorConfig.inside(settings, settings.path("belay.dir")));
@@ -250,6 +250,11 @@ public record NodeConfig(
         settings.refuseUnknown();
 
         return config;
+    }
+
+    static int walMtuBytes(final Settings settings)
+    {
+        return settings.count("belay.wal.mtu", "8192", 1408, 65504);
     }
 
     /** What is shorter than a millisecond would become 0, which keeps all. */

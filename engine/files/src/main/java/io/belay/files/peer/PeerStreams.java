@@ -26,6 +26,7 @@ public final class PeerStreams implements AutoCloseable
     /** Within which a server that runs is heard. */
     public static final long CONNECT_NS = TimeUnit.SECONDS.toNanos(5);
 
+    private static final long MOMENT_NS = TimeUnit.MILLISECONDS.toNanos(2);
     private static final int REQUEST_STREAM_ID = 1201;
     private static final int ANSWER_STREAM_ID = 1202;
     private static final int REQUEST_MTU_BYTES = 1408;
@@ -106,6 +107,12 @@ public final class PeerStreams implements AutoCloseable
         {
             throw new TransportException("the media driver of this machine is gone", aeron.loss());
         }
+    }
+
+    /** For who waits for one answer, and has nothing else to do. */
+    public void awaitAnswer()
+    {
+        idle(0, MOMENT_NS);
     }
 
     @Override

@@ -5,6 +5,7 @@ import java.util.Map;
 
 import io.belay.coordination.cluster.GroupInquiry;
 import io.belay.journal.tools.base.TerminalText;
+import io.belay.wire.Epoch;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -58,7 +59,7 @@ final class ClusterRemoveCommand extends GroupCommand
             }
         }
 
-        if (node.matches("[1-9][0-9]{0,4}") && Integer.parseInt(node) <= NODE_ID_MAX)
+        if (node.matches("[1-9][0-9]{0,4}") && Integer.parseInt(node) <= Epoch.NODE_ID_MAX)
         {
             return Integer.parseInt(node);
         }

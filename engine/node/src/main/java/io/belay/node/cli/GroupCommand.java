@@ -17,6 +17,7 @@ import io.belay.driver.LinkConfig;
 import io.belay.node.CoordinatorConfig;
 import io.belay.node.LinkSettings;
 import io.belay.node.Settings;
+import io.belay.wire.Epoch;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -30,7 +31,6 @@ abstract class GroupCommand implements Callable<Integer>
     /** How long to wait for those that do not answer. */
     static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(3);
 
-    static final int NODE_ID_MAX = 65534;
 
     @ArgGroup(multiplicity = "1")
     private Place place;
@@ -96,7 +96,7 @@ abstract class GroupCommand implements Callable<Integer>
         final Map<Integer, String> names = new TreeMap<>();
         for (final String name : settings.between("belay.node.", ".id"))
         {
-            names.put(settings.count("belay.node." + name + ".id", null, 1, NODE_ID_MAX), name);
+            names.put(settings.count("belay.node." + name + ".id", null, 1, Epoch.NODE_ID_MAX), name);
         }
 
         return names;

@@ -10,7 +10,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 import io.belay.driver.BelayDriver;
@@ -58,9 +57,6 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true)
 public final class RebuildCommand implements Callable<Integer>
 {
-    private static final long MOMENT_NS = TimeUnit.MILLISECONDS.toNanos(2);
-    private static final int NODE_ID_MAX = 65_534;
-
     @Parameters(paramLabel = "NEW-DIR", description = "Empty, or not there: the belay.dir of the node that is to run on it.")
     private Path directory;
 
@@ -106,9 +102,10 @@ public final class RebuildCommand implements Callable<Integer>
     public Integer call() throws IOException
     {
         markets.forEach((market) -> ChangeOptions.checkMarketName(spec, market));
-        if (null != nodeId && (!acceptsLoss || nodeId < 1 || nodeId > NODE_ID_MAX))
+        if (null != nodeId && (!acceptsLoss || nodeId < 1 || nodeId > Epoch.NODE_ID_MAX))
         {
-            throw new ParameterException(spec.commandLine(), "--node-id goes with --accept-loss, and is 1 to " + NODE_ID_MAX);
+            throw new ParameterException(
+                spec.commandLine(), "--node-id goes with --accept-loss, and is 1 to " + Epoch.NODE_ID_MAX);
         }
 
         if (acceptsLoss && mayLackStart)
@@ -183,7 +180,7 @@ public final class RebuildCommand implements Callable<Integer>
                 null == driver ? DriverNodes.driverDirectory(named) : driver.aeronDirectoryName(),
                 (error) -> FilesAction.warn(spec.commandLine().getErr(), error.getMessage()));
             Peer peer = streams.connect(from, from);
-            PeerStore store = new PeerStore(peer, () -> streams.idle(0, MOMENT_NS)))
+            PeerStore store = new PeerStore(peer, streams::awaitAnswer))
         {
             return rebuild(store);
         }
