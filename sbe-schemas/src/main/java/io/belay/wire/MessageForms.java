@@ -23,7 +23,7 @@ final class MessageForms
     static
     {
         Arrays.fill(NEWEST_VERSIONS, NO_SCHEMA);
-        for (final String schema : List.of("wal", "journal", "client", "reader", "group", "files"))
+        for (final String schema : List.of("wal", "journal", "client", "reader", "group", "files", "kv"))
         {
             define(Ir.ofThisBuild(schema));
         }

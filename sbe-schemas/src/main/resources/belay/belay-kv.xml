@@ -1,0 +1,157 @@
+<?xml version="1.0" encoding="UTF-8" standalone="yes"?>
+<!-- The key-value store: the frames of a shard, what its clients ask, and what a copy keeps. -->
+<sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
+                   package="io.belay.sbe.kv" id="7" version="0" semanticVersion="1.0"
+                   description="Belay: key-value store" byteOrder="littleEndian">
+  <types>
+    <composite name="messageHeader">
+      <type name="blockLength" primitiveType="uint16"/>
+      <type name="templateId" primitiveType="uint16"/>
+      <type name="schemaId" primitiveType="uint16"/>
+      <type name="version" primitiveType="uint16"/>
+    </composite>
+    <composite name="bytesEncoding">
+      <type name="length" primitiveType="uint32" maxValue="1073741824"/>
+      <type name="varData" primitiveType="uint8" length="0"/>
+    </composite>
+    <composite name="textEncoding">
+      <type name="length" primitiveType="uint32" maxValue="65535"/>
+      <type name="varData" primitiveType="uint8" length="0" characterEncoding="UTF-8"/>
+    </composite>
+    <composite name="groupSizeEncoding">
+      <type name="blockLength" primitiveType="uint16"/>
+      <type name="numInGroup" primitiveType="uint16" minValue="0" maxValue="65534"/>
+    </composite>
+    <enum name="BooleanType" encodingType="uint8">
+      <validValue name="F">0</validValue>
+      <validValue name="T">1</validValue>
+    </enum>
+    <enum name="OpKind" encodingType="uint8">
+      <validValue name="EXPECT">0</validValue>
+      <validValue name="READ_RANGE">1</validValue>
+      <validValue name="PUT">2</validValue>
+      <validValue name="EXPIRE">3</validValue>
+      <validValue name="DELETE">4</validValue>
+      <validValue name="DELETE_RANGE">5</validValue>
+    </enum>
+    <enum name="UpkeepKind" encodingType="uint8">
+      <validValue name="TICK">0</validValue>
+      <validValue name="COMPACT">1</validValue>
+      <validValue name="CAPACITY">2</validValue>
+    </enum>
+    <enum name="ReadMode" encodingType="uint8">
+      <validValue name="APPLIED">0</validValue>
+      <validValue name="CURRENT">1</validValue>
+      <validValue name="AT">2</validValue>
+    </enum>
+    <enum name="ReadKind" encodingType="uint8">
+      <validValue name="GET">0</validValue>
+      <validValue name="NEWEST">1</validValue>
+      <validValue name="SCAN">2</validValue>
+      <validValue name="REVERSE_SCAN">3</validValue>
+    </enum>
+    <enum name="KvCode" encodingType="uint8">
+      <validValue name="DONE">0</validValue>
+      <validValue name="CONFLICT">1</validValue>
+      <validValue name="COMPACTED">2</validValue>
+      <validValue name="FULL">3</validValue>
+      <validValue name="TOO_LARGE">4</validValue>
+      <validValue name="FUTURE">5</validValue>
+    </enum>
+  </types>
+  <!-- 0xA090 -->
+  <sbe:message name="KvCommand" id="41104" description="The bytes of a frame in a shard: one transaction">
+    <field name="session" id="1" type="int64" description="That is answered"/>
+    <field name="ticket" id="2" type="int64" description="Of the session; comes back in the answer"/>
+    <field name="client" id="3" type="int64" description="With sequence and start the id of the command"/>
+    <field name="sequence" id="4" type="int64"/>
+    <field name="start" id="5" type="int64" description="Timestamp at which its ranges were read"/>
+    <group name="ops" id="20" dimensionType="groupSizeEncoding">
+      <field name="number" id="21" type="int64" description="EXPECT: timestamp of the version, 0 for none; else ms to live"/>
+      <field name="valueLength" id="22" type="uint32" description="Of a range: of its end, 0 for none"/>
+      <field name="keyLength" id="23" type="uint16"/>
+      <field name="kind" id="24" type="OpKind"/>
+    </group>
+    <data name="bytes" id="30" type="bytesEncoding" description="Key and value of each op"/>
+  </sbe:message>
+  <!-- 0xA091 -->
+  <sbe:message name="KvUpkeep" id="41105" description="The bytes of a frame in a shard that may be applied twice">
+    <field name="session" id="1" type="int64"/>
+    <field name="ticket" id="2" type="int64"/>
+    <field name="number" id="3" type="int64" description="COMPACT: the limit; CAPACITY: bytes"/>
+    <field name="kind" id="4" type="UpkeepKind"/>
+  </sbe:message>
+  <!-- 0xA092 -->
+  <sbe:message name="KvAnswer" id="41106" description="What became of a frame">
+    <field name="ticket" id="1" type="int64"/>
+    <field name="start" id="2" type="int64" description="Of the command, 0 for upkeep"/>
+    <field name="timestamp" id="3" type="int64" description="Of the first attempt; COMPACT: the limit"/>
+    <field name="count" id="4" type="uint32" description="Keys that have changed; COMPACT: entries removed"/>
+    <field name="code" id="5" type="KvCode"/>
+    <data name="key" id="30" type="bytesEncoding" description="CONFLICT, TOO_LARGE: where"/>
+  </sbe:message>
+  <!-- 0xA093 -->
+  <sbe:message name="KvHello" id="41107" description="Begins a session, and asks for a KvStatus">
+    <field name="session" id="1" type="int64" description="Random"/>
+    <field name="streamId" id="2" type="int32" description="Of the answers"/>
+    <field name="follows" id="3" type="BooleanType" description="Whether this copy answers the frames of the session"/>
+    <data name="endpoint" id="30" type="textEncoding" description="Of the answers; empty on the same machine"/>
+  </sbe:message>
+  <!-- 0xA094 -->
+  <sbe:message name="KvStatus" id="41108" description="A copy, and what it has applied">
+    <field name="conflicts" id="1" type="int64" description="Since its process began"/>
+    <field name="snapshotTxid" id="2" type="int64" description="Of the newest snapshot at its node"/>
+    <field name="owner" id="3" type="BooleanType" description="Whether its node owns the shard"/>
+    <field name="ready" id="4" type="BooleanType" description="Whether it serves"/>
+    <data name="state" id="30" type="bytesEncoding" description="A KvState"/>
+    <data name="node" id="31" type="textEncoding"/>
+    <data name="market" id="32" type="textEncoding"/>
+    <data name="trouble" id="33" type="textEncoding" description="What it waits for"/>
+    <data name="nodes" id="34" type="textEncoding" description="A line each: name, address for appends, address of its store"/>
+  </sbe:message>
+  <!-- 0xA095 -->
+  <sbe:message name="KvRead" id="41109" description="Asks for a key, or a page of keys">
+    <field name="session" id="1" type="int64"/>
+    <field name="ticket" id="2" type="int64"/>
+    <field name="timestamp" id="3" type="int64" description="AT: to read at; else what the copy must have reached"/>
+    <field name="countMax" id="4" type="uint32"/>
+    <field name="valueOffset" id="5" type="uint32" description="GET: of the part that is wanted"/>
+    <field name="mode" id="6" type="ReadMode"/>
+    <field name="kind" id="7" type="ReadKind"/>
+    <field name="keysOnly" id="8" type="BooleanType"/>
+    <data name="from" id="30" type="bytesEncoding"/>
+    <data name="to" id="31" type="bytesEncoding" description="Behind the last key; empty for no end"/>
+  </sbe:message>
+  <!-- 0xA096 -->
+  <sbe:message name="KvPage" id="41110" description="Answers a KvRead">
+    <field name="ticket" id="1" type="int64"/>
+    <field name="timestamp" id="2" type="int64" description="That it was read at; COMPACTED: the limit; FUTURE: the clock"/>
+    <field name="code" id="3" type="KvCode"/>
+    <group name="items" id="20" dimensionType="groupSizeEncoding">
+      <field name="timestamp" id="21" type="int64"/>
+      <field name="expiry" id="22" type="int64"/>
+      <field name="valueLength" id="23" type="uint32" description="Of the whole value"/>
+      <field name="partLength" id="24" type="uint32" description="Of what is here"/>
+      <field name="keyLength" id="25" type="uint16"/>
+    </group>
+    <data name="bytes" id="30" type="bytesEncoding" description="Key and part of each item"/>
+    <data name="resume" id="31" type="bytesEncoding" description="The next from, or to in reverse; empty at the end"/>
+  </sbe:message>
+  <!-- 0xA097 -->
+  <sbe:message name="KvState" id="41111" description="Stored with the data of a copy, and at the head of a snapshot">
+    <field name="marketId" id="1" type="int64"/>
+    <field name="epoch" id="2" type="int64" description="Of the last frame that was applied"/>
+    <field name="position" id="3" type="int64"/>
+    <field name="txid" id="4" type="int64"/>
+    <field name="hlc" id="5" type="int64"/>
+    <field name="clock" id="6" type="int64" description="Its commit timestamp"/>
+    <field name="compacted" id="7" type="int64" description="The limit: nothing is read below it"/>
+    <field name="capacity" id="8" type="int64" description="Bytes; 0 before the first CAPACITY"/>
+    <field name="used" id="9" type="int64" description="Bytes"/>
+    <field name="keys" id="10" type="int64" description="Without deleted ones"/>
+    <field name="oldVersions" id="11" type="int64"/>
+    <field name="digest" id="12" type="int64" description="Sum over all entries"/>
+    <field name="foreignCount" id="13" type="int64" description="Frames that were no commands"/>
+    <field name="foreignTxid" id="14" type="int64" description="The last of them"/>
+  </sbe:message>
+</sbe:messageSchema>
