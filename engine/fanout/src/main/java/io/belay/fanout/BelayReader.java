@@ -9,6 +9,7 @@ import java.util.Objects;
 import io.belay.driver.BelayDriver;
 import io.belay.driver.DriverRefusedException;
 import io.belay.driver.LinkConfig;
+import io.belay.wake.Sleeper;
 import io.belay.wire.MarketId;
 import org.agrona.CloseHelper;
 
@@ -202,6 +203,8 @@ public final class BelayReader implements AutoCloseable
         /** Control entries come, too, and the last entry of each market once more. */
         boolean isWhole;
         boolean isPolled;
+        /** Of an {@link AgentReader}. */
+        Sleeper sleeper;
         Archive archive;
         Path journal;
         List<String> markets = List.of();

@@ -224,6 +224,20 @@ public final class CommittedFrames
         market.mark(log.committedPosition(market.marketId), log.committedTxid(market.marketId), log.pulse());
     }
 
+    /** Whether the node owns one of the markets, as far as it has said. */
+    boolean isOwned()
+    {
+        for (int i = 0; i < inOrder.size(); i++)
+        {
+            if (log.committedPosition(inOrder.get(i).marketId) > 0)
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
     boolean follows(final long marketId)
     {
         return markets.containsKey(marketId);

@@ -25,6 +25,7 @@ import org.agrona.concurrent.broadcast.BroadcastBufferDescriptor;
  *
  *  row:  int64 market id | int64 committed position | int64 committed txid | int32 length and UTF-8 of the name
  * </pre>
+ * Where the int32 at 24 is 1, a reader sets the last byte of a row to be woken for that market alone.
  * The ring holds the entries that the node has appended to its journal last, each with the end of its sequence as its type.
  * Nobody waits for its readers: who is overtaken goes on in the journal's files.
  */
@@ -42,6 +43,7 @@ final class LiveLog
     private static final int ROW_LENGTH_OFFSET = 8;
     private static final int NODE_OFFSET = 12;
     private static final int INSTANCE_OFFSET = 16;
+    private static final int WAKES_BY_MARKET_OFFSET = 24;
     /** Each on a line of its own: the journal's thread, the node's pulse and its readers write them. */
     private static final int APPENDED_OFFSET = 64;
     private static final int PULSE_OFFSET = 128;
@@ -90,7 +92,7 @@ final class LiveLog
         final int longest = marketNames.stream().mapToInt((name) -> name.getBytes(StandardCharsets.UTF_8).length)
             .max().orElse(0);
 
-        return BitUtil.align(ROW_NAME_OFFSET + Integer.BYTES + longest, BitUtil.CACHE_LINE_LENGTH);
+        return BitUtil.align(ROW_NAME_OFFSET + Integer.BYTES + longest + 1, BitUtil.CACHE_LINE_LENGTH);
     }
 
     static int length(final List<String> marketNames)
@@ -201,10 +203,42 @@ final class LiveLog
     /** A reader lives: nothing is written into the ring where none does. One that may only look goes without the ring. */
     void ask()
     {
-        if (null == buffer.byteBuffer() || !buffer.byteBuffer().isReadOnly())
+        if (isWritable())
         {
             buffer.getAndAddLong(READERS_OFFSET, 1);
         }
+    }
+
+    void wakesByMarket()
+    {
+        buffer.putInt(WAKES_BY_MARKET_OFFSET, 1, LITTLE_ENDIAN);
+    }
+
+    /** Answers whether the node will do so: one of an earlier version does not, and not for a reader that may only look. */
+    boolean askToBeWoken(final int row)
+    {
+        final boolean isHeard = 1 == buffer.getInt(WAKES_BY_MARKET_OFFSET, LITTLE_ENDIAN) && isWritable();
+        if (isHeard)
+        {
+            buffer.putByteVolatile(lastByteOf(row), (byte)1);
+        }
+
+        return isHeard;
+    }
+
+    boolean isToWake(final int row)
+    {
+        return 0 != buffer.getByteVolatile(lastByteOf(row));
+    }
+
+    private int lastByteOf(final int row)
+    {
+        return row + buffer.getInt(ROW_LENGTH_OFFSET, LITTLE_ENDIAN) - 1;
+    }
+
+    private boolean isWritable()
+    {
+        return null == buffer.byteBuffer() || !buffer.byteBuffer().isReadOnly();
     }
 
     long asked()

@@ -23,6 +23,7 @@ public final class LiveLogWriter implements EntryHandler
 
     private final LiveLog log;
     private final BroadcastTransmitter ring;
+    private Sleeper owner;
     private long askedSeen;
     private int quietLooks = PATIENCE;
 
@@ -80,6 +81,23 @@ public final class LiveLogWriter implements EntryHandler
         return Sleeper.Route.toThreads(~(int)instance, (int)(instance >>> Integer.SIZE));
     }
 
+    /** By which those are woken that sleep on a sleeper of their own, and have asked for that market. */
+    static Sleeper.Route route(final long instance, final long marketId)
+    {
+        return route(instance ^ marketId);
+    }
+
+    /**
+     * Wakes readers of single markets, too. To be called before the mirrors are made.
+     *
+     * @param sleeper of the owner's thread.
+     */
+    public void wakeByMarket(final Sleeper sleeper)
+    {
+        owner = sleeper;
+        log.wakesByMarket();
+    }
+
     /**
      * @param marketNames of the markets that are shown.
      * @return how long the file must be.
@@ -134,6 +152,7 @@ public final class LiveLogWriter implements EntryHandler
         final int index, final Runnable onNearMark, final Runnable onOwnerMark, final Runnable onReplicaMark)
     {
         final int row = log.row(index);
+        final Sleeper.Route route = route(log.instance(), log.marketId(row));
 
         return new Watermarks.Mirror()
         {
@@ -141,6 +160,7 @@ public final class LiveLogWriter implements EntryHandler
             public void onNearCommit()
             {
                 onNearMark.run();
+                wake();
             }
 
             @Override
@@ -148,6 +168,15 @@ public final class LiveLogWriter implements EntryHandler
             {
                 log.committedPosition(row, position);
                 onOwnerMark.run();
+                wake();
+            }
+
+            private void wake()
+            {
+                if (null != owner && log.isToWake(row))
+                {
+                    owner.wrote(route);
+                }
             }
 
             @Override

@@ -89,14 +89,14 @@ final class LocalFrames implements FrameSource
         }
 
         route = LiveLogWriter.route(live.instance());
-        if (null != shared)
-        {
-            shared.reads(route);
-        }
-        else if (!context.isPolled)
+        if (null == shared && !context.isPolled)
         {
             sleeper.reads(awake);
             sleeper.reads(route);
+        }
+        else if (null != shared && null == context.sleeper)
+        {
+            shared.reads(route);
         }
 
         try
@@ -117,6 +117,7 @@ final class LocalFrames implements FrameSource
             if (context.markets.isEmpty() || context.markets.contains(market))
             {
                 begin(row, market, known.get(market));
+                askToBeWoken(row);
             }
         }
 
@@ -132,6 +133,25 @@ final class LocalFrames implements FrameSource
         row.reconnects(reconnectCount);
         show(pulseNs);
         row.publish();
+    }
+
+    private void askToBeWoken(final int marketRow)
+    {
+        if (null == context.sleeper)
+        {
+            return;
+        }
+
+        if (live.askToBeWoken(marketRow))
+        {
+            final Sleeper.Route own = LiveLogWriter.route(live.instance(), live.marketId(marketRow));
+            context.sleeper.writes(own); // For the node, which says so of no market: there may be thousands.
+            context.sleeper.reads(own);
+        }
+        else
+        {
+            context.sleeper.reads(LiveLogWriter.route(live.instance()));
+        }
     }
 
     private void show(final long nowNs)
@@ -232,6 +252,27 @@ final class LocalFrames implements FrameSource
     public boolean isBehind()
     {
         return null != log && log.isBehind();
+    }
+
+    /** So long the caller's own sleep may last. */
+    long patienceNs()
+    {
+        if (null != log && System.nanoTime() - commitDueNs < 0 && frames.isOwned())
+        {
+            return 0;
+        }
+
+        return isBehind() ? BEHIND_PARK_NS : Long.MAX_VALUE;
+    }
+
+    boolean isAtHead()
+    {
+        return null != log && !log.isBehind() && !frames.hasMore();
+    }
+
+    boolean isAtOwner()
+    {
+        return null != log && frames.isOwned();
     }
 
     @Override

@@ -290,6 +290,7 @@ final class NodeWiring implements AutoCloseable
             instance,
             roles.stream().map((role) -> role.effective().name()).toList(),
             others());
+        live.wakeByMarket(sleepers.owner());
         final Runnable onNearMark = loneReaderOf(sleepers.owner());
         final Runnable onOwnerMark = readersOf(sleepers.owner());
         final Runnable onReplicaMark = readersOf(sleepers.journal());

@@ -1,0 +1,84 @@
+package io.belay.fanout;
+
+import java.util.Objects;
+
+import io.belay.wake.Sleeper;
+
+/**
+ * A reader for a thread that waits for more than frames, and so sleeps on a {@link Sleeper} of its own. The owner's node wakes
+ * it for its markets alone, as soon as the first disk has a frame, however many others read. A standby does not wake it.
+ * <p>
+ * It follows a node of this machine as a {@link BelayReader} does. Of one thread.
+ */
+public final class AgentReader implements AutoCloseable
+{
+    private final LocalFrames frames;
+
+    /**
+     * @param context of which driver, node, name, markets and positions count; a copy is taken.
+     * @param sleeper of the caller's thread, in the node's driver directory. It stays open.
+     * @throws ReaderException when there is no such node, or no such market.
+     */
+    public AgentReader(final BelayReader.Context context, final Sleeper sleeper)
+    {
+        final BelayReader.Context copy = new BelayReader.Context(context);
+        if (null != copy.server || null != copy.journal || null != copy.archive)
+        {
+            throw new IllegalArgumentException("a server, a journal of its own and an archive need a BelayReader");
+        }
+
+        copy.sleeper = Objects.requireNonNull(sleeper, "sleeper");
+        frames = new LocalFrames(copy, sleeper);
+    }
+
+    /**
+     * Hands over the next frames that are committed. Never waits.
+     *
+     * @param handler of the frames.
+     * @param limit   how many at the most.
+     * @return how many were handed over.
+     * @throws ReaderException when the reader cannot go on; nothing is left out in silence.
+     */
+    public int poll(final FrameHandler handler, final int limit)
+    {
+        return frames.poll(handler, limit);
+    }
+
+    /**
+     * @return how long the thread may sleep after a poll without frames; 0 while a commit is so near that it should only yield.
+     */
+    public long patienceNs()
+    {
+        return frames.patienceNs();
+    }
+
+    /**
+     * @return whether all was handed over that the node knows to be committed; false while there is no node.
+     */
+    public boolean isAtHead()
+    {
+        return frames.isAtHead();
+    }
+
+    /**
+     * @return whether the node owns one of the markets, as far as it knows. Of a dead node that is said for up to 2 s more.
+     */
+    public boolean isAtOwner()
+    {
+        return frames.isAtOwner();
+    }
+
+    /**
+     * @return name of the node that is read; empty while there is none.
+     */
+    public String nodeName()
+    {
+        return frames.nodeName();
+    }
+
+    @Override
+    public void close()
+    {
+        frames.close();
+    }
+}
