@@ -35,6 +35,9 @@
     <agrona.version>2.4.1</agrona.version>
     <sbe.version>1.38.1</sbe.version>
     <chronicle-queue.version>2026.4</chronicle-queue.version>
+    <lmdbjava.version>0.9.3</lmdbjava.version>
+    <!-- That of Chronicle, which lmdbjava shares. -->
+    <jnr-ffi.version>2.2.15</jnr-ffi.version>
     <gson.version>2.13.2</gson.version>
     <fastcsv.version>4.1.0</fastcsv.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
@@ -157,6 +160,22 @@
       </dependency>
       <dependency>
         <groupId>io.belay</groupId>
+        <artifactId>belay-kv-client</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.belay</groupId>
+        <artifactId>belay-kv</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.belay</groupId>
+        <artifactId>belay-kv</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.belay</groupId>
         <artifactId>belay-replication</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -196,6 +215,16 @@
             <artifactId>chronicle-analytics</artifactId>
           </exclusion>
         </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>org.lmdbjava</groupId>
+        <artifactId>lmdbjava</artifactId>
+        <version>${lmdbjava.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.github.jnr</groupId>
+        <artifactId>jnr-ffi</artifactId>
+        <version>${jnr-ffi.version}</version>
       </dependency>
       <dependency>
         <groupId>de.siegmar</groupId>

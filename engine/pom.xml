@@ -21,6 +21,8 @@
     <module>replication</module>
     <module>fanout</module>
     <module>files</module>
+    <module>kv/client</module>
+    <module>kv/store</module>
     <module>coordination</module>
     <module>cluster</module>
     <module>node</module>

@@ -32,7 +32,7 @@ final class ImportRules
         entry("replication", new Room("engine/replication", "wire", "journal", "transfer", "transport", "clock")),
         entry("fanout", new Room("engine/fanout", "wire", "wake", "journal", "driver", "transport")),
         entry("files", new Room("engine/files", "wire", "wake", "journal", "transfer", "transport", "clock", "fanout")),
-        entry("kv", new Room("engine/kv", "wire", "journal", "transport", "clock", "client", "fanout")),
+        entry("kv", new Room("engine/kv", "wire", "wake", "journal", "driver", "transport", "clock", "client", "fanout")),
         entry("coordination", new Room(
             "engine/coordination", "wire", "journal", "transport", "clock", "replication", "fanout", "files", "kv")),
         entry("coordination.cluster", new Room("engine/cluster", "wire", "transport", "coordination")),
@@ -41,7 +41,7 @@ final class ImportRules
             "files", "kv", "coordination", "coordination.cluster")),
         entry("simulator", new Room(
             "bench/simulator", "wire", "journal", "transfer", "transport", "clock", "client", "replication", "fanout",
-            "files", "coordination")),
+            "files", "kv", "coordination")),
         entry("crash", new Room(
             "bench/crash", "wire", "journal", "transport", "client", "coordination.cluster", "node", "bench")),
         entry("bench", new Room(
@@ -54,6 +54,7 @@ final class ImportRules
         "io.aeron", List.of(
             "io.belay.driver", "io.belay.transport", "io.belay.coordination.cluster", "io.belay.node",
             "io.belay.bench.floor", "io.belay.bench.peers"),
+        "org.lmdbjava", List.of("io.belay.kv.lmdb"),
         "uk.co.real_logic", List.of());
 
     /**

@@ -1,0 +1,142 @@
+package io.belay.kv;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+
+import io.belay.client.BelayClient;
+import io.belay.driver.BelayDriver;
+import io.belay.driver.DriverRefusedException;
+import io.belay.kv.wire.StoreStreams;
+import io.belay.transport.AeronStreams;
+import io.belay.transport.Channels;
+import io.belay.transport.DriverNodes;
+import io.belay.transport.HostAddress;
+import io.belay.transport.InboundStream;
+import io.belay.transport.OutboundStream;
+import io.belay.transport.SourceListener;
+import io.belay.transport.Streams;
+import io.belay.transport.TransportException;
+import io.belay.wake.Sleeper;
+import io.belay.wake.WakeIdleStrategy;
+import org.agrona.CloseHelper;
+import org.agrona.concurrent.BackoffIdleStrategy;
+
+/** A client's media driver, its sleep, and its lines to copies. */
+final class AeronDialer implements Copies.Dialer, AutoCloseable
+{
+    /** As for the answers of nodes: with a correlation id, no two clients of a driver listen to one stream. */
+    private static final int ANSWER_STREAM_BIT = 0x4000_0000;
+    private static final int YIELD_COUNT = 5_000;
+
+    private final BelayStore.Context context;
+    private final BelayDriver driver;
+    private final Path directory;
+    private final AeronStreams aeron;
+    private final Sleeper sleeper;
+    private final WakeIdleStrategy idle;
+    private String trouble = "";
+
+    AeronDialer(final BelayStore.Context context)
+    {
+        this.context = context;
+        BelayDriver own = null;
+        try
+        {
+            // Without addresses the copies are learnt from one that uses a driver which runs.
+            own = !context.isRemote ? null : BelayDriver.launchWhereNoneRuns(context.addresses.isEmpty() ?
+                DriverNodes.driverDirectory(context.aeronDirectoryName) : context.aeronDirectoryName, context.link);
+            directory = Path.of(null == own ? DriverNodes.driverDirectory(context.aeronDirectoryName) : own.aeronDirectoryName());
+            aeron = AeronStreams.connect(directory.toString(), "belay-kv-client", context.connectTimeoutNs, context.errorHandler);
+        }
+        catch (final TransportException | DriverRefusedException | UncheckedIOException ex)
+        {
+            CloseHelper.quietClose(own);
+            throw new StoreException(Result.NO_DRIVER, ex.getMessage() + (ex instanceof TransportException ?
+                "; start one with 'belay driver', or name the directory of the one that the node uses" : ""), null, ex);
+        }
+
+        driver = own;
+        sleeper = Sleeper.ofCaller(directory);
+        idle = new WakeIdleStrategy(sleeper, new BackoffIdleStrategy(0, YIELD_COUNT, 50_000, 1_000_000), true);
+    }
+
+    @Override
+    public List<String> localNodes()
+    {
+        return StoreStreams.copiesAt(directory).getOrDefault(context.store, List.of());
+    }
+
+    @Override
+    public boolean isRemote()
+    {
+        return context.isRemote;
+    }
+
+    @Override
+    public CopyLine dial(final String place, final boolean isLocal)
+    {
+        final Streams streams = aeron.ofThread(sleeper);
+        InboundStream answers = null;
+        try
+        {
+            final int streamId = ANSWER_STREAM_BIT | (int)(aeron.aeron().nextCorrelationId() & (ANSWER_STREAM_BIT - 1));
+            answers = streams.inbound(
+                isLocal ? Channels.ipc() : Channels.udp(HostAddress.ownTowards(place) + ":0"), streamId, SourceListener.NONE);
+            final OutboundStream requests = streams.outbound(
+                StoreStreams.toCopy(isLocal ? "" : place), StoreStreams.requestStreamId(context.store, isLocal ? place : ""));
+
+            return new CopyLine(place, requests, answers, streamId, isLocal ? "" : aeron.endpointOf(answers));
+        }
+        catch (final IOException | RuntimeException ex)
+        {
+            CloseHelper.quietClose(answers);
+            trouble = "; " + place + " cannot be reached: " + ex.getMessage();
+            return null;
+        }
+    }
+
+    @Override
+    public String inWords()
+    {
+        final Set<String> others = StoreStreams.copiesAt(directory).keySet();
+        others.remove(context.store);
+
+        return " at the media driver in " + directory + (context.addresses.isEmpty() ? "" : " or at " +
+            String.join(", ", context.addresses)) + trouble + ". Start 'belay kv serve' beside the node, with belay.kv." +
+            context.store + ".markets in its configuration" + (others.isEmpty() ? "" : "; stores here: " +
+            String.join(", ", others)) + (context.addresses.isEmpty() ? "" : "; for other machines also belay.node.NAME.kv, " +
+            "and the same secret where links are sealed");
+    }
+
+    /** Of the client that appends, which shares this one's connection to the driver. */
+    BelayClient.Context clientContext()
+    {
+        return new BelayClient.Context().streams(aeron).aeronDirectoryName(directory.toString());
+    }
+
+    /** @throws TransportException when the driver is lost. */
+    void idle(final int work, final long leftNs)
+    {
+        if (work > 0)
+        {
+            idle.reset();
+        }
+        else if (aeron.isDriverAlive())
+        {
+            idle.idle(leftNs);
+        }
+        else
+        {
+            throw new TransportException("it has ended, or has given this client up", aeron.loss());
+        }
+    }
+
+    @Override
+    public void close()
+    {
+        CloseHelper.quietCloseAll(aeron, sleeper, driver);
+    }
+}

@@ -1,0 +1,290 @@
+package io.belay.kv;
+
+import java.util.Arrays;
+import java.util.function.Consumer;
+
+import io.belay.client.Market;
+import io.belay.kv.wire.ShardLog;
+import io.belay.sbe.kv.KvAnswerDecoder;
+import io.belay.sbe.kv.KvCode;
+import io.belay.sbe.kv.KvCommandDecoder;
+import io.belay.sbe.kv.KvCommandEncoder;
+import io.belay.sbe.kv.KvUpkeepEncoder;
+import io.belay.sbe.kv.MessageHeaderDecoder;
+import io.belay.sbe.kv.MessageHeaderEncoder;
+import io.belay.sbe.kv.UpkeepKind;
+import io.belay.wire.Defect;
+import io.belay.wire.Entry;
+import io.belay.wire.MessageGuard;
+import org.agrona.ExpandableArrayBuffer;
+import org.agrona.MutableDirectBuffer;
+import org.agrona.collections.Long2LongHashMap;
+
+/**
+ * A client's commands that await their answer. Each is appended again until that comes: when its append has failed or is in
+ * doubt, and when the copy has applied it while the client was not known there. The store answers from what it has recorded.
+ * Knows neither Aeron nor clocks.
+ */
+final class Commands implements ShardLog.Listener
+{
+    static final int WINDOW = 1024;
+
+    private static final int KEPT_BYTES_MAX = 16 << 10;
+
+    private final Slot[] slots = new Slot[WINDOW];
+    private final Long2LongHashMap ticketsBySequence = new Long2LongHashMap(0);
+    private final MessageHeaderEncoder header = new MessageHeaderEncoder();
+    private final KvCommandEncoder encoder = new KvCommandEncoder();
+    private final Answer answer = new Answer();
+    private final ShardLog log;
+    private final long session;
+    private final long timeoutNs;
+    private final Consumer<Answer> handler;
+    private long oldest = 1;
+    private long next = 1;
+    private int openCount;
+    private int dueCount;
+
+    private static final class Slot
+    {
+        private ExpandableArrayBuffer bytes = new ExpandableArrayBuffer(0);
+        private int length;
+        private long ticket;
+        private long start;
+        private long sinceNs;
+        private long sequence;
+        private long txid;
+        /** That may be in the log under this start. */
+        private int attempts;
+        private boolean isOpen;
+        private boolean isDue;
+        private boolean isTimeless;
+    }
+
+    Commands(final ShardLog log, final long session, final long timeoutNs, final Consumer<Answer> handler)
+    {
+        this.log = log;
+        this.session = session;
+        this.timeoutNs = timeoutNs;
+        this.handler = handler;
+        Arrays.setAll(slots, (i) -> new Slot());
+    }
+
+    private Slot slot(final long ticket)
+    {
+        return slots[(int)ticket & (WINDOW - 1)];
+    }
+
+    boolean isFull()
+    {
+        return next - oldest >= WINDOW;
+    }
+
+    int count()
+    {
+        return openCount;
+    }
+
+    /** How long the oldest one has waited; 0 when there is none. */
+    long waitedNs(final long nowNs)
+    {
+        return 0 == openCount ? 0 : nowNs - slot(oldest).sinceNs;
+    }
+
+    /** Each of these three answers the ticket. The window has room, and the log is open. */
+    long add(final Batch batch, final long start, final long nowNs)
+    {
+        batch.encode(encoder.wrapAndApplyHeader(slot(next).bytes, 0, header).session(session).ticket(next).client(session)
+            .sequence(next).start(start));
+
+        return open(encoder.limit(), start, batch.isTimeless(), 0, nowNs);
+    }
+
+    long addAgain(final byte[] command, final long nowNs)
+    {
+        final MutableDirectBuffer bytes = slot(next).bytes;
+        bytes.putBytes(0, command);
+        if (Defect.NONE != MessageGuard.check(bytes, 0, command.length) ||
+            KvCommandDecoder.TEMPLATE_ID != Entry.templateId(bytes, 0))
+        {
+            throw new IllegalArgumentException("these " + command.length + " bytes are no command of a store");
+        }
+
+        encoder.wrapAndApplyHeader(bytes, 0, header).session(session).ticket(next);
+        final long start = new KvCommandDecoder().wrapAndApplyHeader(bytes, 0, new MessageHeaderDecoder()).start();
+
+        return open(command.length, start, false, 1, nowNs);
+    }
+
+    long addCompaction(final long limit, final long nowNs)
+    {
+        final KvUpkeepEncoder upkeep = new KvUpkeepEncoder().wrapAndApplyHeader(slot(next).bytes, 0, header).session(session)
+            .ticket(next).number(limit).kind(UpkeepKind.COMPACT);
+
+        return open(upkeep.limit(), 0, false, 0, nowNs);
+    }
+
+    private long open(final int length, final long start, final boolean isTimeless, final int attempts, final long nowNs)
+    {
+        final Slot slot = slot(next);
+        if (length > log.lengthMax())
+        {
+            slot.bytes = new ExpandableArrayBuffer(0);
+            throw new IllegalArgumentException("a command of " + length + " bytes is too long: the limit is " + log.lengthMax() +
+                ", which belay.frame.length.max sets, up to 1m. Split it, or store less under one key");
+        }
+
+        slot.length = length;
+        slot.ticket = next;
+        slot.start = start;
+        slot.sinceNs = nowNs;
+        slot.attempts = attempts;
+        slot.isTimeless = isTimeless;
+        slot.isOpen = true;
+        openCount++;
+        again(slot);
+        next++;
+        send();
+
+        return slot.ticket;
+    }
+
+    private void again(final Slot slot)
+    {
+        ticketsBySequence.remove(slot.sequence);
+        slot.sequence = 0;
+        slot.txid = 0;
+        dueCount += slot.isDue ? 0 : 1;
+        slot.isDue = true;
+    }
+
+    /** Appends what is due, in order. */
+    private void send()
+    {
+        for (long ticket = 1 == dueCount && slot(next - 1).isDue ? next - 1 : oldest; dueCount > 0 && ticket < next; ticket++)
+        {
+            final Slot slot = slot(ticket);
+            if (slot.isDue)
+            {
+                final long sequence = log.append(slot.bytes, slot.length);
+                if (Market.TRY_LATER == sequence)
+                {
+                    return;
+                }
+
+                ticketsBySequence.put(sequence, ticket);
+                slot.sequence = sequence;
+                slot.attempts++;
+                slot.isDue = false;
+                dueCount--;
+            }
+        }
+    }
+
+    void doWork(final long nowNs)
+    {
+        log.poll(this);
+        while (waitedNs(nowNs) >= timeoutNs)
+        {
+            giveUp(slot(oldest), Result.NO_OWNER);
+        }
+
+        send();
+    }
+
+    /** @param ofUnsent how those end that were never appended. */
+    void giveUpAll(final Result ofUnsent)
+    {
+        while (openCount > 0)
+        {
+            giveUp(slot(oldest), ofUnsent);
+        }
+    }
+
+    private void giveUp(final Slot slot, final Result ofUnsent)
+    {
+        answer.begin(slot.ticket, 0 == slot.attempts ? ofUnsent : Result.UNKNOWN, 0, 0);
+        end(slot);
+    }
+
+    @Override
+    public void onOutcome(final long sequence, final long txid)
+    {
+        final long ticket = ticketsBySequence.remove(sequence);
+        if (0 != ticket)
+        {
+            final Slot slot = slot(ticket);
+            slot.sequence = 0;
+            slot.txid = txid;
+            if (0 == txid)
+            {
+                again(slot);
+            }
+        }
+    }
+
+    void onApplied(final long txid)
+    {
+        for (long ticket = oldest; ticket < next; ticket++)
+        {
+            final Slot slot = slot(ticket);
+            if (slot.isOpen && 0 != slot.txid && slot.txid <= txid)
+            {
+                again(slot);
+            }
+        }
+    }
+
+    void onAnswer(final KvAnswerDecoder told)
+    {
+        final Slot slot = slot(told.ticket());
+        if (!slot.isOpen || slot.ticket != told.ticket() || slot.start != told.start())
+        {
+            return;
+        }
+
+        final boolean isCompacted = KvCode.COMPACTED == told.code();
+        if (isCompacted && 1 == slot.attempts && slot.isTimeless)
+        {
+            slot.start = told.timestamp();
+            slot.attempts = 0;
+            encoder.wrapAndApplyHeader(slot.bytes, 0, header).start(slot.start);
+            again(slot);
+            return;
+        }
+
+        // The answer to an earlier attempt may be what compaction has removed.
+        final Result result = isCompacted && slot.attempts > 1 ? Result.UNKNOWN : Result.of(told.code());
+        answer.begin(slot.ticket, result, told.timestamp(), told.count());
+        if (told.keyLength() > 0)
+        {
+            final byte[] key = new byte[told.keyLength()];
+            told.getKey(key, 0, key.length);
+            answer.key(key);
+        }
+
+        end(slot);
+    }
+
+    private void end(final Slot slot)
+    {
+        if (Result.UNKNOWN == answer.result() && 0 != slot.start)
+        {
+            answer.command(Arrays.copyOf(slot.bytes.byteArray(), slot.length));
+        }
+
+        ticketsBySequence.remove(slot.sequence);
+        slot.sequence = 0;
+        dueCount -= slot.isDue ? 1 : 0;
+        slot.isDue = false;
+        slot.isOpen = false;
+        slot.bytes = slot.length > KEPT_BYTES_MAX ? new ExpandableArrayBuffer(0) : slot.bytes;
+        openCount--;
+        while (oldest < next && !slot(oldest).isOpen)
+        {
+            oldest++;
+        }
+
+        handler.accept(answer);
+    }
+}

@@ -1,0 +1,362 @@
+package io.belay.kv;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.security.SecureRandom;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongPredicate;
+
+import io.belay.client.BelayClient;
+import io.belay.kv.wire.ClientLog;
+import io.belay.kv.wire.NodeAddresses;
+import io.belay.sbe.kv.KvAnswerDecoder;
+import io.belay.transport.TransportException;
+import org.agrona.CloseHelper;
+import org.agrona.DirectBuffer;
+
+/** All that a client waits for, on the caller's thread: a copy, the log, answers and pages. */
+final class Connection implements Copies.Listener, AutoCloseable
+{
+    /** Nobody wakes this thread for the outcomes of appends, by which a new owner is found. */
+    private static final long SLEEP_NS_MAX = TimeUnit.MILLISECONDS.toNanos(5);
+    /** A copy that is named is asked again sooner than the connect timeout ends: its node may have died. */
+    private static final long NODE_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(2);
+    private static final long STATUS_NS = TimeUnit.SECONDS.toNanos(1);
+    private static final int RESEND_BYTES = 4 << 20;
+
+    final Pages pages;
+    private final BelayStore.Context context;
+    private final AeronDialer dialer;
+    private final Copies copies;
+    private final ClientLog log;
+    private final Commands commands;
+    private final Answer awaited = new Answer();
+    private final LongPredicate isWritable = this::isWritable;
+    private final LongPredicate hasRoom = this::hasRoom;
+    private final LongPredicate hasAnswer = this::hasAnswer;
+    private final LongPredicate hasHandled = this::hasHandled;
+    private CopyLine lastChosen;
+    private long awaitedTicket;
+    private int handledCount;
+    private boolean isPolling;
+    private String end;
+
+    Connection(final BelayStore.Context context)
+    {
+        this.context = context;
+        dialer = new AeronDialer(context);
+        copies = new Copies(context.store, context.copy, context.addresses, dialer, 1 + (new SecureRandom().nextLong() >>> 2));
+        log = new ClientLog(this::target, Runnable::run);
+        commands = new Commands(log, copies.session, context.timeoutNs, this::onEnd);
+        pages = new Pages(this, copies);
+    }
+
+    /** Waits until a copy has said something. */
+    void open()
+    {
+        copies.probe(System.nanoTime());
+        if (!await((nowNs) -> copies.lines().stream().anyMatch((line) -> null != line.status()), 0, context.connectTimeoutNs))
+        {
+            throw new StoreException(Result.NO_STORE, copies.whyNone(System.nanoTime()));
+        }
+    }
+
+    private ClientLog.Target target()
+    {
+        final BelayClient.Context client = dialer.clientContext().connectTimeoutNs(Math.min(NODE_TIMEOUT_NS, context.timeoutNs))
+            .resendBufferLength(RESEND_BYTES).outcomeTimeoutNs(context.timeoutNs).node(lastChosen.status().node())
+            .errorHandler(context.errorHandler);
+
+        return new ClientLog.Target(
+            context.isRemote ? NodeAddresses.reach(copies.nodes(), client) : client, lastChosen.status().market());
+    }
+
+    private int poll(final long nowNs)
+    {
+        if (null != end || isPolling)
+        {
+            throw isPolling ? new IllegalStateException("a handler of answers must not call its store") :
+                end.isEmpty() ? new IllegalStateException("this store is closed") : new StoreException(Result.NO_DRIVER, end);
+        }
+
+        isPolling = true;
+        try
+        {
+            final int count = copies.poll(this, nowNs);
+            lastChosen = null == copies.chosen() ? lastChosen : copies.chosen();
+            commands.doWork(nowNs);
+            if (commands.waitedNs(nowNs) >= Copies.PROBE_NS)
+            {
+                copies.wonder(nowNs);
+            }
+
+            return count;
+        }
+        finally
+        {
+            isPolling = false;
+        }
+    }
+
+    /** @param calmNs after which the copies are asked how they are. */
+    boolean await(final LongPredicate condition, final long calmNs)
+    {
+        return await(condition, calmNs, context.timeoutNs);
+    }
+
+    private boolean await(final LongPredicate condition, final long calmNs, final long timeoutNs)
+    {
+        final long startNs = System.nanoTime();
+        try
+        {
+            for (long nowNs = startNs; ; nowNs = System.nanoTime())
+            {
+                final int work = poll(nowNs);
+                final boolean isMet = condition.test(nowNs);
+                if (isMet || nowNs - startNs >= timeoutNs)
+                {
+                    dialer.idle(isMet ? 1 : work, 0);
+                    return isMet;
+                }
+
+                if (nowNs - startNs >= calmNs)
+                {
+                    copies.wonder(nowNs);
+                    poll(nowNs);
+                    if (condition.test(nowNs))
+                    {
+                        return true;
+                    }
+                }
+
+                dialer.idle(work, Math.min(SLEEP_NS_MAX, timeoutNs - (nowNs - startNs)));
+            }
+        }
+        catch (final TransportException ex)
+        {
+            end = "the media driver is lost: " + ex.getMessage() + ". Close this store, and connect again";
+            commands.giveUpAll(Result.NO_DRIVER);
+            if (condition == hasAnswer || condition == hasHandled)
+            {
+                return true;
+            }
+
+            throw new StoreException(Result.NO_DRIVER, end, null, ex);
+        }
+    }
+
+    /** Answers how many were handed to the handler. */
+    int answers(final long timeoutNs)
+    {
+        await(hasHandled, Long.MAX_VALUE, timeoutNs);
+        final int count = handledCount;
+        handledCount = 0;
+
+        return count;
+    }
+
+    private boolean hasHandled(final long nowNs)
+    {
+        return handledCount > 0;
+    }
+
+    private boolean hasAnswer(final long nowNs)
+    {
+        return 0 == awaitedTicket;
+    }
+
+    private boolean hasRoom(final long nowNs)
+    {
+        return !isFull();
+    }
+
+    private boolean isWritable(final long nowNs)
+    {
+        return copies.isFresh(nowNs) && log.open();
+    }
+
+    boolean isFull()
+    {
+        return commands.isFull();
+    }
+
+    /** Waits until a command can be added. */
+    private long prepare()
+    {
+        final long nowNs = System.nanoTime();
+        if (null == end && !isPolling && !isFull() && isWritable(nowNs))
+        {
+            return nowNs;
+        }
+
+        await(hasRoom, Long.MAX_VALUE, Long.MAX_VALUE);
+        if (!await(isWritable, 0))
+        {
+            throw null == copies.chosen() ? new StoreException(Result.NO_STORE, copies.whyNone(System.nanoTime())) :
+                new StoreException(Result.NO_OWNER, noOwner());
+        }
+
+        return System.nanoTime();
+    }
+
+    /** @param start at which its ranges were read; 0 when it has none. */
+    long submit(final Batch batch, final long start)
+    {
+        final long nowNs = prepare();
+
+        return commands.add(batch, 0 == start ? copies.seen() : start, nowNs);
+    }
+
+    long submitAgain(final byte[] command)
+    {
+        return commands.addAgain(command, prepare());
+    }
+
+    long submitCompaction(final long limit)
+    {
+        return commands.addCompaction(limit, prepare());
+    }
+
+    /** The answer is valid until the next call. */
+    Answer answerTo(final long ticket)
+    {
+        awaitedTicket = ticket;
+        try
+        {
+            await(hasAnswer, Long.MAX_VALUE, Long.MAX_VALUE); // Each command ends in time.
+        }
+        finally
+        {
+            awaitedTicket = 0;
+        }
+
+        return awaited;
+    }
+
+    private void onEnd(final Answer answer)
+    {
+        if (answer.ticket() == awaitedTicket)
+        {
+            awaited.begin(answer.ticket(), answer.result(), answer.timestamp(), answer.count()).key(answer.key())
+                .command(answer.command());
+            awaitedTicket = 0;
+        }
+        else
+        {
+            handledCount++;
+            context.answerHandler.accept(answer);
+        }
+    }
+
+    @Override
+    public void onAnswer(final KvAnswerDecoder answer, final long nowNs)
+    {
+        commands.onAnswer(answer);
+    }
+
+    @Override
+    public void onPage(final DirectBuffer buffer, final int offset, final int length)
+    {
+        pages.onPage(buffer, offset, length);
+    }
+
+    @Override
+    public void onApplied(final long txid)
+    {
+        commands.onApplied(txid);
+    }
+
+    int inFlight()
+    {
+        return commands.count();
+    }
+
+    /** By node, or by address; null for one that is silent. */
+    Map<String, CopyStatus> status()
+    {
+        for (int round = 0; round < 2; round++) // The first one tells of further copies.
+        {
+            final int known = copies.lines().size();
+            copies.probe(System.nanoTime());
+            if (0 == round || known != copies.lines().size())
+            {
+                await((nowNs) -> copies.lines().stream().noneMatch(CopyLine::isAsked), Long.MAX_VALUE, STATUS_NS);
+            }
+        }
+
+        final Map<String, CopyStatus> all = new TreeMap<>();
+        for (final CopyLine line : copies.lines())
+        {
+            final String name = null != line.status() ? line.status().node() : copies.nodes().stream()
+                .filter((node) -> line.place.equals(node.store())).map(NodeAddresses::node).findFirst().orElse(line.place);
+            all.put(name, line.isAlive(System.nanoTime()) ? line.status() : all.get(name));
+        }
+
+        return all;
+    }
+
+    private String within()
+    {
+        return " within " + TimeUnit.NANOSECONDS.toMillis(context.timeoutNs) + " ms";
+    }
+
+    private String noOwner()
+    {
+        return "no node has taken appends to market '" + lastChosen.status().market() + "'" + within() +
+            (log.trouble().isEmpty() ? ": look at 'belay status'" : ": " + log.trouble());
+    }
+
+    StoreException notRead()
+    {
+        final CopyLine line = copies.chosen();
+
+        return null == line ? new StoreException(Result.NO_STORE, copies.whyNone(System.nanoTime())) :
+            new StoreException(Result.NO_OWNER, "the copy at node '" + line.status().node() + "' could not prove" + within() +
+                " that it is up to date, since no frame came through market '" + line.status().market() + "'" +
+                (line.status().trouble().isEmpty() ? "" : ": it " + line.status().trouble()) +
+                ". Look at 'belay status'; what this copy has applied can still be read");
+    }
+
+    /** In words, of an answer that is not DONE. */
+    StoreException refusal(final Answer answer)
+    {
+        final String key = new String(answer.key(), UTF_8);
+        final String words = switch (answer.result())
+        {
+            case CONFLICT -> "others have changed what the transaction reads" + within() + ", last the key '" + key + "'";
+            case COMPACTED -> "the command began below the limit of compaction, and has changed nothing: make it anew";
+            case FULL -> "store '" + context.store + "' is full, and takes only deletes. Old versions take room, too: free " +
+                "it by 'belay kv compact', or raise belay.kv." + context.store + ".size at all nodes and restart its copies";
+            case TOO_LARGE -> "the command has changed nothing, since at key '" + key + "' its ranges hold too many keys, " +
+                "or it replaces too many bytes: split it";
+            case UNKNOWN -> "it is not known whether the command is applied: " + (0 != answer.timestamp() ?
+                "compaction has removed its answer" : null != end ? end : null == copies.chosen() ?
+                copies.whyNone(System.nanoTime()) : noOwner());
+            case NO_DRIVER -> end;
+            default -> noOwner();
+        };
+
+        return new StoreException(answer.result(), words, answer.command(), null);
+    }
+
+    @Override
+    public void close()
+    {
+        if (isPolling)
+        {
+            throw new IllegalStateException("a handler of answers must not close its store");
+        }
+
+        end = "";
+        try
+        {
+            commands.giveUpAll(Result.NO_OWNER);
+        }
+        finally
+        {
+            CloseHelper.quietCloseAll(log, copies, dialer);
+        }
+    }
+}

@@ -1,0 +1,262 @@
+package io.belay.kv;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+import io.belay.kv.wire.NodeAddresses;
+import io.belay.sbe.kv.KvAnswerDecoder;
+import io.belay.sbe.kv.KvPageDecoder;
+import io.belay.sbe.kv.KvStatusDecoder;
+import io.belay.sbe.kv.MessageHeaderDecoder;
+import io.belay.transport.MessageHandler;
+import io.belay.wire.Defect;
+import io.belay.wire.Entry;
+import io.belay.wire.MessageGuard;
+import org.agrona.CloseHelper;
+import org.agrona.DirectBuffer;
+import org.agrona.ExpandableArrayBuffer;
+
+/**
+ * The copies that a client knows, and the one that it uses: that beside the owner, which is the first to know each commit, or
+ * else any that serves. They are asked how they are only while the client has reason to wonder. Knows no Aeron.
+ */
+final class Copies implements AutoCloseable
+{
+    /** Who has waited for so long asks all copies, and again after as long. */
+    static final long PROBE_NS = TimeUnit.MILLISECONDS.toNanos(50);
+
+    /** What a copy has said of its clock does as the start of a command for so long: compaction stays further behind. */
+    private static final long FRESH_NS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final int MESSAGES_MAX = 256;
+
+    final long session;
+    private final String store;
+    private final String pinned;
+    private final Dialer dialer;
+    private final List<CopyLine> lines = new ArrayList<>();
+    private final Set<String> addresses;
+    private final MessageHandler onMessage = this::onMessage;
+    private final MessageHeaderDecoder header = new MessageHeaderDecoder();
+    private final KvAnswerDecoder answer = new KvAnswerDecoder();
+    private final ExpandableArrayBuffer hello = new ExpandableArrayBuffer();
+    private List<NodeAddresses> nodes = List.of();
+    private Listener listener;
+    private CopyLine polled;
+    private CopyLine chosen;
+    private long nowNs;
+    private long probedNs;
+    private long heardNs;
+    private long seen;
+
+    /** Finds copies, and opens lines to them. */
+    interface Dialer
+    {
+        /** The nodes of those that were started on this machine. */
+        List<String> localNodes();
+
+        /** Whether copies may be on other machines. */
+        boolean isRemote();
+
+        /** Null when that cannot be now. */
+        CopyLine dial(String place, boolean isLocal);
+
+        /** Where it was looked, and what was found, for people. */
+        String inWords();
+    }
+
+    /** Hears what copies say. */
+    interface Listener
+    {
+        void onAnswer(KvAnswerDecoder answer, long nowNs);
+
+        void onPage(DirectBuffer buffer, int offset, int length);
+
+        /** The chosen copy has applied so much, and has sent all answers that it will send for that. */
+        void onApplied(long txid);
+    }
+
+    /** @param pinned the node whose copy alone is used; null for any. */
+    Copies(final String store, final String pinned, final List<String> addresses, final Dialer dialer, final long session)
+    {
+        this.store = store;
+        this.pinned = pinned;
+        this.addresses = new TreeSet<>(addresses);
+        this.dialer = dialer;
+        this.session = session;
+    }
+
+    int poll(final Listener told, final long timeNs)
+    {
+        listener = told;
+        nowNs = timeNs;
+        int count = 0;
+        for (int i = 0; i < lines.size(); i++)
+        {
+            polled = lines.get(i);
+            count += polled.answers.poll(onMessage, MESSAGES_MAX);
+        }
+
+        choose();
+        if (null != chosen && null == pinned && !chosen.status().isOwner() && nowNs - probedNs >= FRESH_NS)
+        {
+            probe(nowNs);
+        }
+
+        for (int i = 0; i < lines.size(); i++)
+        {
+            lines.get(i).greet(hello, session, lines.get(i) == chosen);
+        }
+
+        return count;
+    }
+
+    private boolean onMessage(final DirectBuffer buffer, final int offset, final int length, final int sourceId)
+    {
+        final int template = Defect.NONE == MessageGuard.check(buffer, offset, length) ? Entry.templateId(buffer, offset) : 0;
+        if (KvAnswerDecoder.TEMPLATE_ID == template)
+        {
+            see(answer.wrapAndApplyHeader(buffer, offset, header).timestamp());
+            heardNs = nowNs;
+            listener.onAnswer(answer, nowNs);
+        }
+        else if (KvPageDecoder.TEMPLATE_ID == template)
+        {
+            listener.onPage(buffer, offset, length);
+        }
+        else if (KvStatusDecoder.TEMPLATE_ID == template)
+        {
+            onStatus(new KvStatusDecoder().wrapAndApplyHeader(buffer, offset, header));
+        }
+
+        return true;
+    }
+
+    private void onStatus(final KvStatusDecoder decoder)
+    {
+        final CopyStatus status = CopyStatus.of(decoder);
+        if (null == status)
+        {
+            return;
+        }
+
+        nodes = NodeAddresses.parse(decoder.nodes());
+        polled.onStatus(status);
+        if (polled == chosen && status.isReady())
+        {
+            see(status.timestamp());
+            heardNs = nowNs;
+            listener.onApplied(status.txid());
+        }
+    }
+
+    private void choose()
+    {
+        CopyLine best = null != chosen && isFit(chosen) ? chosen : null;
+        for (int i = 0; i < lines.size(); i++)
+        {
+            final CopyLine line = lines.get(i);
+            best = line != best && isFit(line) && (null == best || line.isBetterThan(best)) ? line : best;
+        }
+
+        if (best != chosen)
+        {
+            // Both are told which one answers from now on.
+            Stream.of(chosen, best).filter(Objects::nonNull).forEach((line) -> line.ask(nowNs));
+            chosen = best;
+        }
+    }
+
+    private boolean isFit(final CopyLine line)
+    {
+        return line.isAlive(nowNs) && line.status().isReady() && (null == pinned || pinned.equals(line.status().node()));
+    }
+
+    /** Asks all how they are, unless that was done a moment ago. */
+    void wonder(final long timeNs)
+    {
+        if (timeNs - probedNs >= PROBE_NS)
+        {
+            probe(timeNs);
+        }
+    }
+
+    void probe(final long timeNs)
+    {
+        probedNs = timeNs;
+        final List<String> local = dialer.localNodes();
+        local.forEach((node) -> dial(node, true));
+        if (dialer.isRemote())
+        {
+            nodes.stream().filter((node) -> !node.store().isEmpty() && !local.contains(node.node()))
+                .forEach((node) -> addresses.add(node.store()));
+            addresses.forEach((address) -> dial(address, false));
+        }
+
+        lines.forEach((line) -> line.ask(timeNs));
+    }
+
+    private void dial(final String place, final boolean isLocal)
+    {
+        final CopyLine line = lines.stream().anyMatch((known) -> known.place.equals(place)) ? null : dialer.dial(place, isLocal);
+        if (null != line)
+        {
+            lines.add(line);
+        }
+    }
+
+    /** Null while none serves. */
+    CopyLine chosen()
+    {
+        return chosen;
+    }
+
+    /** Whether a copy serves, and {@link #seen} does as the start of a command. */
+    boolean isFresh(final long timeNs)
+    {
+        return null != chosen && 0 != seen && timeNs - heardNs < FRESH_NS;
+    }
+
+    /** The newest timestamp that this client has heard of. It reads nothing older unless it asks to. */
+    long seen()
+    {
+        return seen;
+    }
+
+    void see(final long timestamp)
+    {
+        seen = Math.max(seen, timestamp);
+    }
+
+    List<NodeAddresses> nodes()
+    {
+        return nodes;
+    }
+
+    List<CopyLine> lines()
+    {
+        return lines;
+    }
+
+    String whyNone(final long timeNs)
+    {
+        final String waiting = lines.stream().filter((line) -> line.isAlive(timeNs)).map(CopyLine::status)
+            .map((status) -> "the copy at node '" + status.node() + "' " + (status.isReady() ? "serves" : status.trouble()))
+            .collect(Collectors.joining("; "));
+        final String wanted = "store '" + store + "'" + (null == pinned ? "" : " at node '" + pinned + "'");
+
+        return waiting.isEmpty() ? "no process of " + wanted + " answers" + dialer.inWords() :
+            "no process serves " + wanted + ": " + waiting;
+    }
+
+    @Override
+    public void close()
+    {
+        CloseHelper.quietCloseAll(lines);
+    }
+}

@@ -1,0 +1,179 @@
+package io.belay.kv;
+
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongPredicate;
+
+import io.belay.kv.wire.Keys;
+import io.belay.sbe.kv.BooleanType;
+import io.belay.sbe.kv.KvCode;
+import io.belay.sbe.kv.KvPageDecoder;
+import io.belay.sbe.kv.KvReadEncoder;
+import io.belay.sbe.kv.MessageHeaderDecoder;
+import io.belay.sbe.kv.MessageHeaderEncoder;
+import io.belay.sbe.kv.ReadKind;
+import io.belay.sbe.kv.ReadMode;
+import org.agrona.DirectBuffer;
+import org.agrona.ExpandableArrayBuffer;
+import org.agrona.MutableDirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/** A client's one read at a time: asks for a page until it is there, and steps through it. */
+final class Pages
+{
+    /** A copy drops what it has no room to send, and forgets what it was asked when it starts again. */
+    private static final long AGAIN_NS = TimeUnit.MILLISECONDS.toNanos(200);
+
+    private final Connection connection;
+    private final Copies copies;
+    private final ExpandableArrayBuffer request = new ExpandableArrayBuffer();
+    private final ExpandableArrayBuffer received = new ExpandableArrayBuffer();
+    private final UnsafeBuffer bytes = new UnsafeBuffer(0, 0);
+    private final MessageHeaderEncoder headerEncoder = new MessageHeaderEncoder();
+    private final MessageHeaderDecoder header = new MessageHeaderDecoder();
+    private final KvReadEncoder read = new KvReadEncoder();
+    private final KvPageDecoder page = new KvPageDecoder();
+    private final KvPageDecoder probe = new KvPageDecoder();
+    private final LongPredicate isAnswered = this::isAnswered;
+    private KvPageDecoder.ItemsDecoder items;
+    private long ticket;
+    private boolean isThere;
+    private CopyLine askedLine;
+    private long askedNs;
+    private int keyOffset;
+    private int nextOffset;
+
+    Pages(final Connection connection, final Copies copies)
+    {
+        this.connection = connection;
+        this.copies = copies;
+    }
+
+    byte[] checked(final byte[] key)
+    {
+        bytes.wrap(key);
+        Keys.require(bytes);
+
+        return key;
+    }
+
+    void begin(final ReadKind kind, final long countMax, final boolean isKeysOnly, final int valueOffset)
+    {
+        read.wrapAndApplyHeader(request, 0, headerEncoder).session(copies.session).ticket(++ticket).kind(kind)
+            .countMax(Math.min(countMax, Integer.MAX_VALUE)).valueOffset(valueOffset)
+            .keysOnly(isKeysOnly ? BooleanType.T : BooleanType.F);
+    }
+
+    /** Answers the timestamp that the page was read at. */
+    long fetch(final ReadMode mode, final long timestamp, final byte[] from, final byte[] to)
+    {
+        read.mode(mode).timestamp(ReadMode.AT == mode ? timestamp : copies.seen()).putFrom(from, 0, from.length)
+            .putTo(to, 0, to.length);
+        isThere = false;
+        askedLine = null;
+        if (!connection.await(isAnswered, Copies.PROBE_NS))
+        {
+            throw connection.notRead();
+        }
+
+        if (KvCode.DONE != page.code())
+        {
+            throw new StoreException(Result.of(page.code()), "the store cannot be read at " + Timestamps.text(timestamp) +
+                (KvCode.FUTURE == page.code() ? ", since its clock is at " + Timestamps.text(page.timestamp()) :
+                ": all before " + Timestamps.text(page.timestamp()) + " is compacted. Read at a later time, or keep more by " +
+                "belay.kv.NAME.history"));
+        }
+
+        copies.see(page.timestamp());
+        items = page.items();
+        nextOffset = 0;
+
+        return page.timestamp();
+    }
+
+    private boolean isAnswered(final long nowNs)
+    {
+        final CopyLine line = copies.chosen();
+        if (!isThere && null != line && (line != askedLine || nowNs - askedNs >= AGAIN_NS) &&
+            line.requests.offer(request, 0, read.limit()))
+        {
+            askedLine = line;
+            askedNs = nowNs;
+        }
+
+        return isThere;
+    }
+
+    /** Of a form that was checked. */
+    void onPage(final DirectBuffer buffer, final int offset, final int length)
+    {
+        if (isThere || ticket != probe.wrapAndApplyHeader(buffer, offset, header).ticket())
+        {
+            return;
+        }
+
+        received.putBytes(0, buffer, offset, length);
+        page.wrapAndApplyHeader(received, 0, header);
+        long sum = 0;
+        boolean isSound = true;
+        for (final KvPageDecoder.ItemsDecoder item = probe.wrapAndApplyHeader(received, 0, header).items(); item.hasNext();)
+        {
+            sum += item.next().keyLength() + item.partLength();
+            isSound &= item.partLength() <= item.valueLength() && item.valueLength() <= Integer.MAX_VALUE;
+        }
+
+        probe.wrapBytes(bytes);
+        isThere = isSound && sum == bytes.capacity();
+    }
+
+    boolean next()
+    {
+        if (!items.hasNext())
+        {
+            return false;
+        }
+
+        keyOffset = nextOffset;
+        nextOffset += items.next().keyLength() + (int)items.partLength();
+
+        return true;
+    }
+
+    byte[] key()
+    {
+        final byte[] key = new byte[items.keyLength()];
+        bytes.getBytes(keyOffset, key);
+
+        return key;
+    }
+
+    int valueLength()
+    {
+        return (int)items.valueLength();
+    }
+
+    /** Answers how much of the value this page has. */
+    int copyPart(final MutableDirectBuffer target, final int offset)
+    {
+        target.putBytes(offset, bytes, keyOffset + items.keyLength(), (int)items.partLength());
+        return (int)items.partLength();
+    }
+
+    long timestamp()
+    {
+        return items.timestamp();
+    }
+
+    long expiry()
+    {
+        return Long.MAX_VALUE == items.expiry() ? 0 : items.expiry();
+    }
+
+    /** Once a page. */
+    byte[] resume()
+    {
+        final byte[] resume = new byte[probe.resumeLength()];
+        probe.getResume(resume, 0, resume.length);
+
+        return resume;
+    }
+}

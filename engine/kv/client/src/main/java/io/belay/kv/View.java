@@ -1,0 +1,170 @@
+package io.belay.kv;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+
+import io.belay.sbe.kv.ReadKind;
+import io.belay.sbe.kv.ReadMode;
+import org.agrona.MutableDirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * A store as of one timestamp, which its first read settles. It holds nothing at the store, and can be read until compaction
+ * has passed that timestamp. Of the store's thread.
+ */
+public final class View extends Reads
+{
+    private static final byte[] NONE = {};
+
+    private final Pages pages;
+    private final ReadMode firstMode;
+    private ReadMode mode;
+    private long timestamp;
+
+    View(final Pages pages, final ReadMode mode, final long timestamp)
+    {
+        this.pages = pages;
+        this.mode = mode;
+        this.timestamp = timestamp;
+        firstMode = mode;
+    }
+
+    /**
+     * @return the timestamp that is read at.
+     */
+    public long timestamp()
+    {
+        if (ReadMode.AT != mode)
+        {
+            ask(ReadKind.GET, NONE, NONE, 0, true);
+        }
+
+        return timestamp;
+    }
+
+    /**
+     * Lets the next read settle the timestamp anew, unless the caller has named it.
+     *
+     * @return this.
+     */
+    public View renew()
+    {
+        mode = firstMode;
+        return this;
+    }
+
+    private void ask(final ReadKind kind, final byte[] from, final byte[] to, final long count, final boolean isKeysOnly)
+    {
+        pages.begin(kind, count, isKeysOnly, 0);
+        timestamp = pages.fetch(mode, timestamp, from, to);
+        mode = ReadMode.AT;
+    }
+
+    /**
+     * Reads a value, and allocates nothing.
+     *
+     * @param key    to read.
+     * @param target that has room for the value from 0 on, or grows.
+     * @return length of the value; -1 when the key has none.
+     */
+    public int get(final byte[] key, final MutableDirectBuffer target)
+    {
+        ask(ReadKind.GET, pages.checked(key), NONE, 1, false);
+        if (!pages.next())
+        {
+            return -1;
+        }
+
+        final int length = pages.valueLength();
+        complete(key, target, pages.copyPart(target, 0), length);
+
+        return length;
+    }
+
+    /** Fetches the rest of a long value, which is the same at the same timestamp. */
+    private void complete(final byte[] key, final MutableDirectBuffer target, final int first, final int length)
+    {
+        for (int offset = first; offset < length; offset += pages.copyPart(target, offset))
+        {
+            pages.begin(ReadKind.GET, 1, false, offset);
+            pages.fetch(ReadMode.AT, timestamp, key, NONE);
+            if (!pages.next() || length != pages.valueLength())
+            {
+                throw new StoreException(Result.COMPACTED, "the store has begun anew while a value was read: read it again");
+            }
+        }
+    }
+
+    /**
+     * @param key to look for.
+     * @return the timestamp of its last write up to this view's, be that a delete, or expired; 0 when none is kept.
+     */
+    public long newestTimestamp(final byte[] key)
+    {
+        ask(ReadKind.NEWEST, pages.checked(key), NONE, 1, true);
+
+        return pages.next() ? pages.timestamp() : 0;
+    }
+
+    @Override
+    Item find(final byte[] key, final boolean isKeyOnly)
+    {
+        ask(ReadKind.GET, pages.checked(key), NONE, 1, isKeyOnly);
+        final List<Item> items = new ArrayList<>(1);
+        take(items);
+
+        return items.isEmpty() ? null : items.get(0);
+    }
+
+    /** Answers where the next page begins. Only the last value of a page may be a part. */
+    private byte[] take(final List<Item> items)
+    {
+        final UnsafeBuffer value = new UnsafeBuffer(NONE);
+        int length = 0;
+        while (pages.next())
+        {
+            final Item item = new Item(pages.key(), new byte[pages.valueLength()], pages.timestamp(), pages.expiry());
+            value.wrap(item.value());
+            length = pages.copyPart(value, 0);
+            items.add(item);
+        }
+
+        final byte[] resume = pages.resume();
+        if (length < value.capacity())
+        {
+            complete(items.get(items.size() - 1).key(), value, length, value.capacity());
+        }
+
+        return resume;
+    }
+
+    @Override
+    void walk(final Range range, final boolean isReverse, final Predicate<Item> handler)
+    {
+        final List<Item> items = new ArrayList<>();
+        byte[] from = range.from;
+        byte[] to = range.to;
+        for (long left = range.limit; left > 0; left -= items.size())
+        {
+            items.clear();
+            ask(isReverse ? ReadKind.REVERSE_SCAN : ReadKind.SCAN, from, to, left, range.isKeysOnly);
+            final byte[] resume = take(items);
+            for (final Item item : items)
+            {
+                if (!handler.test(item))
+                {
+                    return;
+                }
+            }
+
+            if (0 == resume.length)
+            {
+                return;
+            }
+
+            from = isReverse ? from : resume;
+            to = isReverse ? resume : to;
+        }
+    }
+}

@@ -1,0 +1,109 @@
+package io.belay.kv.lmdb;
+
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.zip.CRC32C;
+
+import io.belay.kv.state.DamagedStoreException;
+
+/**
+ * The last commit that is known to be on the disk, in a file beside the data: its meta page, the length of the data, a CRC32C.
+ * <p>
+ * LMDB has two meta pages, and the kernel may write them before the pages that they point to. So neither is believed at a start:
+ * this one is written over both. The pages that it points to are kept from reuse until a later checkpoint is stored.
+ */
+final class Checkpoint
+{
+    private static final String FILE = "checkpoint";
+    private static final int TRAILER_LENGTH = Long.BYTES + Integer.BYTES;
+
+    private Checkpoint()
+    {
+    }
+
+    static boolean isIn(final Path folder)
+    {
+        return Files.exists(folder.resolve(FILE));
+    }
+
+    /** Right after a commit. */
+    static byte[] take(final FileChannel data, final long transactionId, final int pageBytes) throws IOException
+    {
+        final ByteBuffer bytes = ByteBuffer.allocate(pageBytes + TRAILER_LENGTH).limit(pageBytes);
+        while (bytes.hasRemaining())
+        {
+            if (data.read(bytes, (transactionId & 1) * pageBytes + bytes.position()) < 0)
+            {
+                throw new DamagedStoreException("its file was cut short");
+            }
+        }
+
+        bytes.limit(bytes.capacity()).putLong(data.size());
+
+        return bytes.putInt(crcOf(bytes.array())).array();
+    }
+
+    private static int crcOf(final byte[] checkpoint)
+    {
+        final CRC32C crc = new CRC32C();
+        crc.update(checkpoint, 0, checkpoint.length - Integer.BYTES);
+
+        return (int)crc.getValue();
+    }
+
+    /** Once the data is synced. */
+    static void store(final Path folder, final byte[] checkpoint) throws IOException
+    {
+        final Path next = folder.resolve(FILE + ".next");
+        Files.write(next, checkpoint);
+        force(next);
+        Files.move(next, folder.resolve(FILE), StandardCopyOption.ATOMIC_MOVE);
+        force(folder);
+    }
+
+    static void force(final Path path) throws IOException
+    {
+        try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ))
+        {
+            channel.force(true);
+        }
+    }
+
+    /** For good: the data is nothing without it. */
+    static void remove(final Path folder) throws IOException
+    {
+        if (Files.deleteIfExists(folder.resolve(FILE)))
+        {
+            force(folder);
+        }
+    }
+
+    /** Sets the data back to it, while nobody has that open. */
+    static void restore(final Path folder, final Path dataFile) throws IOException
+    {
+        final byte[] checkpoint = Files.readAllBytes(folder.resolve(FILE));
+        final int pageBytes = checkpoint.length - TRAILER_LENGTH;
+        final ByteBuffer bytes = ByteBuffer.wrap(checkpoint);
+        if (pageBytes <= 0 || bytes.getInt(pageBytes + Long.BYTES) != crcOf(checkpoint))
+        {
+            throw new DamagedStoreException("its checkpoint is not what was written");
+        }
+
+        if (dataFile.toFile().length() < bytes.getLong(pageBytes))
+        {
+            throw new DamagedStoreException(dataFile.getFileName() + " is missing, or was cut short");
+        }
+
+        try (RandomAccessFile data = new RandomAccessFile(dataFile.toFile(), "rw"))
+        {
+            data.write(checkpoint, 0, pageBytes);
+            data.write(checkpoint, 0, pageBytes);
+        }
+    }
+}

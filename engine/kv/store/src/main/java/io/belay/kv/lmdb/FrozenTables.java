@@ -1,0 +1,46 @@
+package io.belay.kv.lmdb;
+
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+import io.belay.kv.state.Table;
+import io.belay.kv.state.Tables;
+import org.agrona.CloseHelper;
+import org.agrona.DirectBuffer;
+import org.lmdbjava.Dbi;
+import org.lmdbjava.Txn;
+
+/** The tables as of a commit, for another thread, which closes them. No page of the file is used again until then. */
+public final class FrozenTables implements Tables, AutoCloseable
+{
+    private final Txn<DirectBuffer> transaction;
+    private final Map<Table, Dbi<DirectBuffer>> tables;
+    private final Map<Table, LmdbCursor> cursors = new EnumMap<>(Table.class);
+    private final CompletableFuture<Void> closed = new CompletableFuture<>();
+
+    FrozenTables(final Txn<DirectBuffer> transaction, final Map<Table, Dbi<DirectBuffer>> tables)
+    {
+        this.transaction = transaction;
+        this.tables = tables;
+    }
+
+    @Override
+    public Tables.Cursor cursor(final Table table)
+    {
+        return cursors.computeIfAbsent(table, (same) -> new LmdbCursor(tables.get(table).openCursor(transaction)));
+    }
+
+    CompletableFuture<Void> closed()
+    {
+        return closed;
+    }
+
+    @Override
+    public void close()
+    {
+        CloseHelper.quietCloseAll(cursors.values());
+        CloseHelper.quietClose(transaction);
+        closed.complete(null);
+    }
+}

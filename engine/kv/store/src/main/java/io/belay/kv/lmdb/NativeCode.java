@@ -1,0 +1,113 @@
+package io.belay.kv.lmdb;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Collectors;
+
+import jnr.ffi.LibraryLoader;
+import jnr.ffi.Platform;
+import org.agrona.IoUtil;
+import org.lmdbjava.Meta;
+
+/** Loads LMDB, which its jar unpacks into a folder first, and reserves the blocks of files. */
+public final class NativeCode
+{
+    private static final List<String> FOLDER_PROPERTIES = List.of("lmdbjava.extract.dir", "jffi.extract.dir");
+    private static final int O_WRONLY = 1;
+    private static final int ENOSPC = 28;
+
+    private static LibC libC;
+
+    /** What is needed of the C library. */
+    public interface LibC
+    {
+        int open(String path, int flags);
+
+        @SuppressWarnings("checkstyle:MethodName")
+        int posix_fallocate(int descriptor, long offset, long length);
+
+        int close(int descriptor);
+    }
+
+    private NativeCode()
+    {
+    }
+
+    /**
+     * Once a process; later calls do nothing.
+     *
+     * @param folder to unpack into, as long as it lets programs run; else the folder for temporary files is taken.
+     * @throws IOException when it cannot be loaded.
+     */
+    public static synchronized void load(final Path folder) throws IOException
+    {
+        if (null != libC)
+        {
+            return;
+        }
+
+        final String named = System.getProperty(FOLDER_PROPERTIES.get(0));
+        final List<Path> places = null != named ? List.of(Path.of(named)) :
+            List.of(folder, Path.of(System.getProperty("java.io.tmpdir")));
+        final Path unpacked = firstThatExecutes(places);
+        try
+        {
+            FOLDER_PROPERTIES.forEach((property) -> System.setProperty(property, unpacked.toString()));
+            Meta.version();
+            libC = LibraryLoader.create(LibC.class).failImmediately()
+                .load(Platform.getNativePlatform().getStandardCLibraryName());
+        }
+        catch (final LinkageError ex)
+        {
+            throw new IOException("LMDB cannot be loaded: " + Objects.requireNonNullElse(ex.getCause(), ex) + ". It comes for " +
+                "x86-64 and arm64 with glibc; JAVA_OPTS=-Dlmdbjava.native.lib=FILE names another build", ex);
+        }
+        finally
+        {
+            IoUtil.delete(unpacked.toFile(), true); // What is loaded stays, and a process that is killed leaves nothing.
+        }
+    }
+
+    /** A new folder in it. */
+    private static Path firstThatExecutes(final List<Path> places) throws IOException
+    {
+        for (final Path place : places.stream().filter(Files::isWritable).toList())
+        {
+            final Path folder = Files.createTempDirectory(place, "belay-native-");
+            final Path probe = Files.createFile(
+                folder.resolve("probe"), PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+            if (Files.isExecutable(probe))
+            {
+                return folder;
+            }
+
+            IoUtil.delete(folder.toFile(), true);
+        }
+
+        throw new IOException("LMDB is native code, and none can be written and run in " +
+            places.stream().map(Path::toString).collect(Collectors.joining(" or ")) + " (mounted noexec?). Name a folder that " +
+            "allows it: JAVA_OPTS=-D" + FOLDER_PROPERTIES.get(0) + "=FOLDER");
+    }
+
+    /** Without this a write into the map would end the process once the disk is full. */
+    static synchronized void reserve(final Path file, final long length) throws IOException
+    {
+        final int descriptor = libC.open(file.toString(), O_WRONLY);
+        if (descriptor < 0)
+        {
+            throw new IOException(file + " cannot be opened for writing");
+        }
+
+        final int error = libC.posix_fallocate(descriptor, 0, length);
+        libC.close(descriptor);
+        if (0 != error)
+        {
+            throw new IOException(length + " bytes cannot be reserved for " + file + ": " +
+                (ENOSPC == error ? "the disk is full" : "error " + error));
+        }
+    }
+}

@@ -1,0 +1,188 @@
+package io.belay.kv.serve;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.NoSuchFileException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+import io.belay.client.BelayClient;
+import io.belay.client.SnapshotOutcome;
+import io.belay.client.SnapshotProgress;
+import io.belay.client.SnapshotResult;
+import io.belay.clock.Hlc;
+import io.belay.journal.SnapshotException;
+import io.belay.journal.SnapshotFiles;
+import io.belay.journal.StoredSnapshot;
+import io.belay.kv.lmdb.FrozenTables;
+import io.belay.kv.lmdb.LmdbStore;
+import io.belay.kv.state.DamagedStoreException;
+import io.belay.kv.state.StoreStream;
+import io.belay.wire.MarketId;
+import org.agrona.IoUtil;
+
+/**
+ * Stores a copy as a snapshot of its market, beside the owner: at once while there is none, since retention would delete the
+ * first frames, and then at each interval. Also when nothing has changed: retention keeps the whole journal behind the newest
+ * one. Of the store's thread; what takes time runs on another.
+ */
+final class Snapshots
+{
+    private static final long LOOK_NS = TimeUnit.SECONDS.toNanos(1);
+    private static final long RETRY_NS = TimeUnit.SECONDS.toNanos(10);
+    private static final long STORE_NS = TimeUnit.HOURS.toNanos(1);
+
+    private final ProcessConfig process;
+    private final StoreConfig config;
+    private final CopyFolder folder;
+    private final Executor executor;
+    private final Consumer<String> words;
+    private final SnapshotFiles files;
+    private CompletableFuture<Void> running = CompletableFuture.completedFuture(null);
+    private long nextNs = System.nanoTime();
+    private String trouble = "";
+    private volatile StoredSnapshot newest;
+    private volatile long dueMs = Long.MAX_VALUE;
+
+    Snapshots(
+        final ProcessConfig process,
+        final StoreConfig config,
+        final CopyFolder folder,
+        final Executor executor,
+        final Consumer<String> words)
+    {
+        this.process = process;
+        this.config = config;
+        this.folder = folder;
+        this.executor = executor;
+        this.words = words;
+        files = new SnapshotFiles(process.nodeDirectory().resolve(SnapshotFiles.FOLDER));
+    }
+
+    long newestTxid()
+    {
+        final StoredSnapshot known = newest;
+
+        return null == known ? 0 : known.txid();
+    }
+
+    /** Why the last one was not stored; empty when it was. */
+    String trouble()
+    {
+        return trouble;
+    }
+
+    /** @throws DamagedStoreException when the last one has found the copy damaged. */
+    boolean isDue(final boolean isOwner, final long nowNs, final long nowMs)
+    {
+        if (running.isCompletedExceptionally())
+        {
+            onFailure(running.handle((nothing, failure) -> failure.getCause()).join(), nowNs);
+        }
+
+        if (!running.isDone())
+        {
+            return false;
+        }
+
+        if (isOwner && nowMs >= dueMs)
+        {
+            return true;
+        }
+
+        if (nowNs - nextNs >= 0)
+        {
+            nextNs = nowNs + LOOK_NS;
+            trouble = nowMs < dueMs && null != newest ? "" : trouble;
+            running = CompletableFuture.runAsync(this::look, executor);
+        }
+
+        return false;
+    }
+
+    private void onFailure(final Throwable failure, final long nowNs)
+    {
+        running = CompletableFuture.completedFuture(null);
+        dueMs = Long.MAX_VALUE;
+        nextNs = nowNs + Math.min(RETRY_NS, config.snapshotIntervalNs());
+        if (LmdbStore.isDamage(failure))
+        {
+            throw new DamagedStoreException(failure.getMessage());
+        }
+
+        final String text = "cannot store a snapshot, so retention waits: " + failure.getMessage();
+        if (!text.equals(trouble))
+        {
+            words.accept(text);
+        }
+
+        trouble = text;
+    }
+
+    /** The age of the newest one counts, whoever has made it: so restarts do not put the next one off. */
+    private void look()
+    {
+        try
+        {
+            final StoredSnapshot found = files.newest(MarketId.of(config.market()));
+            newest = found;
+            if (null == found)
+            {
+                dueMs = 0;
+                return;
+            }
+
+            try (FileChannel channel = files.open(found))
+            {
+                final long madeMs = Hlc.millis(StoreStream.stateOf(
+                    java.nio.channels.Channels.newInputStream(channel.position(found.headLength())), found.marketId()).clock());
+                dueMs = madeMs + TimeUnit.NANOSECONDS.toMillis(config.snapshotIntervalNs());
+            }
+        }
+        catch (final NoSuchFileException ex)
+        {
+            dueMs = Long.MAX_VALUE; // A newer one has just taken its place.
+        }
+        catch (final IOException | SnapshotException | DamagedStoreException ex)
+        {
+            dueMs = 0;
+        }
+    }
+
+    /** Takes over tables whose last frame is committed in the log. */
+    void store(final FrozenTables tables, final long usedBytes)
+    {
+        dueMs = Long.MAX_VALUE;
+        running = CompletableFuture.runAsync(() -> writeAndStore(tables, usedBytes), executor);
+    }
+
+    private void writeAndStore(final FrozenTables tables, final long usedBytes)
+    {
+        final BelayClient.Context context = new BelayClient.Context().aeronDirectoryName(process.driverDirectory())
+            .node(process.node()).clientName("kv-" + config.name() + "-snapshot");
+        try
+        {
+            final long txid = folder.writeStream(tables, usedBytes).txid();
+            try (BelayClient client = BelayClient.connect(context))
+            {
+                final SnapshotOutcome outcome =
+                    client.snapshot(config.market(), txid, folder.streamFile(), STORE_NS, SnapshotProgress.NONE);
+                if (!outcome.isStored() && SnapshotResult.NOT_OWNER != outcome.result())
+                {
+                    throw new IOException(outcome.result() + " " + outcome.text());
+                }
+            }
+        }
+        catch (final IOException ex)
+        {
+            throw new CompletionException(ex);
+        }
+        finally
+        {
+            IoUtil.delete(folder.streamFile().toFile(), true);
+        }
+    }
+}

@@ -1,0 +1,309 @@
+package io.belay.kv.serve;
+
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.concurrent.TimeUnit;
+
+import io.belay.clock.Hlc;
+import io.belay.kv.state.ShardState;
+import io.belay.kv.state.Verdict;
+import io.belay.kv.state.VersionedStore;
+import io.belay.kv.wire.Keys;
+import io.belay.sbe.kv.BooleanType;
+import io.belay.sbe.kv.KvAnswerEncoder;
+import io.belay.sbe.kv.KvCode;
+import io.belay.sbe.kv.KvHelloDecoder;
+import io.belay.sbe.kv.KvReadDecoder;
+import io.belay.sbe.kv.KvStatusEncoder;
+import io.belay.sbe.kv.MessageHeaderDecoder;
+import io.belay.sbe.kv.MessageHeaderEncoder;
+import io.belay.sbe.kv.ReadMode;
+import io.belay.transport.HostAddress;
+import io.belay.transport.InboundStream;
+import io.belay.transport.MessageHandler;
+import io.belay.transport.OutboundStream;
+import io.belay.wire.Defect;
+import io.belay.wire.Entry;
+import io.belay.wire.MessageGuard;
+import org.agrona.CloseHelper;
+import org.agrona.DirectBuffer;
+import org.agrona.ExpandableArrayBuffer;
+import org.agrona.collections.ArrayListUtil;
+import org.agrona.collections.Long2ObjectHashMap;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * The sessions of one copy's clients: tells them its status and what became of their frames, and reads for them. It waits for no
+ * client. What finds no room in a stream is left out, for a client asks until it has its answer. Knows neither Aeron nor nodes.
+ */
+public final class StoreServer implements AutoCloseable
+{
+    /** Each takes 1.5 MiB of the media driver's memory. */
+    public static final int SESSIONS_MAX = 512;
+
+    private static final int REQUESTS_MAX = 64;
+    private static final int READ_LENGTH_MAX = 2048;
+    /** A session ends when nobody has listened to it for so long. */
+    private static final long DEAF_NS = TimeUnit.SECONDS.toNanos(5);
+    private static final long SWEEP_NS = TimeUnit.SECONDS.toNanos(1);
+    private static final long FUTURE_MAX = Hlc.of(5_000, 0);
+
+    private final VersionedStore store;
+    private final Upkeep upkeep;
+    private final Opener opener;
+    private final Self self;
+    private final PageWriter pages;
+    private final Long2ObjectHashMap<ClientSession> sessions = new Long2ObjectHashMap<>();
+    /** That are owed a status or a page. */
+    private final ArrayList<ClientSession> owed = new ArrayList<>();
+    private final MessageHandler onLocal = (buffer, offset, length, sourceId) -> onMessage(buffer, offset, length, true);
+    private final MessageHandler onRemote = (buffer, offset, length, sourceId) -> onMessage(buffer, offset, length, false);
+    private final MessageHeaderDecoder header = new MessageHeaderDecoder();
+    private final KvHelloDecoder hello = new KvHelloDecoder();
+    private final KvReadDecoder read = new KvReadDecoder();
+    private final MessageHeaderEncoder headerEncoder = new MessageHeaderEncoder();
+    private final KvAnswerEncoder answer = new KvAnswerEncoder();
+    private final ExpandableArrayBuffer out = new ExpandableArrayBuffer();
+    private final UnsafeBuffer state = new UnsafeBuffer(new byte[ShardState.LENGTH]);
+    private long nowNs;
+    private long sweptNs;
+
+    /** Opens a stream to a client, without waiting for it. */
+    @FunctionalInterface
+    public interface Opener
+    {
+        /** @param endpoint address and port of the client; empty for one on this machine. */
+        OutboundStream open(String endpoint, int streamId);
+    }
+
+    /** What the copy knows of itself. */
+    public interface Self
+    {
+        /** Whether it has caught up with its node since it began: before that it would show less than it has shown. */
+        boolean isReady();
+
+        /** Writes the rest of a status, behind its state. */
+        void describe(KvStatusEncoder status);
+    }
+
+    private static final class ClientSession
+    {
+        private final OutboundStream answers;
+        private final int streamId;
+        private final ExpandableArrayBuffer read = new ExpandableArrayBuffer();
+        private boolean follows;
+        private boolean isStatusOwed;
+        private boolean isPageOwed;
+        private long ticket;
+        /** That the read waits for; 0 until it needs one. */
+        private long tick;
+        private long heardNs;
+
+        ClientSession(final OutboundStream answers, final int streamId)
+        {
+            this.streamId = streamId;
+            this.answers = answers;
+        }
+    }
+
+    public StoreServer(final VersionedStore store, final Upkeep upkeep, final Opener opener, final Self self, final long nowNs)
+    {
+        this.store = store;
+        this.upkeep = upkeep;
+        this.opener = opener;
+        this.self = self;
+        pages = new PageWriter(store);
+        sweptNs = nowNs;
+    }
+
+    /** Takes the requests of clients on this machine, or on others. */
+    public int poll(final InboundStream requests, final boolean isLocal, final long timeNs)
+    {
+        nowNs = timeNs;
+        return requests.poll(isLocal ? onLocal : onRemote, REQUESTS_MAX);
+    }
+
+    private boolean onMessage(final DirectBuffer buffer, final int offset, final int length, final boolean isLocal)
+    {
+        final int template = Defect.NONE == MessageGuard.check(buffer, offset, length) ? Entry.templateId(buffer, offset) : 0;
+        if (KvHelloDecoder.TEMPLATE_ID == template)
+        {
+            onHello(hello.wrapAndApplyHeader(buffer, offset, header), isLocal);
+        }
+        else if (KvReadDecoder.TEMPLATE_ID == template && length <= READ_LENGTH_MAX)
+        {
+            onRead(buffer, offset, length);
+        }
+
+        return true;
+    }
+
+    private void onHello(final KvHelloDecoder said, final boolean isLocal)
+    {
+        ClientSession session = sessions.get(said.session());
+        if (null == session)
+        {
+            // A name would make the driver wait, and who is on another machine may write into no stream of this one.
+            final String endpoint = said.endpoint();
+            if (sessions.size() >= SESSIONS_MAX || !(isLocal ? endpoint.isEmpty() : HostAddress.isNumeric(endpoint)))
+            {
+                return;
+            }
+
+            session = new ClientSession(opener.open(endpoint, said.streamId()), said.streamId());
+            sessions.put(said.session(), session);
+        }
+        else if (session.streamId != said.streamId())
+        {
+            return; // It knows this copy by two addresses.
+        }
+
+        owe(session);
+        session.follows = BooleanType.T == said.follows();
+        session.isStatusOwed = true;
+    }
+
+    private void onRead(final DirectBuffer buffer, final int offset, final int length)
+    {
+        final ClientSession session = sessions.get(read.wrapAndApplyHeader(buffer, offset, header).session());
+        if (null != session && read.skipFrom() <= Keys.BOUND_LENGTH_MAX && read.toLength() <= Keys.BOUND_LENGTH_MAX)
+        {
+            owe(session);
+            // One that is asked again keeps its tick, unless it waits for a time to come.
+            session.tick = session.ticket == read.ticket() && ReadMode.CURRENT == read.mode() ? session.tick : 0;
+            session.ticket = read.ticket();
+            session.read.putBytes(0, buffer, offset, length);
+            session.isPageOwed = true;
+        }
+    }
+
+    private void owe(final ClientSession session)
+    {
+        session.heardNs = nowNs;
+        if (!session.isStatusOwed && !session.isPageOwed)
+        {
+            owed.add(session);
+        }
+    }
+
+    public void onVerdict(final Verdict verdict)
+    {
+        final ClientSession session = sessions.get(verdict.session());
+        if (null != session && session.follows)
+        {
+            answer.wrapAndApplyHeader(out, 0, headerEncoder).ticket(verdict.ticket()).start(verdict.start())
+                .timestamp(verdict.timestamp()).count(verdict.count()).code(verdict.code())
+                .putKey(verdict.key(), 0, verdict.key().capacity());
+            send(session, answer.limit());
+        }
+    }
+
+    private boolean send(final ClientSession session, final int length)
+    {
+        return session.answers.offer(out, 0, length);
+    }
+
+    /** Sends what is owed and can be said by now. Answers whether a client waits for this copy to apply more. */
+    public boolean answer(final long timeNs)
+    {
+        nowNs = timeNs;
+        for (int i = owed.size() - 1; i >= 0; i--)
+        {
+            final ClientSession session = owed.get(i);
+            if (session.answers.isConnected())
+            {
+                session.isStatusOwed = session.isStatusOwed && !send(session, status());
+                session.isPageOwed = session.isPageOwed && !(self.isReady() && isReadAnswered(session));
+            }
+
+            if (!session.isStatusOwed && !session.isPageOwed)
+            {
+                ArrayListUtil.fastUnorderedRemove(owed, i);
+            }
+        }
+
+        if (nowNs - sweptNs >= SWEEP_NS)
+        {
+            sweep();
+        }
+
+        return !owed.isEmpty();
+    }
+
+    private int status()
+    {
+        final KvStatusEncoder status = new KvStatusEncoder().wrapAndApplyHeader(out, 0, headerEncoder);
+        store.state().encode(state);
+        self.describe(status.ready(self.isReady() ? BooleanType.T : BooleanType.F).putState(state, 0, state.capacity()));
+
+        return status.limit();
+    }
+
+    private boolean isReadAnswered(final ClientSession session)
+    {
+        final ReadMode mode = read.wrapAndApplyHeader(session.read, 0, header).mode();
+        final long clock = store.state().clock();
+        final boolean isAhead = read.timestamp() > clock;
+        if (ReadMode.CURRENT == mode || (ReadMode.AT == mode && isAhead))
+        {
+            session.tick = 0 == session.tick ? upkeep.askForTick() : session.tick;
+            if (!upkeep.hasPassed(session.tick))
+            {
+                return false;
+            }
+        }
+
+        final long at = ReadMode.AT == mode ? read.timestamp() : clock;
+        if (at < store.state().compacted())
+        {
+            send(session, pages.refuse(out, read.ticket(), KvCode.COMPACTED, store.state().compacted()));
+        }
+        else if (at - clock > FUTURE_MAX)
+        {
+            send(session, pages.refuse(out, read.ticket(), KvCode.FUTURE, clock));
+        }
+        else if (isAhead)
+        {
+            return false;
+        }
+        else
+        {
+            send(session, pages.write(out, read, at));
+        }
+
+        return true;
+    }
+
+    private void sweep()
+    {
+        sweptNs = nowNs;
+        for (final Iterator<ClientSession> all = sessions.values().iterator(); all.hasNext();)
+        {
+            final ClientSession session = all.next();
+            if (nowNs - session.heardNs >= DEAF_NS)
+            {
+                owed.remove(session); // Who still waited would have asked again.
+                session.isStatusOwed = false;
+                session.isPageOwed = false;
+                if (!session.answers.isConnected())
+                {
+                    CloseHelper.quietClose(session.answers);
+                    all.remove();
+                }
+            }
+        }
+    }
+
+    public int sessionCount()
+    {
+        return sessions.size();
+    }
+
+    @Override
+    public void close()
+    {
+        sessions.values().forEach((session) -> CloseHelper.quietClose(session.answers));
+        sessions.clear();
+        owed.clear();
+    }
+}

@@ -1,0 +1,220 @@
+package io.belay.kv.state;
+
+import java.util.function.Consumer;
+
+import io.belay.fanout.CommittedFrame;
+import io.belay.sbe.kv.KvCode;
+import io.belay.sbe.kv.KvCommandDecoder;
+import io.belay.sbe.kv.KvUpkeepDecoder;
+import io.belay.sbe.kv.MessageHeaderDecoder;
+import io.belay.sbe.kv.UpkeepKind;
+import io.belay.wire.Defect;
+import io.belay.wire.Entry;
+import io.belay.wire.MessageGuard;
+import org.agrona.DirectBuffer;
+
+/**
+ * Applies the committed frames of a shard, in their order. Whatever it decides follows from the frames alone, so all copies
+ * decide alike, also one that applies a frame again after a crash. It does not commit the store: its caller does, between frames.
+ */
+public final class Applier
+{
+    /** Of entries that one frame of compaction removes. */
+    public static final int SWEEP_MAX = 1000;
+
+    private final VersionedStore store;
+    private final ShardState state;
+    private final Consumer<Verdict> listener;
+    private final Verdict verdict = new Verdict();
+    private final Ops ops = new Ops();
+    private final Judge judge;
+    private final KeptAnswers answers;
+    private final MessageHeaderDecoder header = new MessageHeaderDecoder();
+    private final KvUpkeepDecoder upkeep = new KvUpkeepDecoder();
+    private final Scratch place = new Scratch(Scratch.KEY_BYTES);
+    private final VersionedStore.Visitor toNextAlive = this::toNextAlive;
+    private DirectBuffer found;
+    private long conflictCount;
+
+    /** @param listener told what became of each frame that is a command or upkeep, once it is applied. */
+    public Applier(final VersionedStore store, final Consumer<Verdict> listener)
+    {
+        this.store = store;
+        this.listener = listener;
+        state = store.state();
+        judge = new Judge(store, verdict);
+        answers = new KeptAnswers(store);
+    }
+
+    /** @throws UnfitLogException when frames are missing before this one, or the market has begun with something else. */
+    public void apply(final CommittedFrame frame)
+    {
+        apply(frame.epoch(), frame.position(), frame.txid(), frame.hlc(), frame.buffer(), frame.offset(), frame.length());
+    }
+
+    /** As above, for who has no reader. */
+    public void apply(
+        final long epoch,
+        final long position,
+        final long txid,
+        final long hlc,
+        final DirectBuffer buffer,
+        final int offset,
+        final int length)
+    {
+        if (txid != state.txid + 1)
+        {
+            throw new UnfitLogException(false, "it has applied txid " + state.txid + ", and the next one at its node is " + txid);
+        }
+
+        final long timestamp = Math.max(hlc, state.clock + 1);
+        final int template = Defect.NONE == MessageGuard.check(buffer, offset, length) ? Entry.templateId(buffer, offset) : 0;
+        final boolean isCommand = KvCommandDecoder.TEMPLATE_ID == template && ops.wrap(buffer, offset) &&
+            ops.command.start() >= 0 && ops.command.start() < timestamp;
+        final boolean isOwn = isCommand || KvUpkeepDecoder.TEMPLATE_ID == template;
+        if (!isOwn && 0 == state.txid)
+        {
+            throw new UnfitLogException(true, "its first frame is no command of a store");
+        }
+
+        state.epoch = epoch;
+        state.position = position;
+        state.txid = txid;
+        state.hlc = hlc;
+        if (!isOwn)
+        {
+            state.foreignCount++;
+            state.foreignTxid = txid;
+            return;
+        }
+
+        state.clock = timestamp;
+        if (isCommand)
+        {
+            onCommand(ops.command);
+        }
+        else
+        {
+            onUpkeep(upkeep.wrapAndApplyHeader(buffer, offset, header));
+        }
+
+        listener.accept(verdict);
+    }
+
+    private void onCommand(final KvCommandDecoder command)
+    {
+        verdict.begin(command.session(), command.ticket(), command.start(), state.clock);
+        if (answers.recall(command, verdict))
+        {
+            return;
+        }
+
+        if (command.start() < state.compacted)
+        {
+            verdict.code = KvCode.COMPACTED; // The limit never falls, so this needs no record.
+            return;
+        }
+
+        final long usedBefore = state.used;
+        judge.judge(ops);
+        conflictCount += KvCode.CONFLICT == verdict.code ? 1 : 0;
+        for (ops.rewind(); KvCode.DONE == verdict.code && ops.next();)
+        {
+            verdict.count += write();
+        }
+
+        answers.keep(command, verdict);
+        makeRoom(usedBefore);
+    }
+
+    private int write()
+    {
+        return switch (ops.kind())
+        {
+            case PUT ->
+            {
+                store.put(ops.key, ops.value, state.clock, ops.expiry(state.clock));
+                yield 1;
+            }
+            case EXPIRE -> store.expire(ops.key, state.clock, ops.expiry(state.clock)) ? 1 : 0;
+            case DELETE -> store.delete(ops.key, state.clock) ? 1 : 0;
+            case DELETE_RANGE -> deleteRange();
+            default -> 0;
+        };
+    }
+
+    private int deleteRange()
+    {
+        int count = 0;
+        for (DirectBuffer key = nextAlive(ops.key); null != key; key = nextAlive(key))
+        {
+            store.delete(key, state.clock);
+            count++;
+        }
+
+        return count;
+    }
+
+    private DirectBuffer nextAlive(final DirectBuffer from)
+    {
+        found = null;
+        store.scan(from, ops.value, false, state.clock, toNextAlive);
+
+        return found;
+    }
+
+    private boolean toNextAlive(final DirectBuffer key, final DirectBuffer version)
+    {
+        found = Version.isAlive(version, state.clock) ? place.copy(0, key) : null;
+        return null == found;
+    }
+
+    /**
+     * Deletes and refusals take room in a full store, too. If they could fill its file, the frame that frees room would never be
+     * reached. So an eighth above the capacity the oldest history goes at once, for as much as a command has added.
+     */
+    private void makeRoom(final long usedBefore)
+    {
+        final long usedMax = Math.max(usedBefore, state.capacity + state.capacity / 8);
+        while (0 != state.capacity && state.used > usedMax && firstDue() <= state.clock)
+        {
+            state.compacted = Math.max(state.compacted, firstDue());
+            sweep();
+        }
+    }
+
+    private void onUpkeep(final KvUpkeepDecoder frame)
+    {
+        verdict.begin(frame.session(), frame.ticket(), 0, state.clock);
+        if (UpkeepKind.CAPACITY == frame.kind() && frame.number() > 0)
+        {
+            state.capacity = Math.min(frame.number(), Long.MAX_VALUE / 2);
+        }
+        else if (UpkeepKind.COMPACT == frame.kind())
+        {
+            state.compacted = Math.max(state.compacted, Math.min(frame.number(), state.clock));
+            verdict.timestamp = state.compacted;
+            while (verdict.count < SWEEP_MAX && sweep())
+            {
+                verdict.count++;
+            }
+        }
+    }
+
+    private boolean sweep()
+    {
+        return answers.sweep() || store.sweep();
+    }
+
+    /** The lowest limit at which compaction would remove something; {@link Version#NEVER} when none would. */
+    public long firstDue()
+    {
+        return Math.min(store.firstDue(), answers.firstDue());
+    }
+
+    /** Since this was made. */
+    public long conflictCount()
+    {
+        return conflictCount;
+    }
+}

@@ -1,0 +1,128 @@
+package io.belay.kv.state;
+
+import io.belay.sbe.kv.KvCode;
+import org.agrona.DirectBuffer;
+
+/**
+ * Decides whether a command may be applied, before anything of it is. It may if all that it has read is still so at its commit
+ * timestamp: then it is as if it had run at that moment.
+ */
+final class Judge
+{
+    /** That the ranges of one command may hold, so that no frame keeps the store from the others for long. */
+    static final int KEYS_MAX = 100_000;
+
+    private static final long REPLACED_BYTES_MIN = 2 << 20;
+    private static final long REPLACED_BYTES_MAX = 16 << 20;
+    /** What a write adds beside its key and value: the head of its version, notes for compaction, a share of the answer. */
+    private static final int WRITE_OVERHEAD = 128;
+
+    private final VersionedStore store;
+    private final ShardState state;
+    private final Verdict verdict;
+    private final VersionedStore.Visitor onRead = this::onRead;
+    private final VersionedStore.Visitor onDeleted = this::onDeleted;
+    private long keysLeft;
+    private long bytesLeft;
+
+    Judge(final VersionedStore store, final Verdict verdict)
+    {
+        this.store = store;
+        this.verdict = verdict;
+        state = store.state();
+    }
+
+    /** Leaves the verdict DONE, or says why not. */
+    void judge(final Ops ops)
+    {
+        keysLeft = KEYS_MAX;
+        bytesLeft = Math.max(REPLACED_BYTES_MIN, Math.min(REPLACED_BYTES_MAX, state.capacity / 8));
+        long added = 0;
+        int putCount = 0;
+        int putLengthMax = 0;
+        for (ops.rewind(); KvCode.DONE == verdict.code && ops.next();)
+        {
+            switch (ops.kind())
+            {
+                case EXPECT -> expect(ops.key, ops.number());
+                case READ_RANGE -> store.scan(ops.key, ops.value, false, verdict.timestamp, onRead);
+                case DELETE_RANGE ->
+                {
+                    if (take(ops.key, putCount, 0)) // It will meet what the command itself has put, too.
+                    {
+                        store.scan(ops.key, ops.value, false, verdict.timestamp, onDeleted);
+                    }
+                }
+                case PUT ->
+                {
+                    putCount++;
+                    putLengthMax = Math.max(putLengthMax, ops.value.capacity());
+                    added += ShardState.cost(2 * ops.key.capacity(), ops.value.capacity() + WRITE_OVERHEAD);
+                    replace(ops.key, 0);
+                }
+                case EXPIRE -> added += replace(ops.key, putLengthMax);
+                default -> replace(ops.key, 0);
+            }
+        }
+
+        if (KvCode.DONE == verdict.code && added > 0 && 0 != state.capacity && state.used + added > state.capacity)
+        {
+            verdict.code = KvCode.FULL;
+        }
+    }
+
+    private void expect(final DirectBuffer key, final long timestamp)
+    {
+        final DirectBuffer version = store.get(key, verdict.timestamp);
+        if (timestamp != (Version.isAlive(version, verdict.timestamp) ? Version.timestamp(version) : 0))
+        {
+            verdict.refuse(KvCode.CONFLICT, key);
+        }
+    }
+
+    /** A key that has expired since the start has changed, too. */
+    private boolean onRead(final DirectBuffer key, final DirectBuffer version)
+    {
+        if (Version.timestamp(version) > verdict.start ||
+            Version.isAlive(version, verdict.start) != Version.isAlive(version, verdict.timestamp))
+        {
+            verdict.refuse(KvCode.CONFLICT, key);
+            return false;
+        }
+
+        return take(key, 1, 0);
+    }
+
+    private boolean onDeleted(final DirectBuffer key, final DirectBuffer version)
+    {
+        return take(key, 1, Version.isAlive(version, verdict.timestamp) ? costOf(key, version.capacity()) : 0);
+    }
+
+    /** Answers the bytes that are written anew. */
+    private long replace(final DirectBuffer key, final int lengthMin)
+    {
+        final DirectBuffer version = store.get(key, verdict.timestamp);
+        final int length = Math.max(lengthMin, null == version ? 0 : version.capacity());
+        final long bytes = 0 == length ? 0 : costOf(key, length);
+        take(key, 0, bytes);
+
+        return bytes;
+    }
+
+    private static long costOf(final DirectBuffer key, final int versionLength)
+    {
+        return ShardState.cost(3 * key.capacity(), versionLength);
+    }
+
+    private boolean take(final DirectBuffer key, final int keys, final long bytes)
+    {
+        keysLeft -= keys;
+        bytesLeft -= bytes;
+        if (keysLeft < 0 || bytesLeft < 0)
+        {
+            verdict.refuse(KvCode.TOO_LARGE, key);
+        }
+
+        return KvCode.DONE == verdict.code;
+    }
+}

@@ -1,0 +1,205 @@
+package io.belay.kv.state;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * All that a copy holds, as a stream: the form of its snapshots, whatever holds the tables. Behind eight bytes that name the form
+ * come the entries, the state first, each as table, length of key and of value (1, 2 and 4 bytes, big-endian), key and value.
+ * The byte 255 ends them. Whatever is written, read or checked is summed up and compared with the state.
+ */
+public final class StoreStream
+{
+    private static final byte[] MAGIC = "BELAYKV1".getBytes(US_ASCII);
+    private static final int END = 0xFF;
+    private static final int BUFFER_BYTES = 1 << 16;
+    private static final List<Table> IN_ORDER = Stream.of(Table.values()).sorted(Comparator.comparingInt(Table::number)).toList();
+
+    private StoreStream()
+    {
+    }
+
+    /** A new one for tables that have none. */
+    public static ShardState stateOf(final Tables tables, final long marketId)
+    {
+        final Tables.Cursor cursor = tables.cursor(Table.STATE);
+        if (cursor.first())
+        {
+            return stateIn(cursor.value(), marketId);
+        }
+
+        final ShardState state = new ShardState();
+        state.marketId = marketId;
+
+        return state;
+    }
+
+    private static ShardState stateIn(final DirectBuffer value, final long marketId)
+    {
+        final ShardState state = ShardState.decode(value);
+        if (null == state || marketId != state.marketId)
+        {
+            throw new DamagedStoreException(
+                null == state ? "its state cannot be read by this version" : "it was made from another market");
+        }
+
+        return state;
+    }
+
+    /** @throws DamagedStoreException when the entries are not those that the state has counted. */
+    public static void verify(final Tables tables, final long marketId) throws IOException
+    {
+        walk(tables, marketId, null);
+    }
+
+    /**
+     * @return the state that was written.
+     * @throws DamagedStoreException as {@link #verify} does; then the stream has no end.
+     */
+    public static ShardState write(final Tables tables, final long marketId, final OutputStream target) throws IOException
+    {
+        final DataOutputStream out = new DataOutputStream(new BufferedOutputStream(target, BUFFER_BYTES));
+        out.write(MAGIC);
+        final ShardState state = walk(tables, marketId, out);
+        out.write(END);
+        out.flush();
+
+        return state;
+    }
+
+    private static ShardState walk(final Tables tables, final long marketId, final DataOutputStream out) throws IOException
+    {
+        final ShardState state = stateOf(tables, marketId);
+        final ShardState sum = new ShardState();
+        final byte[] bytes = new byte[Scratch.KEY_BYTES + Scratch.VALUE_BYTES];
+        final UnsafeBuffer key = new UnsafeBuffer(bytes);
+        final UnsafeBuffer value = new UnsafeBuffer(bytes);
+        for (final Table table : IN_ORDER)
+        {
+            final Tables.Cursor cursor = tables.cursor(table);
+            for (boolean isAtKey = cursor.first(); isAtKey && sum.used <= state.used; isAtKey = cursor.next())
+            {
+                final int keyLength = cursor.key().capacity();
+                final int valueLength = cursor.value().capacity();
+                requireLengths(keyLength, valueLength);
+                cursor.key().getBytes(0, bytes, 0, keyLength);
+                cursor.value().getBytes(0, bytes, keyLength, valueLength);
+                key.wrap(bytes, 0, keyLength);
+                value.wrap(bytes, keyLength, valueLength);
+                sum.count(Table.STATE == table ? 0 : 1, table, key, value);
+                if (null != out)
+                {
+                    out.write(table.number());
+                    out.writeShort(keyLength);
+                    out.writeInt(valueLength);
+                    out.write(bytes, 0, keyLength + valueLength);
+                }
+            }
+        }
+
+        requireEqual(state, sum);
+
+        return state;
+    }
+
+    private static void requireLengths(final int keyLength, final int valueLength)
+    {
+        if (keyLength < 1 || keyLength >= Scratch.KEY_BYTES || valueLength < 0 || valueLength > Scratch.VALUE_BYTES)
+        {
+            throw new DamagedStoreException("an entry has a key of " + keyLength + " and a value of " + valueLength + " bytes");
+        }
+    }
+
+    private static void requireEqual(final ShardState state, final ShardState sum)
+    {
+        if (state.digest != sum.digest || state.used != sum.used)
+        {
+            throw new DamagedStoreException("its entries are not those that were written");
+        }
+    }
+
+    /** Of a stream, of which only the beginning is read. */
+    public static ShardState stateOf(final InputStream source, final long marketId) throws IOException
+    {
+        return read(source, marketId, null);
+    }
+
+    /**
+     * Puts the entries of a stream into empty tables, and does not commit them.
+     *
+     * @throws DamagedStoreException when it is no stream of this market's store, or not whole.
+     */
+    public static void load(final InputStream source, final long marketId, final OrderedStore target) throws IOException
+    {
+        read(source, marketId, target);
+    }
+
+    private static ShardState read(final InputStream source, final long marketId, final OrderedStore target) throws IOException
+    {
+        final DataInputStream in = new DataInputStream(new BufferedInputStream(source, BUFFER_BYTES));
+        if (!Arrays.equals(MAGIC, in.readNBytes(MAGIC.length)))
+        {
+            throw new DamagedStoreException("it is no snapshot of a store, or one of a later version");
+        }
+
+        try
+        {
+            return readEntries(in, marketId, target);
+        }
+        catch (final EOFException ex)
+        {
+            throw new DamagedStoreException("it ends too early");
+        }
+    }
+
+    private static ShardState readEntries(final DataInputStream in, final long marketId, final OrderedStore target)
+        throws IOException
+    {
+        final ShardState sum = new ShardState();
+        final Scratch keyRoom = new Scratch(Scratch.KEY_BYTES);
+        final Scratch valueRoom = new Scratch(null == target ? ShardState.LENGTH : Scratch.VALUE_BYTES);
+        final byte[] bytes = new byte[valueRoom.room.capacity() + Scratch.KEY_BYTES];
+        ShardState state = null;
+        for (int number = in.readUnsignedByte(); END != number || null == state; number = in.readUnsignedByte())
+        {
+            final int keyLength = in.readUnsignedShort();
+            final int valueLength = in.readInt();
+            requireLengths(keyLength, valueLength);
+            if (number >= IN_ORDER.size() || (null == state) != (0 == number) || valueLength > valueRoom.room.capacity())
+            {
+                throw new DamagedStoreException("an entry of table " + number + " stands where it cannot");
+            }
+
+            in.readFully(bytes, 0, keyLength + valueLength);
+            keyRoom.room.putBytes(0, bytes, 0, keyLength);
+            valueRoom.room.putBytes(0, bytes, keyLength, valueLength);
+            state = null == state ? stateIn(valueRoom.first(valueLength), marketId) : state;
+            if (null == target)
+            {
+                return state;
+            }
+
+            sum.count(0 == number ? 0 : 1, IN_ORDER.get(number), keyRoom.first(keyLength), valueRoom.first(valueLength));
+            target.put(IN_ORDER.get(number), keyRoom.first(keyLength), valueRoom.first(valueLength));
+        }
+
+        requireEqual(state, sum);
+
+        return state;
+    }
+}

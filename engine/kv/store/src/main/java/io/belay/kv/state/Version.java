@@ -1,0 +1,39 @@
+package io.belay.kv.state;
+
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+
+import org.agrona.DirectBuffer;
+
+/** A stored version: int64 timestamp, int64 expiry, and the value. A tombstone is one that has expired when it was written. */
+public final class Version
+{
+    /** Where the value begins. */
+    public static final int HEAD_LENGTH = 2 * Long.BYTES;
+    /** In place of an expiry. */
+    public static final long NEVER = Long.MAX_VALUE;
+
+    private Version()
+    {
+    }
+
+    public static long timestamp(final DirectBuffer version)
+    {
+        return version.getLong(0, LITTLE_ENDIAN);
+    }
+
+    public static long expiry(final DirectBuffer version)
+    {
+        return version.getLong(Long.BYTES, LITTLE_ENDIAN);
+    }
+
+    /** Of the newest version up to that timestamp, which may be null: it hides older ones even when it has expired. */
+    public static boolean isAlive(final DirectBuffer version, final long at)
+    {
+        return null != version && at < expiry(version);
+    }
+
+    static boolean isTombstone(final DirectBuffer version)
+    {
+        return expiry(version) == timestamp(version);
+    }
+}
