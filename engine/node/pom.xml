@@ -31,6 +31,10 @@
     </dependency>
     <dependency>
       <groupId>io.belay</groupId>
+      <artifactId>belay-kv</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.belay</groupId>
       <artifactId>belay-replication</artifactId>
     </dependency>
     <dependency>

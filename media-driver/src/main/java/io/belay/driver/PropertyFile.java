@@ -95,7 +95,11 @@ public final class PropertyFile
         return escaped.toString();
     }
 
-    static String decode(final byte[] bytes)
+    /**
+     * @param bytes of a text file as people save it.
+     * @return its text, with U+FFFD where it is neither UTF-8 nor UTF-16.
+     */
+    public static String decode(final byte[] bytes)
     {
         final String text = new String(bytes, charsetOf(bytes));
 

@@ -99,7 +99,7 @@ class OperationsPageTest
     {
         // They are left out of the list that 'belay' shows, which fills a screen.
         final Set<String> expected =
-            new TreeSet<>(Set.of("crash", "completion", "coordinator", "cluster", "link", "files", "rebuild"));
+            new TreeSet<>(Set.of("crash", "completion", "coordinator", "cluster", "link", "files", "rebuild", "kv"));
         Belay.commandLine().getSubcommands().forEach((name, command) ->
         {
             if (!command.getCommandSpec().usageMessage().hidden())

@@ -1,7 +1,6 @@
 package io.belay.node;
 
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -67,10 +66,9 @@ public final class FilesSettings
             throw settings.wrong(FROM, from, "is not host:port of a 'belay serve', or of several with commas between");
         }
 
-        if (!market.isEmpty() && settings.has("belay.markets") &&
-            !List.of(settings.text("belay.markets", null).strip().split("\\s*,\\s*", -1)).contains(market))
+        if (!market.isEmpty())
         {
-            throw settings.wrong(MARKET, market, "is not in belay.markets: add it there, on all nodes");
+            settings.requireMarket(MARKET, market);
         }
     }
 

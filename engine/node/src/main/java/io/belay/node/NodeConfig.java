@@ -247,6 +247,7 @@ public record NodeConfig(
             CoordinatorConfig.inside(settings, settings.path("belay.dir")));
         config.check(settings);
         FilesSettings.check(settings);
+        KvSettings.check(settings);
         settings.refuseUnknown();
 
         return config;

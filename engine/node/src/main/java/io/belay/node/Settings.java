@@ -502,6 +502,15 @@ public final class Settings
         return unknown().environment();
     }
 
+    /** Refuses the value of a key unless it is one of the markets, where those are named. */
+    void requireMarket(final String key, final String market)
+    {
+        if (has("belay.markets") && !List.of(text("belay.markets", null).strip().split("\\s*,\\s*", -1)).contains(market))
+        {
+            throw wrong(key, market, "is not in belay.markets: add it there, on all nodes");
+        }
+    }
+
     private UnknownKeys unknown()
     {
         return new UnknownKeys(known, values.values(), aeron.values());

@@ -41,6 +41,7 @@ import io.belay.journal.tools.base.OutputReader;
 import io.belay.journal.tools.base.Progress;
 import io.belay.journal.tools.base.StandardOutput;
 import io.belay.journal.tools.base.TerminalText;
+import io.belay.kv.StoreException;
 import io.belay.node.ConfigException;
 import io.belay.node.NodeRefusedException;
 import org.agrona.concurrent.SystemEpochClock;
@@ -64,7 +65,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
     mixinStandardHelpOptions = true,
     version = "belay 0.2.0",
     footer = {
-        "Also: coordinator, cluster, link, files, rebuild, crash; 'help exit-codes'."})
+        "Also: coordinator, cluster, link, files, rebuild, kv, crash; 'help exit-codes'."})
 public final class Belay implements Callable<Integer>
 {
     private static final List<Class<?>> COMMANDS = List.of(
@@ -85,6 +86,7 @@ public final class Belay implements Callable<Integer>
         LinkCommand.class,
         FilesCommand.class,
         RebuildCommand.class,
+        KvCommand.class,
         DumpCommand.class,
         TailCommand.class,
         ReplayCommand.class,
@@ -151,6 +153,8 @@ public final class Belay implements Callable<Integer>
     public static CommandLine commandLineFor(final String... args)
     {
         final CommandLine one = commandLine((name) -> args.length > 0 && name.equals(args[0]) && !HELP.equals(name));
+
+        one.setExpandAtFiles(!one.getSubcommands().containsKey("kv")); // A value may begin with an @.
 
         return one.getSubcommands().size() > 1 ? one : commandLine(); // One lists exit codes, always.
     }
@@ -309,6 +313,16 @@ public final class Belay implements Callable<Integer>
             };
         }
 
+        if (ex instanceof StoreException failure)
+        {
+            return switch (failure.result())
+            {
+                case NO_DRIVER, NO_STORE, NO_OWNER -> ExitCodes.UNREACHABLE;
+                case UNKNOWN -> ExitCodes.NOT_DURABLE;
+                default -> ExitCodes.PRECONDITION;
+            };
+        }
+
         if (ex instanceof UnreachableException)
         {
             return ExitCodes.UNREACHABLE;
@@ -357,7 +371,7 @@ public final class Belay implements Callable<Integer>
     private static boolean isTimed(final String... args)
     {
         final boolean isService =
-            args.length > 0 && (SERVICES.contains(args[0]) || String.join(" ", args).startsWith("files run"));
+            args.length > 0 && (SERVICES.contains(args[0]) || String.join(" ", args).matches("(files run|kv serve).*"));
 
         return isService && null == System.getenv(SYSTEMD_JOURNAL) && !Progress.isTerminal();
     }

@@ -39,7 +39,7 @@ abstract class FilesAction implements Callable<Integer>
     Line line;
 
     @Mixin
-    private FilesOptions options;
+    private ConfigOptions options;
 
     @Option(names = "--format", defaultValue = "text", description = "text or json (default: ${DEFAULT-VALUE}).")
     private Format format;

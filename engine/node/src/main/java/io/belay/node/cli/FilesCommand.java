@@ -95,7 +95,7 @@ public final class FilesCommand implements Callable<Integer>
     static final class Run implements Callable<Integer>
     {
         @Mixin
-        private FilesOptions options;
+        private ConfigOptions options;
 
         @Spec
         private CommandSpec spec;

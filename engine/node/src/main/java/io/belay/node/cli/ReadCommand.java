@@ -232,7 +232,7 @@ public final class ReadCommand implements Callable<Integer>
 
         if (null != archive)
         {
-            context.archive(new FilesSettings(new FilesOptions().settings()).coldTier(archive).archive());
+            context.archive(new FilesSettings(new ConfigOptions().settings()).coldTier(archive).archive());
         }
 
         try

@@ -89,7 +89,7 @@ public final class RebuildCommand implements Callable<Integer>
     private Format format;
 
     @Mixin
-    private FilesOptions options;
+    private ConfigOptions options;
 
     @Spec
     private CommandSpec spec;

@@ -7,8 +7,8 @@ import io.belay.node.Settings;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Where a command finds the keys of files and of the cold tier. */
-final class FilesOptions
+/** Where a command finds the keys that it shares with a node. */
+final class ConfigOptions
 {
     @Option(names = "--config", paramLabel = "FILE", converter = InputPath.class,
         description = "Property file, as of a node; may be repeated (default: ~/.config/belay/belay.properties, else " +

@@ -1,0 +1,277 @@
+package io.belay.node.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+
+import io.belay.clock.Hlc;
+import io.belay.driver.BelayDriver;
+import io.belay.journal.tools.base.Format;
+import io.belay.journal.tools.base.Line;
+import io.belay.journal.tools.base.TerminalText;
+import io.belay.kv.BelayStore;
+import io.belay.kv.Item;
+import io.belay.kv.Timestamps;
+import io.belay.kv.wire.Keys;
+import io.belay.kv.wire.StoreStreams;
+import io.belay.node.ConfigException;
+import io.belay.node.Durations;
+import io.belay.node.KvSettings;
+import io.belay.transport.DriverNodes;
+import org.agrona.concurrent.UnsafeBuffer;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** A command that is a client of a store: finds it, reads keys and values from the command line, and prints them. */
+abstract class KvAction implements Callable<Integer>
+{
+    static final String EXIT_CODES = "2 wrong command line, 4 no store or no owner there,";
+
+    @Spec
+    CommandSpec spec;
+    Line line;
+
+    @Option(names = "--store", paramLabel = "NAME", order = 50, description = "Default: the only one.")
+    private String store;
+
+    @Option(names = "--hex", order = 51, description = "Values are hexadecimal, given and printed.")
+    private boolean isHex;
+
+    @Option(names = "--hex-keys", order = 52, description = "So are keys.")
+    private boolean isHexKeys;
+
+    @Option(names = "--json", order = 53, description = "Prints a JSON object a line.")
+    private boolean isJson;
+
+    @Option(names = "--copy", paramLabel = "NODE", order = 54,
+        description = "Uses the copy beside that node (default: the owner's, else any).")
+    private String copy;
+
+    @Option(names = "--from", paramLabel = "HOST:PORT", split = ",", order = 55,
+        description = "A 'belay kv serve' on another machine (default: each belay.node.NAME.kv).")
+    private List<String> addresses;
+
+    @Option(names = "--timeout", paramLabel = "DURATION", defaultValue = "10s", order = 56,
+        description = "For a store and an owner (default: ${DEFAULT-VALUE}).")
+    private String timeout;
+
+    @Option(names = SavedDefaults.DRIVER_OPTION, paramLabel = "DIR", order = 57,
+        description = "Directory of the media driver (default: as the configuration says).")
+    private String aeronDirectory;
+
+    @Mixin
+    private ConfigOptions options;
+
+    /** Reads the command line, so that nothing is connected to in vain. */
+    abstract Action prepare() throws IOException;
+
+    /** What is done with the store. */
+    @FunctionalInterface
+    interface Action
+    {
+        /** Answers the exit code. */
+        int run(BelayStore store) throws IOException;
+    }
+
+    @Override
+    public final Integer call() throws IOException
+    {
+        line = (isJson ? Format.JSON : Format.TEXT).newLine();
+        try
+        {
+            final Action action = prepare();
+            try (BelayStore connected = BelayStore.connect(context()))
+            {
+                return action.run(connected);
+            }
+        }
+        catch (final IllegalArgumentException ex)
+        {
+            throw new ConfigException(ex.getMessage());
+        }
+    }
+
+    private BelayStore.Context context()
+    {
+        final KvSettings settings = new KvSettings(options.settings());
+        final String directory =
+            SavedDefaults.isGiven(spec, SavedDefaults.DRIVER_OPTION) ? aeronDirectory : settings.driverDirectory();
+        final long timeoutNs = ChangeOptions.timeoutNs(spec, timeout, "leaves no time");
+        final BelayStore.Context context = new BelayStore.Context(null != store ? store : onlyStore(settings, directory))
+            .copy(copy).timeoutNs(timeoutNs).connectTimeoutNs(Math.min(timeoutNs, TimeUnit.SECONDS.toNanos(5)));
+        final List<String> remote = null == addresses ? settings.addresses() : addresses;
+        remote.forEach(context::remote);
+        if (remote.isEmpty())
+        {
+            return context.aeronDirectoryName(directory);
+        }
+
+        // Where none runs, the client has its own, and not in a directory that a node's driver may want.
+        final String named = DriverNodes.driverDirectory(directory);
+
+        return context.link(settings.link()).aeronDirectoryName(BelayDriver.isAliveIn(named) ? named : null);
+    }
+
+    private static String onlyStore(final KvSettings settings, final String directory)
+    {
+        final Path driver = Path.of(DriverNodes.driverDirectory(directory));
+        final List<String> names =
+            settings.names().isEmpty() ? List.copyOf(StoreStreams.copiesAt(driver).keySet()) : settings.names();
+        if (names.isEmpty())
+        {
+            throw new UnreachableException("no store is configured, and none is served at the media driver in " + driver +
+                ". Start 'belay kv serve' beside the node, or name its file by --config, or the store by --store");
+        }
+
+        if (names.size() > 1)
+        {
+            throw new ConfigException("there are several stores: say --store " + String.join(" or ", names));
+        }
+
+        return names.get(0);
+    }
+
+    final boolean isJson()
+    {
+        return isJson;
+    }
+
+    /** A prefix or an end of a range, which may be empty. */
+    final byte[] bound(final String text)
+    {
+        return bytes(text, isHexKeys);
+    }
+
+    final byte[] key(final String text)
+    {
+        final byte[] key = bound(text);
+        Keys.require(new UnsafeBuffer(key));
+
+        return key;
+    }
+
+    final byte[] value(final String text)
+    {
+        return bytes(text, isHex);
+    }
+
+    private static byte[] bytes(final String text, final boolean isHex)
+    {
+        if (isHex && (0 != text.length() % 2 || !text.chars().allMatch(HexFormat::isHexDigit)))
+        {
+            throw new IllegalArgumentException("'" + text + "' is not hexadecimal: two of 0-9 and a-f for each byte");
+        }
+
+        return isHex ? HexFormat.of().parseHex(text) : text.getBytes(UTF_8);
+    }
+
+    /** A timestamp as it is printed, an ISO time, a number, or a duration behind a minus: so long ago. */
+    static long parseTime(final String text)
+    {
+        try
+        {
+            if (text.startsWith("-"))
+            {
+                return Timestamps.of(Instant.now().minusNanos(Durations.parseNs(text.substring(1))));
+            }
+
+            return text.matches("[0-9]+") ? Long.parseLong(text) : Hlc.parse(text);
+        }
+        catch (final IllegalArgumentException ex)
+        {
+            throw new IllegalArgumentException("'" + text + "' is no time: say -5m, 2026-11-21T09:30:00Z, or a timestamp as it " +
+                "is printed, such as 2026-11-21T09:30:00.125Z+7", ex);
+        }
+    }
+
+    /** Null when they are no UTF-8. */
+    private static String textOf(final byte[] bytes)
+    {
+        final String text = new String(bytes, UTF_8);
+
+        return Arrays.equals(bytes, text.getBytes(UTF_8)) ? text : null;
+    }
+
+    /** For people: what is no text as 0x and hexadecimal, and nothing that steers a terminal. */
+    private static String shown(final byte[] bytes, final boolean isHex)
+    {
+        final String text = isHex ? null : textOf(bytes);
+
+        return null != text ? TerminalText.of(text) : (isHex ? "" : "0x") + HexFormat.of().formatHex(bytes);
+    }
+
+    final String shownKey(final byte[] key)
+    {
+        return inOneLine(shown(key, isHexKeys));
+    }
+
+    final String shownValue(final byte[] value)
+    {
+        return shown(value, isHex);
+    }
+
+    private static String inOneLine(final String text)
+    {
+        return text.replace("\n", "\\n").replace("\t", "\\t");
+    }
+
+    private void member(final String name, final byte[] bytes, final boolean isAsHex)
+    {
+        final String text = isAsHex ? null : textOf(bytes);
+        line.text(null == text ? name + "Hex" : name, null == text ? HexFormat.of().formatHex(bytes) : text);
+    }
+
+    /** Key, tab and value; in JSON also the timestamps. */
+    final void print(final Item item, final boolean isKeyOnly, final long readAt)
+    {
+        if (!isJson)
+        {
+            println(shownKey(item.key()) + (isKeyOnly ? "" : '\t' + inOneLine(shownValue(item.value()))));
+            return;
+        }
+
+        member("key", item.key(), isHexKeys);
+        if (!isKeyOnly)
+        {
+            member("value", item.value(), isHex);
+        }
+
+        timestamp("timestamp", item.timestamp());
+        timestamp("expiry", item.expiry());
+        timestamp("readAt", readAt);
+        printLine();
+    }
+
+    /** Left out when it is 0. As text, since not all who read JSON keep 64 bits. */
+    final void timestamp(final String name, final long timestamp)
+    {
+        if (0 != timestamp)
+        {
+            line.word(name, Hlc.toString(timestamp));
+        }
+    }
+
+    final void printLine()
+    {
+        println(line.take());
+    }
+
+    final void println(final String text)
+    {
+        spec.commandLine().getOut().println(text);
+    }
+
+    final void warn(final String words)
+    {
+        FilesAction.warn(spec.commandLine().getErr(), words);
+    }
+}
