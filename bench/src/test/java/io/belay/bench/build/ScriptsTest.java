@@ -137,7 +137,7 @@ class ScriptsTest
 
         assertEquals(1, system.calls().size(), system.calls()::toString);
         assertTrue(lastCall().endsWith(
-            " -Dmaven.test.skip=true -Pclient install -pl engine/client,engine/files -am -o"), lastCall());
+            " -Dmaven.test.skip=true -Pclient install -pl engine/kv/client,engine/files -am -o"), lastCall());
     }
 
     @Test
