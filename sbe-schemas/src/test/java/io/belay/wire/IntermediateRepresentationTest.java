@@ -13,6 +13,7 @@ import io.belay.sbe.client.AppendDecoder;
 import io.belay.sbe.files.PullRequestDecoder;
 import io.belay.sbe.group.RightRequestDecoder;
 import io.belay.sbe.journal.CycleHeaderDecoder;
+import io.belay.sbe.kv.KvCommandDecoder;
 import io.belay.sbe.reader.ReadRequestDecoder;
 import io.belay.sbe.wal.WalFrameDecoder;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,6 +32,7 @@ class IntermediateRepresentationTest
         "client, io.belay.sbe.client, " + AppendDecoder.SCHEMA_ID + ", " + AppendDecoder.SCHEMA_VERSION,
         "reader, io.belay.sbe.reader, " + ReadRequestDecoder.SCHEMA_ID + ", " + ReadRequestDecoder.SCHEMA_VERSION,
         "files, io.belay.sbe.files, " + PullRequestDecoder.SCHEMA_ID + ", " + PullRequestDecoder.SCHEMA_VERSION,
+        "kv, io.belay.sbe.kv, " + KvCommandDecoder.SCHEMA_ID + ", " + KvCommandDecoder.SCHEMA_VERSION,
         "group, io.belay.sbe.group, " + RightRequestDecoder.SCHEMA_ID + ", " + RightRequestDecoder.SCHEMA_VERSION
     })
     void shouldShipTheIntermediateRepresentationOfTheSameSchema(

@@ -85,7 +85,15 @@ class LayoutTest
         Map.entry("group/GroupFiles", 0xA088),
         Map.entry("group/NodeRemoval", 0xA089),
         Map.entry("group/NodeRemoved", 0xA08A),
-        Map.entry("group/StatePart", 0xA08B));
+        Map.entry("group/StatePart", 0xA08B),
+        Map.entry("kv/KvCommand", 0xA090),
+        Map.entry("kv/KvUpkeep", 0xA091),
+        Map.entry("kv/KvAnswer", 0xA092),
+        Map.entry("kv/KvHello", 0xA093),
+        Map.entry("kv/KvStatus", 0xA094),
+        Map.entry("kv/KvRead", 0xA095),
+        Map.entry("kv/KvPage", 0xA096),
+        Map.entry("kv/KvState", 0xA097));
 
     @Test
     void shouldUseEachOpcodeOnceOverAllSchemas()

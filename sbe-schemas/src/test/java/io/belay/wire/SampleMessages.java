@@ -34,6 +34,7 @@ public final class SampleMessages
         new GroupSamples(this).addAll();
         new HeldSamples(this).addAll();
         new FileSamples(this).addAll();
+        new KvSamples(this).addAll();
     }
 
     /**

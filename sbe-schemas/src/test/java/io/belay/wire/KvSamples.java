@@ -1,0 +1,82 @@
+package io.belay.wire;
+
+import io.belay.sbe.kv.BooleanType;
+import io.belay.sbe.kv.KvAnswerEncoder;
+import io.belay.sbe.kv.KvCode;
+import io.belay.sbe.kv.KvCommandEncoder;
+import io.belay.sbe.kv.KvHelloEncoder;
+import io.belay.sbe.kv.KvPageEncoder;
+import io.belay.sbe.kv.KvReadEncoder;
+import io.belay.sbe.kv.KvStateEncoder;
+import io.belay.sbe.kv.KvStatusEncoder;
+import io.belay.sbe.kv.KvUpkeepEncoder;
+import io.belay.sbe.kv.MessageHeaderEncoder;
+import io.belay.sbe.kv.OpKind;
+import io.belay.sbe.kv.ReadKind;
+import io.belay.sbe.kv.ReadMode;
+import io.belay.sbe.kv.UpkeepKind;
+import org.agrona.MutableDirectBuffer;
+
+/** Samples of the key-value store's schema. */
+final class KvSamples
+{
+    private final MessageHeaderEncoder header = new MessageHeaderEncoder();
+    private final SampleMessages samples;
+
+    KvSamples(final SampleMessages samples)
+    {
+        this.samples = samples;
+    }
+
+    void addAll()
+    {
+        samples.add("kv/KvCommand", this::command);
+        samples.add("kv/KvUpkeep", (buffer) -> new KvUpkeepEncoder().wrapAndApplyHeader(buffer, 0, header)
+            .session(samples.nextLong()).ticket(samples.nextLong()).number(samples.nextLong()).kind(UpkeepKind.CAPACITY).limit());
+        samples.add("kv/KvAnswer", (buffer) -> new KvAnswerEncoder().wrapAndApplyHeader(buffer, 0, header)
+            .ticket(samples.nextLong()).start(samples.nextLong()).timestamp(samples.nextLong()).count(unsigned())
+            .code(KvCode.TOO_LARGE).putKey(SampleMessages.bytes(5), 0, 5).limit());
+        samples.add("kv/KvHello", (buffer) -> new KvHelloEncoder().wrapAndApplyHeader(buffer, 0, header)
+            .session(samples.nextLong()).streamId(samples.nextInt()).follows(BooleanType.T).endpoint("10.0.0.7:40123").limit());
+        samples.add("kv/KvStatus", (buffer) -> new KvStatusEncoder().wrapAndApplyHeader(buffer, 0, header)
+            .conflicts(samples.nextLong()).snapshotTxid(samples.nextLong()).owner(BooleanType.T).ready(BooleanType.F)
+            .putState(SampleMessages.bytes(9), 0, 9).node("alpha").market("stock").trouble("waits")
+            .nodes("alpha 10.0.0.1:40100 10.0.0.1:40200").limit());
+        samples.add("kv/KvRead", (buffer) -> new KvReadEncoder().wrapAndApplyHeader(buffer, 0, header)
+            .session(samples.nextLong()).ticket(samples.nextLong()).timestamp(samples.nextLong()).countMax(unsigned())
+            .valueOffset(unsigned()).mode(ReadMode.AT).kind(ReadKind.REVERSE_SCAN).keysOnly(BooleanType.T)
+            .putFrom(SampleMessages.bytes(3), 0, 3).putTo(SampleMessages.bytes(5), 0, 5).limit());
+        samples.add("kv/KvPage", this::page);
+        samples.add("kv/KvState", (buffer) -> new KvStateEncoder().wrapAndApplyHeader(buffer, 0, header)
+            .marketId(samples.nextLong()).epoch(samples.nextLong()).position(samples.nextLong()).txid(samples.nextLong())
+            .hlc(samples.nextLong()).clock(samples.nextLong()).compacted(samples.nextLong()).capacity(samples.nextLong())
+            .used(samples.nextLong()).keys(samples.nextLong()).oldVersions(samples.nextLong()).digest(samples.nextLong())
+            .foreignCount(samples.nextLong()).foreignTxid(samples.nextLong()).limit());
+    }
+
+    private long unsigned()
+    {
+        return Integer.toUnsignedLong(samples.nextInt());
+    }
+
+    private int command(final MutableDirectBuffer buffer)
+    {
+        final KvCommandEncoder command = new KvCommandEncoder().wrapAndApplyHeader(buffer, 0, header);
+        command.session(samples.nextLong()).ticket(samples.nextLong()).client(samples.nextLong()).sequence(samples.nextLong())
+            .start(samples.nextLong()).opsCount(2)
+            .next().number(samples.nextLong()).valueLength(0).keyLength(3).kind(OpKind.EXPECT)
+            .next().number(60_000).valueLength(6).keyLength(4).kind(OpKind.PUT);
+
+        return command.putBytes(SampleMessages.bytes(13), 0, 13).limit();
+    }
+
+    private int page(final MutableDirectBuffer buffer)
+    {
+        final KvPageEncoder page = new KvPageEncoder().wrapAndApplyHeader(buffer, 0, header);
+        page.ticket(samples.nextLong()).timestamp(samples.nextLong()).code(KvCode.FUTURE).itemsCount(2)
+            .next().timestamp(samples.nextLong()).expiry(samples.nextLong()).valueLength(2).partLength(2).keyLength(3)
+            .next().timestamp(samples.nextLong()).expiry(samples.nextLong()).valueLength(unsigned()).partLength(6).keyLength(4);
+
+        return page.putBytes(SampleMessages.bytes(15), 0, 15).putResume(SampleMessages.bytes(5), 0, 5).limit();
+    }
+}
