@@ -1,0 +1,300 @@
+package io.belay.kv.state;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.stream.Stream;
+
+import io.belay.clock.Hlc;
+import io.belay.kv.lmdb.LmdbStore;
+import io.belay.sbe.kv.KvCode;
+import io.belay.sbe.kv.OpKind;
+import io.belay.sbe.kv.UpkeepKind;
+import io.belay.wire.FuzzRun;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Random frames go to a copy on the heap, to one in LMDB and to a model. The copies crash, each at its own times. */
+class ApplierModelTest
+{
+    private static final int STEPS = 700;
+    private static final List<String> KEYS = List.of(
+        "\0", "\0\0", "\0\1", "\1", "\1\1", "\1\2", "\2", "a", "a\0", "a\0\0", "a\0\377", "a\1", "a\1\1", "aa", "ab", "a\377",
+        "a" + "\377".repeat(8), "b", "\177", "\200", "\377", "\377\0", "\377\377", "k".repeat(499), "k".repeat(500),
+        "\0".repeat(250), "\377".repeat(500));
+
+    @TempDir
+    private Path directory;
+    private final Set<KvCode> codes = new HashSet<>();
+
+    private record Logged(DirectBuffer frame, long hlc, TestShard.Told told)
+    {
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = { 1L << 30, 30_000 })
+    void shouldAnswerAndReadAsTheModelDoes(final long capacity)
+    {
+        FuzzRun.of("commands at a capacity of " + capacity, 3, (random) ->
+        {
+            try (Run run = new Run(random, capacity))
+            {
+                run.run();
+            }
+
+            return false;
+        });
+
+        assertTrue(codes.containsAll(Set.of(KvCode.DONE, KvCode.CONFLICT, KvCode.COMPACTED)), codes::toString);
+        assertEquals(capacity < 1 << 20, codes.contains(KvCode.FULL));
+    }
+
+    private final class Run implements AutoCloseable
+    {
+        private final Random random;
+        private final long capacity;
+        private final boolean isTight;
+        private final TestModel model = new TestModel();
+        private final List<Logged> log = new ArrayList<>();
+        private final List<Logged> commands = new ArrayList<>();
+        private final List<Long> starts = new ArrayList<>();
+        private final MemoryStore memory = new MemoryStore();
+        private TestShard onHeap = new TestShard(memory);
+        private LmdbStore file;
+        private TestShard inFile;
+        private long hlc = TestShard.FIRST_HLC;
+        private long clock;
+        private long limit;
+
+        Run(final Random random, final long capacity) throws IOException
+        {
+            this.random = random;
+            this.capacity = capacity;
+            isTight = capacity < 1 << 20;
+            LmdbStore.discard(directory);
+            file = LmdbStore.open(directory, 64 << 20, Runnable::run);
+            inFile = new TestShard(file);
+        }
+
+        void run() throws IOException
+        {
+            apply(TestCommand.upkeep(UpkeepKind.CAPACITY, capacity));
+            for (int step = 0; step < STEPS; step++)
+            {
+                hlc += Hlc.of(random.nextInt(4), 0) - Hlc.of(1, 0); // It may stand still, and go back.
+                switch (random.nextInt(50))
+                {
+                    case 0 -> compact(anyTimestamp());
+                    case 1 -> assertNull(apply("no command".getBytes(UTF_8)));
+                    case 2, 3, 4 -> repeat();
+                    case 5 -> (random.nextBoolean() ? onHeap : inFile).store.commit();
+                    case 6 -> crash();
+                    default -> command();
+                }
+
+                read(anyTimestamp());
+                if (0 == step % 350)
+                {
+                    readAllThatIsKept();
+                }
+            }
+
+            readAllThatIsKept();
+            compact(Long.MAX_VALUE);
+            read(clock);
+            assertEquals(model.scan("", "", clock).size(), onHeap.state.keys);
+            assertEquals(0, onHeap.state.oldVersions);
+            apply(new TestCommand().add(OpKind.DELETE_RANGE, "", "", 0).frame(log.size(), clock));
+            compact(Long.MAX_VALUE);
+            assertEquals(List.of(0L, 0L, 0L), List.of(onHeap.state.used, onHeap.state.digest, onHeap.state.keys));
+            Stream.of(Table.values()).forEach((table) -> assertFalse(Table.STATE != table && file.cursor(table).first()));
+        }
+
+        private TestShard.Told apply(final byte[] frame)
+        {
+            final TestShard.Told told = onHeap.apply(frame, hlc);
+            assertEquals(told, inFile.apply(frame, hlc));
+            assertEquals(onHeap.summary(), inFile.summary());
+            log.add(new Logged(new UnsafeBuffer(frame), hlc, told));
+            clock = null == told ? clock : Math.max(hlc, clock + 1);
+            assertEquals(clock, onHeap.state.clock);
+
+            return told;
+        }
+
+        private void compact(final long wanted)
+        {
+            final TestShard.Told told = apply(TestCommand.upkeep(UpkeepKind.COMPACT, wanted));
+            limit = Math.max(limit, Math.min(wanted, clock));
+            assertEquals(limit, told.timestamp());
+            if (Applier.SWEEP_MAX == told.count())
+            {
+                read(limit);
+                compact(wanted);
+            }
+        }
+
+        private void command()
+        {
+            final long start = 0 == random.nextInt(20) ? limit - Long.signum(limit) : recentTimestamp();
+            final TestCommand command = new TestCommand();
+            for (int i = random.nextInt(5); i > 0; i--)
+            {
+                addOp(command, start);
+            }
+
+            final TestShard.Told told = apply(command.frame(log.size(), start));
+            final String conflict = model.conflict(command, start, clock);
+            final KvCode code = start < limit ? KvCode.COMPACTED : null != conflict ? KvCode.CONFLICT :
+                isTight && KvCode.FULL == told.code() ? KvCode.FULL : KvCode.DONE;
+            final int count = KvCode.DONE == code ? model.write(command, clock) : 0;
+            assertEquals(new TestShard.Told(code, clock, count, KvCode.CONFLICT == code ? conflict : ""), told);
+            codes.add(code);
+            commands.add(log.get(log.size() - 1));
+            starts.add(start);
+
+            final long compacted = onHeap.state.compacted;
+            assertTrue(compacted == limit || (isTight && limit < compacted && compacted <= clock));
+            limit = compacted;
+        }
+
+        private void addOp(final TestCommand command, final long start)
+        {
+            final String key = KEYS.get(random.nextInt(KEYS.size()));
+            final TestModel.Kept seen = model.get(key, start);
+            final long lifeMs = random.nextBoolean() ? 0 : 1 + random.nextInt(30);
+            switch (random.nextInt(16))
+            {
+                case 0, 1 -> command.expect(key, null == seen ? 0 : seen.timestamp());
+                case 2 -> command.add(OpKind.READ_RANGE, anyBound(), anyBound(), 0);
+                case 3 -> command.add(OpKind.DELETE_RANGE, key, random.nextBoolean() ? key + '\377' : anyBound(), 0);
+                case 4, 5 -> command.delete(key);
+                case 6, 7 -> command.add(OpKind.EXPIRE, key, "", lifeMs);
+                default -> command.add(OpKind.PUT, key, anyValue(), lifeMs);
+            }
+        }
+
+        private String anyValue()
+        {
+            final int kind = random.nextInt(500);
+            final byte[] value =
+                new byte[0 == kind && !isTight ? 1_000_000 : kind < 50 ? 0 : random.nextInt(kind < 100 ? 5000 : 20)];
+            random.nextBytes(value);
+
+            return new String(value, ISO_8859_1);
+        }
+
+        private String anyBound()
+        {
+            return 0 == random.nextInt(5) ? "" : KEYS.get(random.nextInt(KEYS.size())) + "\0".repeat(random.nextInt(2));
+        }
+
+        private long recentTimestamp()
+        {
+            return Math.max(limit, clock - Hlc.of(random.nextLong(3) * random.nextInt(6), 0));
+        }
+
+        private long anyTimestamp()
+        {
+            final TestShard.Told told = log.get(random.nextInt(log.size())).told;
+
+            return null == told || told.timestamp() <= limit ? recentTimestamp() : told.timestamp() - random.nextInt(2);
+        }
+
+        private void repeat()
+        {
+            if (!commands.isEmpty())
+            {
+                final int index = Math.max(0, commands.size() - 1 - random.nextInt(30));
+                final long digest = onHeap.state.digest;
+                final TestShard.Told told = apply(commands.get(index).frame.byteArray());
+                if (starts.get(index) >= limit || KvCode.COMPACTED != told.code())
+                {
+                    assertEquals(commands.get(index).told, told);
+                }
+
+                assertEquals(digest, onHeap.state.digest);
+            }
+        }
+
+        private void crash() throws IOException
+        {
+            if (random.nextBoolean())
+            {
+                memory.crash();
+                onHeap = caughtUp(memory);
+            }
+            else
+            {
+                file.close();
+                file = LmdbStore.open(directory, 64 << 20, Runnable::run);
+                inFile = caughtUp(file);
+            }
+        }
+
+        private TestShard caughtUp(final OrderedStore tables) throws IOException
+        {
+            StoreStream.verify(tables, TestShard.MARKET_ID);
+            final TestShard shard = new TestShard(tables);
+            log.subList((int)shard.state.txid, log.size())
+                .forEach((logged) -> assertEquals(logged.told, shard.apply(logged.frame.byteArray(), logged.hlc)));
+
+            return shard;
+        }
+
+        private void readAllThatIsKept()
+        {
+            log.stream().map(Logged::told).filter((told) -> null != told && told.timestamp() >= limit)
+                .forEach((told) -> scan(inFile, "", "", told.timestamp(), false));
+        }
+
+        private void read(final long at)
+        {
+            final String key = KEYS.get(random.nextInt(KEYS.size()));
+            final TestModel.Kept kept = model.get(key, at);
+            for (final TestShard shard : List.of(onHeap, inFile))
+            {
+                assertEquals(null == kept ? null : kept.value(), shard.get(key, at));
+                scan(shard, anyBound(), anyBound(), at, random.nextBoolean());
+            }
+        }
+
+        private void scan(final TestShard shard, final String from, final String to, final long at, final boolean isReverse)
+        {
+            final List<String> found = new ArrayList<>();
+            shard.store.scan(TestCommand.bytes(from), TestCommand.bytes(to), isReverse, at, (key, version) ->
+            {
+                if (Version.isAlive(version, at))
+                {
+                    found.add(isReverse ? 0 : found.size(), TestCommand.text(key));
+                    assertEquals(model.get(TestCommand.text(key), at), new TestModel.Kept(
+                        Version.timestamp(version), Version.expiry(version),
+                        TestCommand.text(version).substring(Version.HEAD_LENGTH)));
+                }
+
+                return true;
+            });
+            assertEquals(model.scan(from, to, at), found);
+        }
+
+        @Override
+        public void close()
+        {
+            file.close();
+        }
+    }
+}
