@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 import org.agrona.DirectBuffer;
+import io.belay.kv.wire.Keys;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -174,6 +175,9 @@ public final class StoreStream
         final Scratch keyRoom = new Scratch(Scratch.KEY_BYTES);
         final Scratch valueRoom = new Scratch(null == target ? ShardState.LENGTH : Scratch.VALUE_BYTES);
         final byte[] bytes = new byte[valueRoom.room.capacity() + Scratch.KEY_BYTES];
+        final Scratch lastRoom = new Scratch(1 + Scratch.KEY_BYTES);
+        final Scratch placeRoom = new Scratch(1 + Scratch.KEY_BYTES);
+        DirectBuffer last = lastRoom.first(0);
         ShardState state = null;
         for (int number = in.readUnsignedByte(); END != number || null == state; number = in.readUnsignedByte())
         {
@@ -194,6 +198,14 @@ public final class StoreStream
                 return state;
             }
 
+            placeRoom.room.putByte(0, (byte)number);
+            final DirectBuffer place = placeRoom.copy(1, keyRoom.first(keyLength));
+            if (Keys.compare(place, last) <= 0)
+            {
+                throw new DamagedStoreException("an entry of table " + number + " is out of its order");
+            }
+
+            last = lastRoom.copy(0, place);
             sum.count(0 == number ? 0 : 1, IN_ORDER.get(number), keyRoom.first(keyLength), valueRoom.first(valueLength));
             target.put(IN_ORDER.get(number), keyRoom.first(keyLength), valueRoom.first(valueLength));
         }
