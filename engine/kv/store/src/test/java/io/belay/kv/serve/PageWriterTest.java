@@ -1,0 +1,147 @@
+package io.belay.kv.serve;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+import io.belay.kv.state.MemoryStore;
+import io.belay.kv.state.TestCommand;
+import io.belay.kv.state.TestShard;
+import io.belay.sbe.kv.BooleanType;
+import io.belay.sbe.kv.KvCode;
+import io.belay.sbe.kv.KvReadDecoder;
+import io.belay.sbe.kv.KvReadEncoder;
+import io.belay.sbe.kv.MessageHeaderDecoder;
+import io.belay.sbe.kv.OpKind;
+import io.belay.sbe.kv.ReadKind;
+import io.belay.wire.FuzzRun;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Test;
+
+class PageWriterTest
+{
+    private final TestShard shard = new TestShard(new MemoryStore());
+    private final PageWriter writer = new PageWriter(shard.store);
+    /** As long as a message to a client can be. */
+    private final UnsafeBuffer out = new UnsafeBuffer(new byte[64 << 10]);
+
+    private TestPage page(final KvReadEncoder read)
+    {
+        final KvReadDecoder asked = new KvReadDecoder().wrapAndApplyHeader(read.buffer(), 0, new MessageHeaderDecoder());
+
+        return TestPage.of(out, 0, writer.write(out, asked, shard.state.clock()));
+    }
+
+    private List<TestPage> pages(final ReadKind kind, final BooleanType keysOnly)
+    {
+        final List<TestPage> pages = new ArrayList<>();
+        String resume = "";
+        do
+        {
+            pages.add(page(TestPage.read(kind, ReadKind.SCAN == kind ? resume : "", ReadKind.SCAN == kind ? "" : resume)
+                .keysOnly(keysOnly)));
+            resume = pages.get(pages.size() - 1).resume();
+            assertTrue(pages.size() < 1_000, "it does not get on");
+        }
+        while (!resume.isEmpty());
+
+        return pages;
+    }
+
+    @Test
+    void shouldFindNothingUnderWhatIsNoKey()
+    {
+        shard.put("a", "1");
+
+        assertEquals(List.of(), page(TestPage.read(ReadKind.GET, "", "")).items());
+        assertEquals(List.of(), page(TestPage.read(ReadKind.NEWEST, "\0".repeat(501), "")).items());
+    }
+
+    @Test
+    void shouldShowADeleteOnlyToWhoAsksForTheNewestVersion()
+    {
+        shard.put("a", "1");
+        shard.apply(new TestCommand().delete("a"));
+
+        assertEquals(List.of(), page(TestPage.read(ReadKind.GET, "a", "")).items());
+        assertEquals(List.of(Map.entry("a", "")), page(TestPage.read(ReadKind.NEWEST, "a", "")).items());
+    }
+
+    @Test
+    void shouldEndAtTheCountThatIsAskedFor()
+    {
+        shard.apply(TestCommand.putting("a", "1").put("a\0", "2").put("b", "3").put("c", "4"));
+
+        assertEquals(List.of(Map.entry("a", "1"), Map.entry("a\0", "2")),
+            page(TestPage.read(ReadKind.SCAN, "", "").countMax(2)).items());
+        assertEquals(List.of(Map.entry("b", "3")), page(TestPage.read(ReadKind.REVERSE_SCAN, "a", "c").countMax(1)).items());
+    }
+
+    @Test
+    void shouldGiveALongValueInParts()
+    {
+        final String value = new Random(1).longs(8_000).mapToObj(Long::toHexString).collect(Collectors.joining());
+        shard.put("k", value);
+
+        final StringBuilder parts = new StringBuilder(page(TestPage.read(ReadKind.SCAN, "", "")).items().get(0).getValue());
+        for (int i = 0; i < 3; i++) // The last one lies behind its end.
+        {
+            parts.append(page(TestPage.read(ReadKind.GET, "k", "").valueOffset(parts.length())).items().get(0).getValue());
+        }
+
+        assertEquals(value, parts.toString());
+    }
+
+    @Test
+    void shouldEndAPageAmongManyDeletedKeys()
+    {
+        final TestCommand command = new TestCommand();
+        IntStream.range(0, 5_000).forEach((i) -> command.put("k" + i, "").delete("k" + i));
+        shard.apply(command.put("a", "").put("z", ""));
+
+        for (final ReadKind kind : List.of(ReadKind.SCAN, ReadKind.REVERSE_SCAN))
+        {
+            assertEquals(List.of(1, 0, 1), pages(kind, BooleanType.F).stream().map((page) -> page.items().size()).toList());
+        }
+    }
+
+    @Test
+    void shouldGiveEachKeyOnceOverItsPages()
+    {
+        FuzzRun.of("pages", 10, (random) ->
+        {
+            final NavigableMap<String, String> all = new TreeMap<>();
+            final int lengthMax = random.nextBoolean() ? 2 : 3_000;
+            for (int i = 6_000 / (1 + lengthMax / 100); i > 0; i--)
+            {
+                final String key = Integer.toString(random.nextInt(20_000), 3).replace('0', '\0').replace('2', '\377');
+                all.put(0 == i % 20 ? (i + "k".repeat(500)).substring(0, 500) : key, "v".repeat(random.nextInt(lengthMax)));
+            }
+
+            final TestCommand command = new TestCommand();
+            all.forEach(command::put);
+            shard.apply(new TestCommand().add(OpKind.DELETE_RANGE, "", "", 0));
+            assertEquals(KvCode.DONE, shard.apply(command).code());
+
+            assertEquals(List.copyOf(all.entrySet()), items(ReadKind.SCAN, BooleanType.F));
+            assertEquals(List.copyOf(all.descendingMap().entrySet()), items(ReadKind.REVERSE_SCAN, BooleanType.F));
+            all.replaceAll((key, value) -> "");
+            assertEquals(List.copyOf(all.entrySet()), items(ReadKind.SCAN, BooleanType.T));
+
+            return false;
+        });
+    }
+
+    private List<Map.Entry<String, String>> items(final ReadKind kind, final BooleanType keysOnly)
+    {
+        return pages(kind, keysOnly).stream().flatMap((page) -> page.items().stream()).toList();
+    }
+}
