@@ -21,7 +21,7 @@ public final class Batch
     public static final int COUNT_MAX = 65_534;
 
     private static final byte[] NONE = {};
-    private static final long LIFE_MS_MAX = Duration.ofDays(36_500).toMillis();
+    private static final Duration LIFE_MAX = Duration.ofDays(36_500);
     private static final int ROW_LENGTH = 4;
 
     private final UnsafeBuffer checked = new UnsafeBuffer(NONE);
@@ -148,7 +148,7 @@ public final class Batch
 
     private static long millis(final Duration life)
     {
-        if (null != life && (life.toSeconds() > LIFE_MS_MAX / 1000 || life.isNegative() || 0 == life.toMillis()))
+        if (null != life && (life.compareTo(LIFE_MAX) > 0 || life.isNegative() || 0 == life.toMillis()))
         {
             throw new IllegalArgumentException("a key cannot live for " + life + ", only for 1 ms to 100 years");
         }

@@ -1,0 +1,120 @@
+package io.belay.kv;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.lang.management.ManagementFactory;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+
+import com.sun.management.ThreadMXBean;
+import io.belay.kv.wire.Keys;
+import io.belay.sbe.kv.KvCommandDecoder;
+import io.belay.sbe.kv.KvCommandEncoder;
+import io.belay.sbe.kv.MessageHeaderDecoder;
+import io.belay.sbe.kv.MessageHeaderEncoder;
+import io.belay.wire.Defect;
+import io.belay.wire.MessageGuard;
+import org.agrona.ExpandableArrayBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Test;
+
+class BatchTest
+{
+    private static final byte[] KEY = { 'k' };
+    private static final Duration LONGEST = Duration.ofDays(36_500);
+
+    private final Batch batch = new Batch();
+    private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
+    private final KvCommandEncoder encoder = new KvCommandEncoder();
+    private final MessageHeaderEncoder header = new MessageHeaderEncoder();
+
+    private List<String> encoded()
+    {
+        batch.encode(encoder.wrapAndApplyHeader(buffer, 0, header));
+        assertEquals(Defect.NONE, MessageGuard.check(buffer, 0, encoder.limit()));
+        final KvCommandDecoder command = new KvCommandDecoder().wrapAndApplyHeader(buffer, 0, new MessageHeaderDecoder());
+        final List<String> parts = new ArrayList<>();
+        command.ops().forEach((op) -> parts.add(op.kind() + " " + op.keyLength() + "+" + op.valueLength() + " " + op.number()));
+        final UnsafeBuffer bytes = new UnsafeBuffer(0, 0);
+        command.wrapBytes(bytes);
+        parts.add(new String(Keys.copy(bytes), UTF_8));
+
+        return parts;
+    }
+
+    @Test
+    void shouldRefuseWhatIsNoKey()
+    {
+        assertThrows(IllegalArgumentException.class, () -> batch.put("", "v"));
+        assertThrows(IllegalArgumentException.class, () -> batch.expect(new byte[251], 0));
+        assertThrows(IllegalArgumentException.class, () -> batch.delete(new byte[0]));
+        assertThrows(IllegalArgumentException.class, () -> batch.expire(new byte[0], null));
+        assertThrows(IllegalArgumentException.class, () -> batch.deletePrefix(new byte[502], null));
+        assertTrue(batch.isEmpty());
+    }
+
+    /** The store would pass the command over, and never answer. */
+    @Test
+    void shouldRefuseALifeThatTheStoreDoesNotTake()
+    {
+        for (final Duration life : List.of(Duration.ZERO, Duration.ofNanos(999_999), Duration.ofMillis(-1), LONGEST.plusMillis(1),
+            Duration.ofSeconds(Long.MAX_VALUE), Duration.ofSeconds(Long.MIN_VALUE)))
+        {
+            assertThrows(IllegalArgumentException.class, () -> batch.put(KEY, KEY, life), life::toString);
+            assertThrows(IllegalArgumentException.class, () -> batch.expire(KEY, life), life::toString);
+        }
+
+        batch.expire(KEY, LONGEST).expire(KEY, Duration.ofMillis(1));
+        assertEquals(List.of("EXPIRE 1+0 " + LONGEST.toMillis(), "EXPIRE 1+0 1", "kk"), encoded());
+    }
+
+    @Test
+    void shouldRefuseMoreThanACommandHolds()
+    {
+        IntStream.range(0, Batch.COUNT_MAX).forEach((i) -> batch.delete(KEY));
+
+        assertThrows(IllegalArgumentException.class, () -> batch.delete(KEY));
+        assertEquals(Batch.COUNT_MAX + 1, encoded().size());
+    }
+
+    @Test
+    void shouldEncodeAllInItsOrderAndNothingOnceCleared()
+    {
+        batch.expect(KEY, 77).put("é", "").put(KEY, KEY, Duration.ofSeconds(2)).expire(KEY, null).delete(KEY)
+            .deletePrefix(KEY, "km".getBytes(UTF_8));
+        assertTrue(batch.isTimeless());
+        batch.readRange(KEY, new byte[0]);
+        assertFalse(batch.isTimeless());
+
+        assertEquals(List.of("EXPECT 1+0 77", "PUT 2+0 0", "PUT 1+1 2000", "EXPIRE 1+0 0", "DELETE 1+0 0", "DELETE_RANGE 1+2 0",
+            "DELETE_RANGE 2+1 0", "READ_RANGE 1+0 0", "kékkkkkkmknlk"), encoded());
+        assertTrue(batch.clear().isTimeless());
+        assertEquals(List.of(""), encoded());
+    }
+
+    @Test
+    void shouldAllocateNothingWhenUsedAgain()
+    {
+        final ThreadMXBean threads = (ThreadMXBean)ManagementFactory.getThreadMXBean();
+        long least = Long.MAX_VALUE;
+        for (int round = 0; round < 20 && least > 0; round++)
+        {
+            final long before = threads.getCurrentThreadAllocatedBytes();
+            for (int i = 0; i < 1_000; i++)
+            {
+                batch.clear().expect(KEY, i).put(KEY, KEY, LONGEST).delete(KEY)
+                    .encode(encoder.wrapAndApplyHeader(buffer, 0, header));
+            }
+
+            least = Math.min(least, threads.getCurrentThreadAllocatedBytes() - before);
+        }
+
+        assertEquals(0, least);
+    }
+}
