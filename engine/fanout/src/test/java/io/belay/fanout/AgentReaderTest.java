@@ -1,0 +1,172 @@
+package io.belay.fanout;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.MappedByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.IntStream;
+
+import io.belay.journal.ChronicleJournal;
+import io.belay.journal.JournalConfig;
+import io.belay.journal.Watermarks;
+import io.belay.journal.tools.WalEntries;
+import io.belay.transport.SharedFile;
+import io.belay.wake.Sleeper;
+import org.agrona.CloseHelper;
+import org.agrona.concurrent.SystemEpochClock;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The test is the node: it has a journal, and shows it. */
+class AgentReaderTest
+{
+    /** The second name would fill its row, but for the byte that asks. */
+    private static final List<String> MARKETS = List.of("stock", "x".repeat(36));
+
+    @TempDir
+    private Path directory;
+    private final WalEntries entries = new WalEntries("stock");
+    private final List<Long> txids = new ArrayList<>();
+    private ChronicleJournal journal;
+    private LiveLogWriter writer;
+    private LiveLog live;
+    private Sleeper owner;
+    private Sleeper sleeper;
+
+    @BeforeEach
+    void open() throws IOException
+    {
+        journal = ChronicleJournal.open(JournalConfig.of(directory.resolve("alpha")), SystemEpochClock.INSTANCE);
+        final MappedByteBuffer mapping = SharedFile.make(LiveLogWriter.file(directory, 1), LiveLogWriter.length(MARKETS));
+        writer = new LiveLogWriter(mapping, 1, "alpha", 77, directory.resolve("alpha"), MARKETS);
+        live = new LiveLog(new UnsafeBuffer(mapping));
+        append(entries.epochStart(1));
+        writer.open(journal.appendedSequence());
+        owner = Sleeper.ofAgent(directory);
+        sleeper = Sleeper.ofAgent(directory);
+    }
+
+    @AfterEach
+    void close()
+    {
+        CloseHelper.closeAll(sleeper, owner, journal);
+    }
+
+    private void append(final WalEntries entry)
+    {
+        writer.onEntry(journal.append(entry.buffer(), 0, entry.length()), entry.buffer(), 0, entry.length());
+        journal.sync();
+    }
+
+    private BelayReader.Context context()
+    {
+        return new BelayReader.Context().aeronDirectoryName(directory.toString()).node("alpha").markets("stock");
+    }
+
+    private Watermarks.Mirror marks(final int index)
+    {
+        return writer.mirror(index, () -> { }, () -> { }, () -> { });
+    }
+
+    private List<Long> read(final AgentReader reader, final int limit)
+    {
+        reader.poll((frame) -> txids.add(frame.txid()), limit);
+
+        return txids;
+    }
+
+    /** Whether what the node does rings the bell of the reader's thread, which is about to sleep. */
+    private boolean wakes(final Runnable action) throws IOException
+    {
+        final Path table = directory.resolve("belay-wake.table");
+        sleeper.reset();
+        sleeper.idle(); // The first time it only says there that it sleeps. Who rings takes that back.
+        final byte[] asleep = Files.readAllBytes(table);
+        action.run();
+        owner.ring();
+
+        return !Arrays.equals(asleep, Files.readAllBytes(table));
+    }
+
+    @Test
+    void shouldRefuseWhatOnlyABelayReaderCanAndAMarketThatIsNotThere()
+    {
+        assertThrows(IllegalArgumentException.class, () -> new AgentReader(context().journal(directory), sleeper));
+        assertThrows(ReaderException.class, () -> new AgentReader(context().markets("other"), sleeper));
+    }
+
+    @Test
+    void shouldNotAskANodeOfAnEarlierVersionToBeWoken()
+    {
+        new AgentReader(context(), sleeper).close();
+
+        assertFalse(live.askToBeWoken(live.row(0)));
+        assertFalse(live.isToWake(live.row(0)));
+    }
+
+    @Test
+    void shouldLeaveTheLongestNameWholeWhenAskingForItsMarket()
+    {
+        writer.wakeByMarket(owner);
+        assertFalse(live.isToWake(live.row(1)));
+
+        assertTrue(live.askToBeWoken(live.row(1)));
+        assertEquals(MARKETS.get(1), live.marketName(live.row(1)));
+        assertFalse(live.isToWake(live.row(0)));
+    }
+
+    @Test
+    void shouldBeWokenForItsOwnMarketAlone() throws IOException
+    {
+        writer.wakeByMarket(owner);
+        new AgentReader(context(), sleeper).close();
+        assertTrue(live.askToBeWoken(live.row(1))); // As another reader does.
+
+        assertFalse(wakes(() -> marks(1).onCommitted(1)));
+        assertFalse(wakes(() -> owner.wrote(LiveLogWriter.route(77))));
+        assertTrue(wakes(() -> marks(0).onNearCommit()));
+        assertTrue(wakes(() -> marks(0).onCommitted(1)));
+    }
+
+    @Test
+    void shouldBeWokenWithAllReadersByANodeOfAnEarlierVersion() throws IOException
+    {
+        new AgentReader(context(), sleeper).close();
+
+        assertTrue(wakes(() -> owner.wrote(LiveLogWriter.route(77))));
+    }
+
+    @Test
+    void shouldHandOverWhatIsCommittedAndKnowWhereItStands()
+    {
+        IntStream.range(0, 3).forEach((i) -> append(entries.frame("frame " + i)));
+        try (AgentReader reader = new AgentReader(context(), sleeper))
+        {
+            assertEquals("alpha", reader.nodeName());
+            marks(0).onFrameCommitted(2);
+            assertEquals(List.of(1L), read(reader, 1));
+            assertFalse(reader.isAtHead());
+            assertEquals(List.of(1L, 2L), read(reader, 9));
+            assertTrue(reader.isAtHead());
+            assertFalse(reader.isAtOwner());
+            assertEquals(Long.MAX_VALUE, reader.patienceNs());
+
+            marks(1).onCommitted(1);
+            assertFalse(reader.isAtOwner());
+            marks(0).onCommitted(entries.position());
+            assertEquals(List.of(1L, 2L, 3L), read(reader, 9));
+            assertTrue(reader.isAtOwner());
+        }
+    }
+}
