@@ -165,6 +165,12 @@
       </dependency>
       <dependency>
         <groupId>io.belay</groupId>
+        <artifactId>belay-kv-client</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.belay</groupId>
         <artifactId>belay-kv</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -37,6 +37,24 @@
     </dependency>
     <dependency>
       <groupId>io.belay</groupId>
+      <artifactId>belay-kv-client</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.belay</groupId>
+      <artifactId>belay-kv-client</artifactId>
+      <type>test-jar</type>
+    </dependency>
+    <dependency>
+      <groupId>io.belay</groupId>
+      <artifactId>belay-kv</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.belay</groupId>
+      <artifactId>belay-kv</artifactId>
+      <type>test-jar</type>
+    </dependency>
+    <dependency>
+      <groupId>io.belay</groupId>
       <artifactId>belay-replication</artifactId>
     </dependency>
     <dependency>

@@ -38,6 +38,19 @@
             </manifest>
           </archive>
         </configuration>
+        <executions>
+          <execution>
+            <goals>
+              <goal>test-jar</goal>
+            </goals>
+            <configuration>
+              <!-- For the simulator; the tests themselves are nobody else's. -->
+              <includes>
+                <include>io/belay/kv/SimulatedStoreClient*</include>
+              </includes>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
     </plugins>
   </build>

@@ -80,7 +80,12 @@ enum Act
     PULL_WORK(300, true, (acts) -> acts.pulls().work(), Mix.PULLS::equals),
     ANNOUNCEMENT(10, true, (acts) -> acts.pulls().announce(), Mix.PULLS::equals),
     PULLER_DEATH(6, false, (acts) -> acts.pulls().killOrStart(), Mix.PULLS::equals),
-    DISTURBED_PULL(30, true, (acts) -> acts.pulls().disturb(), Mix.PULLS::equals);
+    DISTURBED_PULL(30, true, (acts) -> acts.pulls().disturb(), Mix.PULLS::equals),
+    STORE_WORK(60, true, (acts) -> acts.store().work(), Mix.KV::equals),
+    STORE_USE(120, true, (acts) -> acts.store().use(), Mix.KV::equals),
+    STORE_COMMIT(12, true, (acts) -> acts.store().commit(), Mix.KV::equals),
+    COPY_DEATH_OR_START(8, true, (acts) -> acts.store().killOrStart(), Mix.KV::equals),
+    DISTURBED_STORE_USE(30, false, (acts) -> acts.store().disturb(), Mix.KV::equals);
 
     @SuppressWarnings("ImmutableEnumChecker") // A method of SimActs.
     final Consumer<SimActs> run;
@@ -130,7 +135,7 @@ enum Act
     {
         final boolean isWanted = dice.nextBoolean() || isAlways;
         final int taste = 1 + dice.nextInt(weightMax);
-        final int share = mix.storesSnapshots() ? (taste + 3) / 4 : taste;
+        final int share = mix.storesSnapshots() || (Mix.KV == mix && !isAlways) ? (taste + 3) / 4 : taste;
 
         return !isIn(mix) || !isWanted ? 0 : isLife() ? weightMax : share * wildness;
     }
@@ -140,6 +145,7 @@ enum Act
         return switch (this)
         {
             case WORK, APPENDS, APPENDS_AGAIN, MOMENT, BEATS, ROUND, TIMEOUT, ABSENCE, COLD_WORK, PULL_WORK -> true;
+            case STORE_WORK, STORE_USE -> true;
             default -> false;
         };
     }

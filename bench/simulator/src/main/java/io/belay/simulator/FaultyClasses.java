@@ -35,6 +35,8 @@ import io.belay.coordination.CoordinationState;
 import io.belay.fanout.CommittedFrames;
 import io.belay.files.cold.ColdMarket;
 import io.belay.journal.Journal;
+import io.belay.kv.BelayStore;
+import io.belay.kv.state.Applier;
 import io.belay.replication.OwnerAgent;
 import io.belay.transfer.FileReceiver;
 import io.belay.transport.OutboundStream;
@@ -51,8 +53,10 @@ final class FaultyClasses extends ClassLoader
     private static final String SIMULATOR = "io.belay.simulator.";
     /** The modules that use another one, but for the simulator, which uses all. */
     private static final Map<String, List<String>> USERS = Map.of(
-        "io.belay.journal.", List.of("io.belay.replication.", "io.belay.fanout.", "io.belay.files.", "io.belay.coordination."),
-        "io.belay.fanout.", List.of("io.belay.files."),
+        "io.belay.journal.",
+        List.of("io.belay.replication.", "io.belay.fanout.", "io.belay.files.", "io.belay.kv.", "io.belay.coordination."),
+        "io.belay.fanout.", List.of("io.belay.files.", "io.belay.kv."),
+        "io.belay.client.", List.of("io.belay.kv."),
         "io.belay.replication.", List.of("io.belay.coordination."));
     /** One of each library that the journal alone speaks of. */
     private static final List<String> OF_THE_JOURNAL = List.of(
@@ -132,7 +136,8 @@ final class FaultyClasses extends ClassLoader
         final Set<String> places = new LinkedHashSet<>();
         for (final Class<?> type : List.of(
             OwnerAgent.class, Journal.class, FileReceiver.class, OutboundStream.class, HybridLogicalClock.class, Entry.class,
-            BelayClient.class, CommittedFrames.class, CoordinationState.class, ColdMarket.class, DirectBuffer.class))
+            BelayClient.class, CommittedFrames.class, CoordinationState.class, ColdMarket.class, BelayStore.class,
+            Applier.class, DirectBuffer.class))
         {
             places.add(placeOf(type));
         }

@@ -43,7 +43,9 @@ enum Mix
     /** As CHANGES, with writers of a cold tier; in the end a loss is accepted, and the site is lost and rebuilt. */
     COLD(2),
     /** No nodes, but machines that pull announced files from each other. */
-    PULLS(0);
+    PULLS(0),
+    /** As RESTARTS, with a key-value store on one market: a copy beside each node, and clients. */
+    KV(2);
 
     private static final List<Mix> CLUSTERS = Stream.of(values())
         .filter((mix) -> mix.hasNodes() && TRADERS != mix && COLD != mix && !mix.failsOver()).toList();
@@ -69,7 +71,7 @@ enum Mix
     /** Whether standbys go on by themselves. */
     boolean failsOver()
     {
-        return HEIRS == this || RESTARTS == this || asksForHeld() || isArbitrated();
+        return HEIRS == this || stopsNodes() || isArbitrated();
     }
 
     /** Whether a group decides which node of a market goes on alone. */
@@ -91,7 +93,7 @@ enum Mix
 
     boolean stopsNodes()
     {
-        return RESTARTS == this || asksForHeld();
+        return RESTARTS == this || asksForHeld() || KV == this;
     }
 
     /** Whether there are trading processes with the client of production. */

@@ -52,6 +52,14 @@ enum Property
     LIVE("a rebuild passes by what was given up"),
     /** Behind a forced promotion or a rebuild, a node that comes back follows the new owner and takes its history. */
     FOLLOWS("one owner after a loss"),
+    /** For one frame all copies of a store give one answer and come to one digest, also behind a crash or a snapshot. */
+    ALIKE("copies of a store are alike"),
+    /** However often a command is sent, it takes effect once at most, and gets its first answer while that is kept. */
+    FIRST("a command keeps its first answer"),
+    /** Answers, pages and keys are those of a model that is given the committed frames. */
+    MODEL("a store answers as its committed log says"),
+    /** No read is older than what its client was told before; no current one than what any client was told. */
+    SEEN("a client misses no write that it was answered for"),
     /** Once all faults have ended, each market takes appends again. */
     ALIVE("a healed market takes appends"),
     /** Without a node that can store nothing more, each market that may go on does so within a bound. */

@@ -72,6 +72,11 @@ final class SimActs
         }
     }
 
+    SimStore store()
+    {
+        return world.store();
+    }
+
     SimGroup group()
     {
         return world.group();
@@ -168,7 +173,11 @@ final class SimActs
         {
             for (int i = dice.nextInt(6); i >= 0; i--)
             {
-                client.append(dice.oneIn(60) ? UNKNOWN_MARKET : dice.any(world.markets()).marketId());
+                final long marketId = dice.oneIn(60) ? UNKNOWN_MARKET : dice.any(world.markets()).marketId();
+                if (null == store() || store().bears(marketId))
+                {
+                    client.append(marketId);
+                }
             }
         }
     }

@@ -1,5 +1,7 @@
 package io.belay.simulator;
 
+import java.nio.charset.StandardCharsets;
+
 import io.belay.sbe.client.OutcomeKind;
 
 /**
@@ -23,6 +25,8 @@ final class SimAppend
     boolean isForged;
     /** Number of the client's life that has sent it, in its market; 0 when it had not heard it yet. */
     long incarnation;
+    /** Of a frame of a store; else null. */
+    byte[] payload;
 
     SimAppend(final long sequence, final SimMarket market, final SimClient client, final boolean isStale)
     {
@@ -67,7 +71,7 @@ final class SimAppend
 
     String text()
     {
-        return (isForged ? "x" : "t") + sequence;
+        return null != payload ? new String(payload, StandardCharsets.UTF_8) : (isForged ? "x" : "t") + sequence;
     }
 
     boolean isAnswered()

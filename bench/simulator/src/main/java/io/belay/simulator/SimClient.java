@@ -99,7 +99,14 @@ final class SimClient
 
     SimAppend append(final long marketId)
     {
+        return append(marketId, null);
+    }
+
+    /** @param payload null for a text that names the append. */
+    SimAppend append(final long marketId, final byte[] payload)
+    {
         final SimAppend append = world.ledger().append(this, marketId, !isReady());
+        append.payload = payload;
         appends.add(append);
         send(append, marketId);
 
@@ -183,7 +190,7 @@ final class SimClient
     private void send(final SimAppend append, final long marketId)
     {
         world.tell(() -> this + " sends " + append + (append.isForged ? " with other bytes" : ""));
-        final byte[] bytes = append.text().getBytes(StandardCharsets.UTF_8);
+        final byte[] bytes = null != append.payload ? append.payload : append.text().getBytes(StandardCharsets.UTF_8);
         if (null != append.market && !incarnations.containsKey(marketId))
         {
             openMarket(append.market.definition);

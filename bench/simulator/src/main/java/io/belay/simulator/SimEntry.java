@@ -127,6 +127,11 @@ final class SimEntry
         return history;
     }
 
+    byte[] payload()
+    {
+        return Arrays.copyOfRange(bytes, Entry.FRAME_BYTES_OFFSET, bytes.length);
+    }
+
     String text()
     {
         return new UnsafeBuffer(bytes)

@@ -120,6 +120,18 @@ final class SimNetwork
         return channel("answers to " + streamId);
     }
 
+    /** What clients ask the copy of a store beside a node. */
+    SimChannel toStore(final int nodeId)
+    {
+        return channel("requests to the copy at " + nodeId);
+    }
+
+    /** What a copy answers to one client, by the number of its stream. */
+    SimChannel fromStore(final int streamId)
+    {
+        return channel("store's answers to " + streamId);
+    }
+
     SimChannel responses()
     {
         return channel("responses");

@@ -116,6 +116,11 @@ final class SimRun
         }
 
         world.nodes().forEach(SimNode::start);
+        if (null != world.store())
+        {
+            world.store().start();
+        }
+
         final SimActs acts = new SimActs(world);
         for (final Schedule.Step step : schedule.steps())
         {
@@ -195,6 +200,11 @@ final class SimRun
 
     private void checkHealed()
     {
+        if (null != world.store())
+        {
+            world.store().heal();
+        }
+
         world.passChecked(HEAL_NS);
         if (world.mix().storesSnapshots())
         {

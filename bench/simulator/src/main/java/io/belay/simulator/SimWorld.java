@@ -54,6 +54,7 @@ final class SimWorld implements AutoCloseable
     private final SimArchive archive = new SimArchive(this);
     private final SimFolder folder = new SimFolder();
     private final SimGroup group;
+    private final SimStore store;
     private long nowNs = 1;
     private boolean isLossy;
     private boolean isCalm;
@@ -82,6 +83,8 @@ final class SimWorld implements AutoCloseable
             nodes.add(node);
             histories.add(new SimHistory(nodeId, ledger, node.disk.journal()));
         }
+
+        store = Mix.KV == mix ? new SimStore(this) : null;
     }
 
     private void addMarkets()
@@ -233,6 +236,12 @@ final class SimWorld implements AutoCloseable
     SimGroup group()
     {
         return group;
+    }
+
+    /** Null in worlds without a key-value store. */
+    SimStore store()
+    {
+        return store;
     }
 
     boolean isLossy()
@@ -402,6 +411,10 @@ final class SimWorld implements AutoCloseable
         }
 
         traders.forEach(SimTrader::step);
+        if (null != store)
+        {
+            store.step();
+        }
     }
 
     /** Lets a time pass in steps small enough for heartbeats. */
@@ -445,12 +458,12 @@ final class SimWorld implements AutoCloseable
         }
     }
 
-    /** None where operators accept that what was committed is lost. */
+    /** None where operators accept that what was committed is lost, nor where the copies of a store read. */
     List<SimReader> readers()
     {
         if (null == readers)
         {
-            readers = Mix.LOST_DISKS == mix ? List.of() :
+            readers = Mix.LOST_DISKS == mix || null != store ? List.of() :
                 List.of(new SimFollower(this), new SimRemoteReader(this), new SimCopy(this));
         }
 

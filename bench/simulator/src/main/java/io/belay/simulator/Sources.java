@@ -17,7 +17,8 @@ final class Sources
     private static final List<Path> ROOMS = List.of(
         MARK, Path.of("engine", "client", "src", "main", "java"), Path.of("engine", "fanout", "src", "main", "java"),
         Path.of("engine", "coordination", "src", "main", "java"), Path.of("journal", "src", "main", "java"),
-        Path.of("engine", "files", "src", "main", "java"));
+        Path.of("engine", "files", "src", "main", "java"), Path.of("engine", "kv", "client", "src", "main", "java"),
+        Path.of("engine", "kv", "store", "src", "main", "java"));
 
     private Sources()
     {

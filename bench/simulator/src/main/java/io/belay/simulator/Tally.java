@@ -39,6 +39,8 @@ final class Tally
     long snapshots;
     /** How often the history of a market went on behind a snapshot. */
     long bases;
+    /** What a key-value store has answered, by kind. */
+    final Map<String, Long> storeAnswers = new TreeMap<>();
 
     void add(final Tally other)
     {
@@ -57,6 +59,7 @@ final class Tally
         snapshots += other.snapshots;
         bases += other.bases;
         other.commands.forEach((ending, count) -> commands.merge(ending, count, Long::sum));
+        other.storeAnswers.forEach((kind, count) -> storeAnswers.merge(kind, count, Long::sum));
     }
 
     long faultCount()
@@ -68,6 +71,11 @@ final class Tally
     void onCommandEnded(final String ending)
     {
         commands.merge(ending.replaceAll("[0-9]+(\\.[0-9]+)?", "#"), 1L, Long::sum);
+    }
+
+    void onStoreAnswer(final String kind)
+    {
+        storeAnswers.merge(kind, 1L, Long::sum);
     }
 
     /** How much was run, what went wrong in it, and how much of the protocol was seen. */
@@ -105,6 +113,7 @@ final class Tally
 
         rows.add(row("snapshots stored", snapshots));
         rows.add(row("markets filled from one", bases));
+        storeAnswers.forEach((kind, count) -> rows.add(row("key-value store: " + kind, count)));
         rows.add("owner states      " + ownerStates);
         rows.add("refusal codes     " + refusals);
         rows.add("response codes    " + responses);

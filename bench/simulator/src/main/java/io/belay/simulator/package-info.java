@@ -18,12 +18,12 @@
  * Worlds of {@code LEADERS} have the members of a group alone ({@code SimLeaders}), whose clocks run apart.
  * {@code TRADERS} adds trading processes with the client of production, {@code HEIRS} standbys that go on by themselves,
  * {@code RESTARTS} nodes that are told to stop. {@code COLD} adds a cold tier ({@code SimCold}), and ends with the loss of the
- * site ({@code SimDisaster}); {@code PULLS} has machines that pull files ({@code SimPulls}). These are run when they are asked
- * for, so that the other seeds stay what they are.
+ * site ({@code SimDisaster}); {@code PULLS} has machines that pull files ({@code SimPulls}); {@code KV} adds a key-value
+ * store ({@code SimStore}). These are run when they are asked for, so that the other seeds stay what they are.
  * In half of all worlds machines sleep for up to half an hour, after which every timeout is over. A {@code Scenario}
  * is a counterexample to one rule, step by step, where random worlds hardly meet it.
  * <p>
- * <b>Left out:</b> Aeron itself, snapshots in a cold tier, and a third fault at once.
+ * <b>Left out:</b> Aeron itself, LMDB, snapshots in a cold tier, and a third fault at once.
  * While two disks of a market are empty, the node with the last
  * copy is kept up and reachable.
  * <p>

@@ -1,0 +1,250 @@
+package io.belay.simulator;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+import org.agrona.concurrent.UnsafeBuffer;
+
+import io.belay.fanout.CommittedFrame;
+import io.belay.kv.state.ShardState;
+import io.belay.kv.state.Version;
+import io.belay.kv.state.VersionedStore;
+import io.belay.sbe.kv.KvCode;
+import io.belay.sbe.kv.KvCommandDecoder;
+import io.belay.sbe.kv.KvUpkeepDecoder;
+import io.belay.sbe.kv.MessageHeaderDecoder;
+import io.belay.sbe.kv.OpKind;
+import io.belay.sbe.kv.UpkeepKind;
+import io.belay.wire.Entry;
+
+/**
+ * What the committed frames of a shard come to. Oracle: the first copy that applies a frame does as the model does, and any
+ * later one as the first. The model counts no bytes: near the capacity it takes the copy's word for FULL and for the limit.
+ */
+final class SimShard
+{
+    /** No command of these worlds adds as much. */
+    private static final int ADDED_BYTES_MAX = 2_000;
+
+    final SimMarket market;
+    final SimKeys keys = new SimKeys();
+
+    private final SimWorld world;
+    /** By txid. */
+    private final List<Applied> applied = new ArrayList<>();
+    private final Map<Id, Told> firstAnswers = new HashMap<>();
+    /** Of which a client was told that they have changed nothing. */
+    private final Set<Id> refused = new HashSet<>();
+    private final List<byte[]> commands = new ArrayList<>();
+
+    private long clock;
+    private long limit;
+    private long capacity;
+    private long used;
+
+    /** Of a command, whatever its start. */
+    record Id(long client, long sequence)
+    {
+        static Id of(final byte[] command)
+        {
+            final KvCommandDecoder decoder = decode(command);
+
+            return new Id(decoder.client(), decoder.sequence());
+        }
+    }
+
+    /** An answer. */
+    record Told(String code, long timestamp, long count, String key)
+    {
+        Told(final KvCode code, final long timestamp, final long count, final String key)
+        {
+            this(code.name(), timestamp, count, key);
+        }
+
+        boolean is(final KvCode other)
+        {
+            return other.name().equals(code);
+        }
+    }
+
+    /** The answer is null for a frame that is no command. */
+    private record Applied(Told told, String state)
+    {
+    }
+
+    SimShard(final SimWorld world, final SimMarket market)
+    {
+        this.world = world;
+        this.market = market;
+    }
+
+    private static KvCommandDecoder decode(final byte[] command)
+    {
+        return new KvCommandDecoder().wrapAndApplyHeader(new UnsafeBuffer(command), 0, new MessageHeaderDecoder());
+    }
+
+    long txid()
+    {
+        return applied.size();
+    }
+
+    long clock()
+    {
+        return clock;
+    }
+
+    long limit()
+    {
+        return limit;
+    }
+
+    /** One that stands in the log, or null. */
+    byte[] anyCommand()
+    {
+        return world.dice().any(commands.subList(world.dice().oneIn(3) ? 0 : Math.max(0, commands.size() - 8), commands.size()));
+    }
+
+    void onApplied(final SimStoreCopy copy, final CommittedFrame frame, final Told told, final VersionedStore store)
+    {
+        final long txid = frame.txid();
+        if (txid > applied.size())
+        {
+            world.refreshDurable();
+            final List<SimEntry> committed = market.committed(world);
+            Property.MODEL.check(txid <= committed.size() && committed.get((int)txid - 1) == market.frame(frame.epoch(), txid),
+                () -> copy + " answers " + market.frame(frame.epoch(), txid) + ", which is not committed");
+            follow(committed.get((int)txid - 1), told, store.state());
+            checkKeys(copy, store, clock);
+            checkKeys(copy, store, limit);
+            applied.add(new Applied(told, describe(store.state())));
+        }
+
+        Property.ALIKE.checkEqual(applied.get((int)txid - 1).told, told, () -> "the answer of " + copy + " to txid " + txid);
+        checkState(copy, store.state());
+    }
+
+    void checkState(final SimStoreCopy copy, final ShardState state)
+    {
+        if (state.txid() > 0)
+        {
+            Property.ALIKE.checkEqual(applied.get((int)state.txid() - 1).state, describe(state), () -> "the state of " + copy);
+        }
+    }
+
+    private static String describe(final ShardState state)
+    {
+        return state.place() + ", clock " + state.clock() + ", limit " + state.compacted() + ", " + state.used() + " of " +
+            state.capacity() + " bytes, digest " + state.digest() + ", " + state.foreignCount() + " foreign";
+    }
+
+    private void checkKeys(final SimStoreCopy copy, final VersionedStore store, final long at)
+    {
+        final List<SimKeys.Item> items = new ArrayList<>();
+        final UnsafeBuffer open = new UnsafeBuffer(new byte[0]);
+        store.scan(open, open, false, at, (key, version) -> !Version.isAlive(version, at) || items.add(new SimKeys.Item(
+            SimKeys.text(key, 0, key.capacity()), Version.timestamp(version), Version.expiry(version),
+            SimKeys.text(version, Version.HEAD_LENGTH, version.capacity() - Version.HEAD_LENGTH))));
+        Property.MODEL.checkEqual(keys.scan("", "", at), items, () -> "the keys of " + copy + " at " + at);
+    }
+
+    private void follow(final SimEntry frame, final Told told, final ShardState state)
+    {
+        final byte[] bytes = frame.payload();
+        final UnsafeBuffer buffer = new UnsafeBuffer(bytes);
+        final int template = bytes.length < MessageHeaderDecoder.ENCODED_LENGTH ? 0 : Entry.templateId(buffer, 0);
+        final boolean isOwn = KvCommandDecoder.TEMPLATE_ID == template || KvUpkeepDecoder.TEMPLATE_ID == template;
+        Property.MODEL.check(isOwn == (null != told), () -> frame + " is answered " + told);
+        clock = isOwn ? Math.max(frame.hlc, clock + 1) : clock;
+        if (KvCommandDecoder.TEMPLATE_ID == template)
+        {
+            onCommand(bytes, told);
+            limit = isNearlyFull() ? Math.max(limit, Math.min(state.compacted(), clock)) : limit;
+        }
+        else if (isOwn)
+        {
+            onUpkeep(new KvUpkeepDecoder().wrapAndApplyHeader(buffer, 0, new MessageHeaderDecoder()));
+        }
+
+        Property.MODEL.checkEqual(List.of(clock, limit, capacity), List.of(state.clock(), state.compacted(), state.capacity()),
+            () -> "clock, limit and capacity behind " + frame);
+        used = state.used();
+    }
+
+    private boolean isNearlyFull()
+    {
+        return used + ADDED_BYTES_MAX > capacity;
+    }
+
+    private void onUpkeep(final KvUpkeepDecoder upkeep)
+    {
+        capacity = UpkeepKind.CAPACITY == upkeep.kind() ? upkeep.number() : capacity;
+        limit = UpkeepKind.COMPACT == upkeep.kind() ? Math.max(limit, Math.min(upkeep.number(), clock)) : limit;
+    }
+
+    private void onCommand(final byte[] bytes, final Told told)
+    {
+        final KvCommandDecoder command = decode(bytes);
+        final Id id = Id.of(bytes);
+        final Told first = firstAnswers.get(id);
+        final Told late = new Told(KvCode.COMPACTED, clock, 0, "");
+        world.tell(() -> "txid " + (txid() + 1) + " is " + id + " from " + command.start() + " " + SimKeys.opsOf(command) +
+            ": " + told);
+        world.tally().onStoreAnswer((null == first ? "command " : "command again ") + told.code);
+        commands.add(bytes);
+        if (null != first)
+        {
+            Property.FIRST.checkEqual(command.start() < limit && late.equals(told) ? late : first, told, () -> id + " again");
+        }
+        else if (command.start() < limit)
+        {
+            Property.MODEL.checkEqual(late, told, id::toString);
+        }
+        else
+        {
+            Property.MODEL.checkEqual(run(command, told.is(KvCode.FULL)), told, id::toString);
+            Property.FIRST.check(!told.is(KvCode.DONE) || !refused.contains(id), () -> id + " takes effect after its refusal");
+            firstAnswers.put(id, told);
+        }
+    }
+
+    private Told run(final KvCommandDecoder command, final boolean isSaidFull)
+    {
+        final List<SimKeys.Op> ops = SimKeys.opsOf(command);
+        final String conflict = keys.conflict(ops, command.start(), clock);
+        if (null != conflict)
+        {
+            return new Told(KvCode.CONFLICT, clock, 0, conflict);
+        }
+
+        final boolean puts = ops.stream().anyMatch((op) -> OpKind.PUT == op.kind());
+        final boolean mayAdd = puts || ops.stream().anyMatch((op) -> OpKind.EXPIRE == op.kind());
+        if ((puts && used >= capacity) || (mayAdd && isSaidFull && isNearlyFull()))
+        {
+            return new Told(KvCode.FULL, clock, 0, "");
+        }
+
+        int count = 0;
+        for (final SimKeys.Op op : ops)
+        {
+            count += keys.write(op, clock);
+        }
+
+        return new Told(KvCode.DONE, clock, count, "");
+    }
+
+    /** A client is told how its command has ended, and not that this is unknown. */
+    void onTold(final SimStoreClient client, final Id id, final Told told)
+    {
+        final Told first = firstAnswers.get(id);
+        final boolean isJudged = told.is(KvCode.DONE) || told.is(KvCode.CONFLICT) || told.is(KvCode.FULL);
+        Property.FIRST.checkEqual(first, isJudged ? told : null, () -> client + " is told " + told + " of " + id);
+        if (!told.is(KvCode.DONE))
+        {
+            refused.add(id);
+        }
+    }
+}

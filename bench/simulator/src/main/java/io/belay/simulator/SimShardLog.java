@@ -1,0 +1,104 @@
+package io.belay.simulator;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+import org.agrona.DirectBuffer;
+
+import io.belay.client.Market;
+import io.belay.kv.wire.ShardLog;
+
+/** The way of one process into a shard: by any node that takes itself for the owner. It sends nothing again. */
+final class SimShardLog implements ShardLog
+{
+    private static final long CONNECT_NS = 300_000_000L;
+    /** Then an append is in doubt, though it may still be numbered. */
+    private static final long OUTCOME_NS = 700_000_000L;
+
+    private final SimWorld world;
+    private final long marketId;
+    private final Map<SimNode, SimClient> clients = new LinkedHashMap<>();
+    private final List<Sent> open = new ArrayList<>();
+
+    private SimNode node;
+    private long connectNs;
+
+    private record Sent(SimAppend append, long sinceNs)
+    {
+    }
+
+    SimShardLog(final SimWorld world, final SimMarket shard)
+    {
+        this.world = world;
+        marketId = shard.definition.marketId();
+    }
+
+    @Override
+    public boolean open()
+    {
+        if (null == node || !node.owns(marketId))
+        {
+            node = world.dice().any(world.nodes().stream().filter((each) -> each.owns(marketId)).toList());
+        }
+
+        final SimClient client = clients.get(node);
+        final boolean isReady = null != client && client.isReady();
+        if (null != node && !isReady && (null == client || client.isGone() || world.nowNs() >= connectNs))
+        {
+            clients.put(node, world.addClient(node));
+            connectNs = world.nowNs() + CONNECT_NS;
+        }
+
+        return isReady;
+    }
+
+    @Override
+    public long append(final DirectBuffer buffer, final int length)
+    {
+        if (open.size() >= SimNode.CLIENT_WINDOW || !open())
+        {
+            return Market.TRY_LATER;
+        }
+
+        final byte[] bytes = new byte[length];
+        buffer.getBytes(0, bytes);
+        final SimAppend append = clients.get(node).append(marketId, bytes);
+        open.add(new Sent(append, world.nowNs()));
+
+        return append.sequence;
+    }
+
+    @Override
+    public void poll(final Listener listener)
+    {
+        for (final Sent sent : List.copyOf(open))
+        {
+            if (sent.append.isAnswered() || world.nowNs() - sent.sinceNs >= OUTCOME_NS)
+            {
+                open.remove(sent);
+                node = sent.append.isDurable() ? node : null;
+                listener.onOutcome(sent.append.sequence, sent.append.isDurable() ? sent.append.entry.txid : 0);
+            }
+        }
+    }
+
+    @Override
+    public int lengthMax()
+    {
+        return SimNode.FRAME_LENGTH_MAX;
+    }
+
+    @Override
+    public String trouble()
+    {
+        return "";
+    }
+
+    /** What the process has sent may still arrive. */
+    void die()
+    {
+        clients.values().stream().filter(SimClient::isReady).forEach(SimClient::die);
+    }
+}

@@ -1,0 +1,228 @@
+package io.belay.simulator;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+import io.belay.kv.serve.StoreConfig;
+import io.belay.kv.state.MemoryStore;
+
+/** A key-value store on the first market of a world: a copy beside each node, a few clients, and what may happen to them. */
+final class SimStore
+{
+    private static final int CLIENT_COUNT = 3;
+    private static final int HEAL_BEATS_MAX = 300;
+    private static final List<Long> HISTORIES_NS = List.of(1_000_000_000L, 5_000_000_000L, 1_800_000_000_000L);
+    /** From one that is mostly full to one that never is. */
+    private static final List<Long> SIZES = List.of(8_000L, 20_000L, 60_000L, 64_000_000L);
+
+    private final SimWorld world;
+    private final Dice dice;
+    private final SimShard shard;
+    private final long historyNs;
+    private final long sizeBytes;
+    /** Those that live. */
+    private final Map<SimNode, SimStoreCopy> copies = new LinkedHashMap<>();
+    /** What the others have left. */
+    private final Map<SimNode, MemoryStore> files = new LinkedHashMap<>();
+    private final List<SimStoreClient> clients = new ArrayList<>();
+    /** Commands that have ended without an answer. */
+    private final Deque<byte[]> doubts = new ArrayDeque<>();
+
+    private byte[] snapshot;
+    private long sessionCount;
+    private long answered;
+    private boolean isRunning;
+
+    SimStore(final SimWorld world)
+    {
+        this.world = world;
+        dice = world.dice();
+        shard = new SimShard(world, world.ledger().market(world.markets().get(0).marketId()));
+        historyNs = dice.any(HISTORIES_NS);
+        sizeBytes = dice.any(SIZES);
+    }
+
+    /** The processes that do not run are started. */
+    void start()
+    {
+        isRunning = true;
+        world.nodes().stream().filter((node) -> !copies.containsKey(node)).forEach(this::start);
+        while (clients.size() < CLIENT_COUNT)
+        {
+            clients.add(new SimStoreClient(world, shard));
+        }
+    }
+
+    private void start(final SimNode node)
+    {
+        final StoreConfig config =
+            new StoreConfig("store", shard.market.toString(), dice.oneIn(4) ? dice.any(SIZES) : sizeBytes, historyNs, 0);
+        final MemoryStore left = files.remove(node);
+        copies.put(node, new SimStoreCopy(world, shard, node,
+            null == left ? SimStoreCopy.restore(snapshot, shard.market.definition.marketId()) : left, config));
+    }
+
+    /** Other frames are passed over, but for the first one of the shard. */
+    boolean bears(final long marketId)
+    {
+        return marketId != shard.market.definition.marketId() || shard.txid() > 0;
+    }
+
+    long nextSession()
+    {
+        return ++sessionCount;
+    }
+
+    void onAnswered(final long timestamp)
+    {
+        answered = Math.max(answered, timestamp);
+    }
+
+    /** The newest timestamp that any client was told. */
+    long answered()
+    {
+        return answered;
+    }
+
+    void onDoubt(final byte[] command)
+    {
+        doubts.add(command);
+    }
+
+    /** To be sent again, by any client; null when there is none. */
+    byte[] anyOldCommand()
+    {
+        return doubts.isEmpty() ? shard.anyCommand() : doubts.poll();
+    }
+
+    /** A duty cycle of every process. */
+    void step()
+    {
+        if (isRunning)
+        {
+            copies.values().forEach(SimStoreCopy::step);
+            clients.forEach(SimStoreClient::step);
+        }
+    }
+
+    private SimStoreCopy anyCopy()
+    {
+        return dice.any(List.copyOf(copies.values()));
+    }
+
+    void work()
+    {
+        final SimStoreCopy copy = anyCopy();
+        if (null != copy && dice.nextBoolean())
+        {
+            copy.step();
+        }
+        else
+        {
+            dice.any(clients).step();
+        }
+    }
+
+    void use()
+    {
+        final SimStoreClient client = dice.any(clients);
+        client.write(dice.nextInt(4));
+        client.read();
+        client.step();
+        for (int i = dice.nextInt(4); i > 0; i--)
+        {
+            world.round();
+        }
+    }
+
+    void commit()
+    {
+        final SimStoreCopy copy = anyCopy();
+        if (null != copy && dice.oneIn(3))
+        {
+            snapshot = copy.snapshot();
+        }
+        else if (null != copy)
+        {
+            copy.commit();
+        }
+    }
+
+    /** Mostly it is started again at once. */
+    void killOrStart()
+    {
+        final SimNode node = dice.any(world.nodes());
+        final SimStoreCopy copy = copies.remove(node);
+        if (null != copy)
+        {
+            files.put(node, copy.die());
+        }
+
+        if (dice.oneIn(4))
+        {
+            world.inject(Fault.REPLACED_DISK, () -> "the file of the copy at " + node + " is deleted");
+            files.remove(node);
+        }
+
+        if (null == copy || !dice.oneIn(4))
+        {
+            start(node);
+        }
+    }
+
+    void disturb()
+    {
+        final SimStoreCopy copy = anyCopy();
+        final int index = dice.nextInt(CLIENT_COUNT);
+        if (dice.oneIn(8))
+        {
+            clients.get(index).die();
+            clients.set(index, new SimStoreClient(world, shard));
+        }
+        else if (null != copy && dice.oneIn(4))
+        {
+            final long durationNs = dice.nextLong(SimNode.REPLICA_TIMEOUT_NS);
+            world.inject(Fault.PROCESS_PAUSE, () -> copy + " stands still for " + durationNs / 1_000_000 + " ms");
+            copy.pause(durationNs);
+        }
+        else
+        {
+            copies.values().forEach(SimStoreCopy::step);
+            clients.forEach(SimStoreClient::loseAnswers);
+        }
+    }
+
+    /** Once all faults have ended each client writes and reads, and each copy has it. Then the store rests. */
+    void heal()
+    {
+        start();
+        for (final SimStoreClient client : clients)
+        {
+            final long doneCount = client.doneCount();
+            await(() -> client + " gets nothing done", () ->
+            {
+                final boolean isServed = client.doneCount() > doneCount && client.hasRead();
+                client.write(!isServed && client.isIdle() ? 2 : 0);
+                client.read();
+
+                return isServed && client.isIdle();
+            });
+        }
+
+        final long txid = shard.txid();
+        copies.values().forEach((copy) -> await(() -> copy + " stays at txid " + copy.txid(), () -> copy.txid() >= txid));
+        isRunning = false;
+    }
+
+    private void await(final Supplier<String> failure, final BooleanSupplier condition)
+    {
+        world.passUntil(HEAL_BEATS_MAX, condition);
+        Property.ALIVE.check(condition.getAsBoolean(), failure);
+    }
+}

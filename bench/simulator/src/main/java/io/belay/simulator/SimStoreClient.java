@@ -1,0 +1,254 @@
+package io.belay.simulator;
+
+import static io.belay.simulator.SimKeys.bytes;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+
+import org.agrona.DirectBuffer;
+
+import io.belay.clock.Hlc;
+import io.belay.kv.Answer;
+import io.belay.kv.Batch;
+import io.belay.kv.Result;
+import io.belay.kv.SimulatedStoreClient;
+import io.belay.sbe.kv.KvCode;
+import io.belay.sbe.kv.KvPageDecoder;
+import io.belay.sbe.kv.MessageHeaderDecoder;
+import io.belay.sbe.kv.ReadKind;
+import io.belay.sbe.kv.ReadMode;
+import io.belay.transport.OutboundStream;
+
+/** A process that uses a store, with the commands and the choice of a copy of production. It has one read at a time. */
+final class SimStoreClient
+{
+    /** Few, so that commands meet; some begin with others, or have bytes that are escaped or have a sign. */
+    private static final List<String> KEYS = List.of("00", "61", "6100", "610001", "6101", "6162", "62", "62ff", "80", "ff");
+    private static final long TIMEOUT_NS = 3_000_000_000L;
+    private static final long READ_AGAIN_NS = 200_000_000L;
+    private static final int WISHES_MAX = 8;
+    private static final int SPAN_MS_MAX = 3_000;
+
+    private final SimWorld world;
+    private final Dice dice;
+    private final SimShard shard;
+    private final long session;
+    private final SimNode home;
+    private final SimShardLog log;
+    private final SimulatedStoreClient client;
+    private final List<SimEar> ears = new ArrayList<>();
+    /** By ticket; a compaction has none. */
+    private final Map<Long, SimShard.Id> ids = new HashMap<>();
+
+    private int wishCount;
+    private long doneCount;
+    /** The newest timestamp of an answer or a page. */
+    private long answered;
+    /** Of the last page: transactions begin there. */
+    private long readAt;
+    private SimStoreRead read;
+    private long readCount;
+    private long readNs;
+    private long askedNs;
+    private OutboundStream asked;
+
+    SimStoreClient(final SimWorld world, final SimShard shard)
+    {
+        this.world = world;
+        this.shard = shard;
+        dice = world.dice();
+        session = world.store().nextSession();
+        home = dice.any(world.nodes());
+        log = new SimShardLog(world, shard.market);
+        final List<String> nodes = world.nodes().stream().map(SimNode::toString).toList();
+        final SimulatedStoreClient.Places places = new SimulatedStoreClient.Places(
+            nodes, dice.oneIn(3) ? dice.any(nodes) : null, (name) -> dial(world.nodes().get(nodes.indexOf(name))));
+        client = new SimulatedStoreClient(session, TIMEOUT_NS, places, log, this::onAnswer, this::onPage);
+    }
+
+    private SimulatedStoreClient.Line dial(final SimNode node)
+    {
+        final int streamId = (int)session * world.nodes().size() + node.nodeId;
+        final SimEar ear = world.network().fromStore(streamId).listen(home.nodeId, null, SimEar.ALL_SOURCES);
+        ears.add(ear);
+
+        return new SimulatedStoreClient.Line(
+            world.network().toStore(node.nodeId).open(home.nodeId, (message) -> { }), ear, streamId);
+    }
+
+    void step()
+    {
+        final long nowNs = world.nowNs();
+        read = nowNs - readNs < TIMEOUT_NS ? read : null;
+        client.poll(nowNs, null != read || (wishCount > 0 && !client.isWritable(nowNs)));
+        for (; wishCount > 0 && client.isWritable(nowNs) && log.open(); wishCount--)
+        {
+            submit(nowNs);
+        }
+
+        final OutboundStream requests = client.requests();
+        if (null != read && null != requests && (requests != asked || nowNs - askedNs >= READ_AGAIN_NS))
+        {
+            read.send(session, requests);
+            asked = requests;
+            askedNs = nowNs;
+        }
+    }
+
+    /** Commands are made up once they can be sent. */
+    void write(final int count)
+    {
+        wishCount = Math.min(WISHES_MAX, wishCount + count);
+    }
+
+    private void submit(final long nowNs)
+    {
+        final byte[] old = dice.oneIn(5) ? world.store().anyOldCommand() : null;
+        if (null != old)
+        {
+            ids.put(client.submitAgain(old, nowNs), SimShard.Id.of(old));
+        }
+        else if (dice.oneIn(25))
+        {
+            client.submitCompaction(aboutNow(), nowNs);
+        }
+        else
+        {
+            final Batch batch = new Batch();
+            final long start = 0 != readAt && dice.nextBoolean() ? readAt : client.seen();
+            for (int i = dice.nextInt(4); i >= 0; i--)
+            {
+                addAny(batch, start);
+            }
+
+            final long ticket = client.submit(batch, start, nowNs);
+            ids.put(ticket, new SimShard.Id(session, ticket));
+        }
+    }
+
+    private void addAny(final Batch batch, final long start)
+    {
+        final String key = dice.any(KEYS);
+        final Duration life = dice.oneIn(3) ? Duration.ofMillis(1 + dice.nextInt(SPAN_MS_MAX)) : null;
+        final SimKeys.Item item = shard.keys.get(key, start);
+        switch (dice.nextInt(12))
+        {
+            case 0, 1 -> batch.expect(bytes(key), null == item ? 0 : item.timestamp());
+            case 2, 3 -> SimulatedStoreClient.readRange(batch, bytes(anyBound()), bytes(anyBound()));
+            case 4 -> batch.expire(bytes(key), life);
+            case 5 -> batch.delete(bytes(key));
+            case 6 -> SimulatedStoreClient.deleteRange(batch, bytes(anyBound()), bytes(anyBound()));
+            default -> batch.put(bytes(key), bytes(dice.oneIn(10) ? "" : HexFormat.of().toHexDigits(dice.nextLong())), life);
+        }
+    }
+
+    private String anyBound()
+    {
+        return dice.oneIn(3) ? "" : dice.any(KEYS);
+    }
+
+    /** Mostly in the past. */
+    private long aboutNow()
+    {
+        return Math.max(1, client.seen() + Hlc.of(SPAN_MS_MAX / 20, 0) - dice.nextLong(Hlc.of(SPAN_MS_MAX, 0)));
+    }
+
+    private void onAnswer(final Answer answer)
+    {
+        final SimShard.Id id = ids.remove(answer.ticket());
+        world.tell(() -> this + " is told of " + (null == id ? "its compaction" : id) + ": " + answer);
+        world.tally().onStoreAnswer("client " + answer.result());
+        onHeard(answer.timestamp());
+        doneCount += answer.isDone() ? 1 : 0;
+        if (null != id && Result.UNKNOWN == answer.result() && 0 == answer.timestamp())
+        {
+            world.store().onDoubt(answer.command());
+        }
+        else if (null != id && Result.UNKNOWN != answer.result())
+        {
+            shard.onTold(this, id, new SimShard.Told(
+                answer.result().name(), answer.timestamp(), answer.count(), SimKeys.text(answer.key())));
+        }
+    }
+
+    private void onHeard(final long timestamp)
+    {
+        answered = Math.max(answered, timestamp);
+        world.store().onAnswered(timestamp);
+    }
+
+    void read()
+    {
+        if (null == read)
+        {
+            final ReadMode mode = dice.any(List.of(ReadMode.APPLIED, ReadMode.CURRENT, ReadMode.AT));
+            final ReadKind kind = dice.any(List.of(ReadKind.GET, ReadKind.SCAN, ReadKind.REVERSE_SCAN));
+            read = new SimStoreRead(++readCount, mode, kind, ReadKind.GET == kind ? dice.any(KEYS) : anyBound(), anyBound(),
+                1 + dice.nextInt(KEYS.size()), ReadMode.AT == mode ? aboutNow() : client.seen(),
+                ReadMode.CURRENT == mode ? world.store().answered() : answered);
+            readNs = world.nowNs();
+            asked = null;
+        }
+    }
+
+    private boolean onPage(final DirectBuffer buffer, final int offset, final int length, final int sourceId)
+    {
+        final KvPageDecoder page = new KvPageDecoder().wrapAndApplyHeader(buffer, offset, new MessageHeaderDecoder());
+        if (null != read && read.ticket() == page.ticket())
+        {
+            world.tell(() -> this + " is told of " + read + ": " + page.code() + " " + page.timestamp());
+            world.tally().onStoreAnswer("read " + read.mode() + " " + page.code());
+            read.check(page, shard);
+            read = null;
+            if (KvCode.DONE == page.code())
+            {
+                readAt = page.timestamp();
+                client.see(readAt);
+                onHeard(readAt);
+            }
+        }
+
+        return true;
+    }
+
+    /** A copy leaves out what finds no room in a stream. */
+    void loseAnswers()
+    {
+        for (final SimEar ear : ears)
+        {
+            ear.lanes().stream().filter((lane) -> lane.loseTail(1 + dice.nextInt(3)) > 0)
+                .forEach((lane) -> world.inject(Fault.LOST_MESSAGES, () -> lane + " loses its last messages"));
+        }
+    }
+
+    long doneCount()
+    {
+        return doneCount;
+    }
+
+    boolean hasRead()
+    {
+        return 0 != readAt;
+    }
+
+    boolean isIdle()
+    {
+        return 0 == wishCount && ids.isEmpty();
+    }
+
+    void die()
+    {
+        world.inject(Fault.CLIENT_DEATH, () -> this + " dies");
+        log.die();
+    }
+
+    @Override
+    public String toString()
+    {
+        return "store client " + session;
+    }
+}

@@ -1,0 +1,74 @@
+package io.belay.simulator;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+
+import org.agrona.concurrent.UnsafeBuffer;
+
+import io.belay.sbe.kv.BooleanType;
+import io.belay.sbe.kv.KvCode;
+import io.belay.sbe.kv.KvPageDecoder;
+import io.belay.sbe.kv.KvReadEncoder;
+import io.belay.sbe.kv.MessageHeaderEncoder;
+import io.belay.sbe.kv.ReadKind;
+import io.belay.sbe.kv.ReadMode;
+import io.belay.transport.OutboundStream;
+
+/**
+ * One read of a store. Oracle: its page is what the model has at the page's timestamp, and that is not too old.
+ *
+ * @param timestamp as it is asked.
+ * @param floor     below which the page would miss what was answered before the read began.
+ */
+record SimStoreRead(long ticket, ReadMode mode, ReadKind kind, String from, String to, int countMax, long timestamp, long floor)
+{
+    private static final int LENGTH_MAX = 128;
+
+    void send(final long session, final OutboundStream requests)
+    {
+        final UnsafeBuffer buffer = new UnsafeBuffer(new byte[LENGTH_MAX]);
+        requests.offer(buffer, 0, new KvReadEncoder().wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder())
+            .session(session).ticket(ticket).timestamp(timestamp).countMax(countMax).valueOffset(0).mode(mode).kind(kind)
+            .keysOnly(BooleanType.F).putFrom(SimKeys.bytes(from), 0, from.length() / 2)
+            .putTo(SimKeys.bytes(to), 0, to.length() / 2).limit());
+    }
+
+    void check(final KvPageDecoder page, final SimShard shard)
+    {
+        final long at = page.timestamp();
+        if (KvCode.DONE != page.code())
+        {
+            Property.MODEL.check(KvCode.COMPACTED == page.code() && ReadMode.AT == mode && timestamp < shard.limit(),
+                () -> this + " is refused: " + page.code() + " " + at);
+
+            return;
+        }
+
+        Property.SEEN.check(ReadMode.AT == mode ? at == timestamp : at >= floor, () -> this + " is answered as of " + at);
+        Property.MODEL.check(at <= shard.clock(), () -> this + " is answered as of " + at + ", where more may be written");
+        final List<SimKeys.Item> items = new ArrayList<>(shard.keys.scan(from, ReadKind.GET == kind ? from + "00" : to, at));
+        if (ReadKind.REVERSE_SCAN == kind)
+        {
+            Collections.reverse(items);
+        }
+
+        Property.MODEL.checkEqual(items.subList(0, Math.min(countMax, items.size())), itemsOf(page), this::toString);
+    }
+
+    private static List<SimKeys.Item> itemsOf(final KvPageDecoder page)
+    {
+        page.items().forEach((row) -> { });
+        int offset = page.limit() + KvPageDecoder.bytesHeaderLength();
+        final List<SimKeys.Item> items = new ArrayList<>();
+        for (final KvPageDecoder.ItemsDecoder row : page.sbeRewind().items())
+        {
+            final String key = SimKeys.text(page.buffer(), offset, row.keyLength());
+            final String value = SimKeys.text(page.buffer(), offset + row.keyLength(), (int)row.partLength());
+            items.add(new SimKeys.Item(key, row.timestamp(), row.expiry(), value));
+            offset += row.keyLength() + (int)row.partLength();
+        }
+
+        return items;
+    }
+}
