@@ -1,5 +1,7 @@
 package io.belay.kv.state;
 
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+
 import io.belay.fanout.ReadPosition;
 import io.belay.sbe.kv.KvStateDecoder;
 import io.belay.sbe.kv.KvStateEncoder;
@@ -18,6 +20,9 @@ public final class ShardState
 {
     /** Of its encoding. */
     public static final int LENGTH = MessageHeaderEncoder.ENCODED_LENGTH + KvStateEncoder.BLOCK_LENGTH;
+
+    /** As it is stored: the digest covers all other entries, and a CRC32C behind it this one. */
+    static final int STORED_LENGTH = LENGTH + Integer.BYTES;
 
     private static final long ENTRY_OVERHEAD = 10;
     /** LMDB keeps a longer value in pages of its own. */
@@ -41,10 +46,19 @@ public final class ShardState
     long foreignTxid;
     private final Crc32c crc = new Crc32c();
 
-    /** Null when the whole of the buffer is no state of this version. */
-    public static ShardState decode(final DirectBuffer buffer)
+    /** Makes an encoded state a stored one, and answers its length. */
+    static int seal(final MutableDirectBuffer buffer)
     {
-        if (Defect.NONE != MessageGuard.check(buffer, 0, buffer.capacity()) ||
+        buffer.putInt(LENGTH, new Crc32c().compute(buffer, 0, LENGTH), LITTLE_ENDIAN);
+        return STORED_LENGTH;
+    }
+
+    /** Null when the whole of the buffer is no stored state of this version. */
+    static ShardState decode(final DirectBuffer buffer)
+    {
+        if (STORED_LENGTH != buffer.capacity() ||
+            buffer.getInt(LENGTH, LITTLE_ENDIAN) != new Crc32c().compute(buffer, 0, LENGTH) ||
+            Defect.NONE != MessageGuard.check(buffer, 0, LENGTH) ||
             KvStateDecoder.TEMPLATE_ID != Entry.templateId(buffer, 0))
         {
             return null;

@@ -15,8 +15,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-import org.agrona.DirectBuffer;
 import io.belay.kv.wire.Keys;
+import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -56,7 +56,7 @@ public final class StoreStream
         if (null == state || marketId != state.marketId)
         {
             throw new DamagedStoreException(
-                null == state ? "its state cannot be read by this version" : "it was made from another market");
+                null == state ? "its state is damaged, or of a later version" : "it was made from another market");
         }
 
         return state;
@@ -173,7 +173,7 @@ public final class StoreStream
     {
         final ShardState sum = new ShardState();
         final Scratch keyRoom = new Scratch(Scratch.KEY_BYTES);
-        final Scratch valueRoom = new Scratch(null == target ? ShardState.LENGTH : Scratch.VALUE_BYTES);
+        final Scratch valueRoom = new Scratch(null == target ? ShardState.STORED_LENGTH : Scratch.VALUE_BYTES);
         final byte[] bytes = new byte[valueRoom.room.capacity() + Scratch.KEY_BYTES];
         final Scratch lastRoom = new Scratch(1 + Scratch.KEY_BYTES);
         final Scratch placeRoom = new Scratch(1 + Scratch.KEY_BYTES);

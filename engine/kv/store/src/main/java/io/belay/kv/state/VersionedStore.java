@@ -52,7 +52,7 @@ public final class VersionedStore
     {
         state.encode(newVersion.room);
         key.room.putByte(0, (byte)0);
-        tables.put(Table.STATE, key.first(STATE_KEY_LENGTH), newVersion.first(ShardState.LENGTH));
+        tables.put(Table.STATE, key.first(STATE_KEY_LENGTH), newVersion.first(ShardState.seal(newVersion.room)));
         tables.commit();
     }
 

@@ -63,6 +63,18 @@ class StoreStreamTest
     }
 
     @Test
+    void shouldRefuseEachAlteredByteOfTheState()
+    {
+        final int stateOffset = 16;
+        for (int i = stateOffset; i < stateOffset + ShardState.LENGTH; i++)
+        {
+            final byte[] altered = stream.clone();
+            altered[i] ^= 1;
+            assertThrows(DamagedStoreException.class, () -> loaded(altered, new MemoryStore()), "byte " + i);
+        }
+    }
+
+    @Test
     void shouldRefuseAnotherFormOrMarket()
     {
         assertThrows(DamagedStoreException.class,
@@ -160,7 +172,7 @@ class StoreStreamTest
     @Test
     void shouldWriteTheBytesThatWereAgreed() throws NoSuchAlgorithmException
     {
-        assertEquals("899eca10748fd018a82972fe28d40960f93f244248f0444bb8be17ce3f876319",
+        assertEquals("49501a667370904601759dbea7e1b6a2a65366d5847d1a735a93ded127351dc4",
             HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(stream)));
     }
 }
