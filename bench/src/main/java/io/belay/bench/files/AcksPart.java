@@ -20,6 +20,8 @@ import io.belay.bench.result.Goal;
 import io.belay.bench.result.Goals;
 import io.belay.bench.result.Measurement;
 import io.belay.bench.run.Findings;
+import io.belay.bench.run.Notes;
+import io.belay.bench.run.Part;
 import io.belay.bench.system.BelaySystem;
 import io.belay.files.pull.Announcement;
 import io.belay.node.FilesSettings;
@@ -30,7 +32,7 @@ import org.agrona.IoUtil;
  * Appends at one pair, with and without the processes for files. These are started for each measurement, with an empty cold tier
  * and without the announced file: so they have more to do than the time allows, and work as fast as they may all through it.
  */
-final class AcksPart implements Part
+final class AcksPart implements Part<Machines>
 {
     private static final String RATE_KEY = "belay.files.rate";
     private static final String FILE = "noise";
@@ -157,8 +159,8 @@ final class AcksPart implements Part
     }
 
     @Override
-    public Goal goal(final Findings found)
+    public List<Goal> goals(final Findings found)
     {
-        return FileGoals.acks(found.measurements());
+        return List.of(FileGoals.acks(found.measurements()));
     }
 }

@@ -1,20 +1,15 @@
 package io.belay.bench.files;
 
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 
 import io.belay.bench.load.LoadException;
-import io.belay.bench.process.RunDirectories;
 import io.belay.bench.process.RunException;
-import io.belay.bench.result.Goal;
-import io.belay.bench.run.BenchOutput;
 import io.belay.bench.run.Duration;
 import io.belay.bench.run.Findings;
-import io.belay.bench.run.SystemOptions;
-import io.belay.bench.system.Site;
-import io.belay.node.cli.ExitCodes;
+import io.belay.bench.run.Part;
+import io.belay.bench.run.Parts;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -43,10 +38,7 @@ public final class FilesCommand implements Callable<Integer>
     private static final int HEAP_MEBIBYTES_MIN = 32;
 
     @Option(names = "--only", split = ",", paramLabel = "PART", description = "pull, acks, many or rebuild. Default: all.")
-    private List<String> parts = PARTS;
-
-    @Option(names = "--rounds", paramLabel = "N", defaultValue = "5", description = "Default: ${DEFAULT-VALUE}.")
-    private int rounds;
+    private List<String> only = PARTS;
 
     @Option(names = "--cold", paramLabel = "PLACE",
         description = "s3://bucket/prefix, with keys and endpoint in AWS_* variables, or a folder. A new prefix below it is " +
@@ -83,55 +75,29 @@ public final class FilesCommand implements Callable<Integer>
     private int frames;
 
     @Mixin
-    private SystemOptions system;
-
-    @Mixin
-    private BenchOutput output;
+    private Parts parts;
 
     @Override
     public Integer call() throws IOException, InterruptedException
     {
-        return output.run(false, this::measure);
+        return parts.run(this::measure);
     }
 
     private int measure(final Findings found) throws RunException, IOException, InterruptedException
     {
-        if (!PARTS.containsAll(parts))
-        {
-            throw new LoadException("--only knows " + String.join(", ", PARTS) + ", not " + String.join(",", parts));
-        }
-
-        if (rounds < 1 || mebibytes < 1 || files < 1 || frames < 1 || 0 == warmup.ns() || 0 == duration.ns() ||
+        if (mebibytes < 1 || files < 1 || frames < 1 || 0 == warmup.ns() || 0 == duration.ns() ||
             heapMebibytes < HEAP_MEBIBYTES_MIN)
         {
             throw new LoadException("counts and times must be above 0, and --heap-mib at least " + HEAP_MEBIBYTES_MIN);
         }
 
-        RunDirectories.requireEmpty(found.directory());
         final ColdPlaces places = new ColdPlaces(cold);
-        final List<Part> chosen = PARTS.stream().filter(parts::contains).map((name) -> part(name, places)).toList();
-        final List<String> failures = new ArrayList<>();
-        for (final Part part : chosen)
-        {
-            try (Site site = new Site(found.directory().resolve(part.name()), false))
-            {
-                part.measure(new Machines(site, system.settings("wait", 2).advised()), new Notes(found, failures), rounds);
-                site.discard();
-            }
-            catch (final RunException | LoadException ex)
-            {
-                failures.add(part.name() + ": " + ex.getMessage());
-            }
-        }
 
-        final List<Goal> goals = chosen.stream().map((part) -> part.goal(found)).toList();
-        output.write(found.file(system.profile(), rounds, false, goals));
-        found.screen().goals(goals, failures);
-
-        return failures.isEmpty() && goals.stream().allMatch(Goal::isMet) ? ExitCodes.OK : ExitCodes.NEGATIVE;
+        return parts.measure(found, Parts.chosen(PARTS, only).stream().map((name) -> part(name, places)).toList(),
+            (site, settings) -> new Machines(site, settings.advised()));
     }
 
-    private Part part(final String name, final ColdPlaces places)
+    private Part<Machines> part(final String name, final ColdPlaces places)
     {
         return switch (name)
         {

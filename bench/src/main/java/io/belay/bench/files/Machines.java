@@ -15,6 +15,7 @@ import io.belay.bench.process.QuietDisk;
 import io.belay.bench.process.RunException;
 import io.belay.bench.process.RunProcesses;
 import io.belay.bench.process.Until;
+import io.belay.bench.run.Notes;
 import io.belay.bench.system.BelaySettings;
 import io.belay.bench.system.BelaySystem;
 import io.belay.bench.system.Site;

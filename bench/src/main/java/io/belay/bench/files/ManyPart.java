@@ -3,6 +3,7 @@ package io.belay.bench.files;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
@@ -17,10 +18,12 @@ import io.belay.bench.process.Until;
 import io.belay.bench.result.FileGoals;
 import io.belay.bench.result.Goal;
 import io.belay.bench.run.Findings;
+import io.belay.bench.run.Notes;
+import io.belay.bench.run.Part;
 import io.belay.files.FilesFolder;
 
 /** Many small files, with processes that end when their heap is full. There is no ratio in it, so it is done once. */
-record ManyPart(int count, int heapMebibytes) implements Part
+record ManyPart(int count, int heapMebibytes) implements Part<Machines>
 {
     private static final String FOLDER = "many";
     private static final int FILES_A_FOLDER = 1000;
@@ -106,8 +109,8 @@ record ManyPart(int count, int heapMebibytes) implements Part
     }
 
     @Override
-    public Goal goal(final Findings found)
+    public List<Goal> goals(final Findings found)
     {
-        return FileGoals.many(found.figures(), count, heapMebibytes);
+        return List.of(FileGoals.many(found.figures(), count, heapMebibytes));
     }
 }

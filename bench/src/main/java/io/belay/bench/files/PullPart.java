@@ -11,11 +11,13 @@ import io.belay.bench.process.RunException;
 import io.belay.bench.result.FileGoals;
 import io.belay.bench.result.Goal;
 import io.belay.bench.run.Findings;
+import io.belay.bench.run.Notes;
+import io.belay.bench.run.Part;
 import io.belay.files.FilesFolder;
 import io.belay.node.cli.ExitCodes;
 
 /** One long file from a peer. Both processes stay up, as they do beside nodes; both sides read from the page cache. */
-record PullPart(int mebibytes) implements Part
+record PullPart(int mebibytes) implements Part<Machines>
 {
     private static final String FILE = "noise";
 
@@ -87,8 +89,8 @@ record PullPart(int mebibytes) implements Part
     }
 
     @Override
-    public Goal goal(final Findings found)
+    public List<Goal> goals(final Findings found)
     {
-        return FileGoals.pull(found.figures(), mebibytes);
+        return List.of(FileGoals.pull(found.figures(), mebibytes));
     }
 }

@@ -12,6 +12,8 @@ import io.belay.bench.process.RunException;
 import io.belay.bench.result.FileGoals;
 import io.belay.bench.result.Goal;
 import io.belay.bench.run.Findings;
+import io.belay.bench.run.Notes;
+import io.belay.bench.run.Part;
 import io.belay.files.store.SegmentStore;
 import io.belay.files.store.StoredObject;
 import io.belay.node.NodeStatus;
@@ -20,7 +22,7 @@ import io.belay.wire.MarketId;
 import org.agrona.IoUtil;
 
 /** A market is written into a cold tier by real nodes, which then end, and is brought back from there. */
-record RebuildPart(ColdPlaces places, int frames) implements Part
+record RebuildPart(ColdPlaces places, int frames) implements Part<Machines>
 {
     private static final int ROOM_BYTES_A_FRAME = 600;
 
@@ -112,8 +114,8 @@ record RebuildPart(ColdPlaces places, int frames) implements Part
     }
 
     @Override
-    public Goal goal(final Findings found)
+    public List<Goal> goals(final Findings found)
     {
-        return FileGoals.rebuild(found.figures(), frames, places.kind());
+        return List.of(FileGoals.rebuild(found.figures(), frames, places.kind()));
     }
 }

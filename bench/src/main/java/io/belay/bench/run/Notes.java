@@ -1,10 +1,9 @@
-package io.belay.bench.files;
+package io.belay.bench.run;
 
 import java.util.List;
 import java.util.Locale;
 
 import io.belay.bench.result.BenchFile.Figure;
-import io.belay.bench.run.Findings;
 
 /**
  * Where a part puts what it finds.
@@ -12,14 +11,14 @@ import io.belay.bench.run.Findings;
  * @param found    figures and measurements.
  * @param failures what could not be measured, in words.
  */
-record Notes(Findings found, List<String> failures)
+public record Notes(Findings found, List<String> failures)
 {
-    static double secondsSince(final long startNs)
+    public static double secondsSince(final long startNs)
     {
         return (System.nanoTime() - startNs) / 1e9;
     }
 
-    void figure(final String name, final int round, final double value, final String unit, final String label)
+    public void figure(final String name, final int round, final double value, final String unit, final String label)
     {
         found.add(new Figure(name, round, value, unit, label));
         found.screen().line(String.format(Locale.ROOT, "round %d  %-70s %,14.2f %s", round, label, value, unit));

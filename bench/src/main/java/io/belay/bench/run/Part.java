@@ -1,0 +1,22 @@
+package io.belay.bench.run;
+
+import java.io.IOException;
+import java.util.List;
+
+import io.belay.bench.process.RunException;
+import io.belay.bench.result.Goal;
+
+/**
+ * What is measured for one goal, on a site of its own.
+ *
+ * @param <M> the machines that it has there.
+ */
+public interface Part<M>
+{
+    String name();
+
+    /** The two sides of a ratio take turns at being first, so that a drift of the machine meets both alike. */
+    void measure(M machines, Notes notes, int rounds) throws RunException, IOException, InterruptedException;
+
+    List<Goal> goals(Findings found);
+}
