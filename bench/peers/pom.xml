@@ -16,9 +16,24 @@
     <!-- That holds the libraries of the product. -->
     <belay.test.archive/>
     <bookkeeper.version>4.17.2</bookkeeper.version>
+    <jetcd.version>0.8.5</jetcd.version>
+    <netty.version>4.1.121.Final</netty.version>
     <metrics.version>4.2.30</metrics.version>
     <snappy.version>1.1.10.7</snappy.version>
   </properties>
+
+  <dependencyManagement>
+    <dependencies>
+      <dependency>
+        <!-- BookKeeper's. The client of etcd would bring parts of two others. -->
+        <groupId>io.netty</groupId>
+        <artifactId>netty-bom</artifactId>
+        <version>${netty.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+    </dependencies>
+  </dependencyManagement>
 
   <dependencies>
     <dependency>
@@ -135,6 +150,11 @@
       <groupId>org.xerial.snappy</groupId>
       <artifactId>snappy-java</artifactId>
       <version>${snappy.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.etcd</groupId>
+      <artifactId>jetcd-core</artifactId>
+      <version>${jetcd.version}</version>
     </dependency>
   </dependencies>
 

@@ -9,6 +9,7 @@ import io.belay.bench.compare.FanoutCommand;
 import io.belay.bench.compare.FloorCommand;
 import io.belay.bench.compare.LinksCommand;
 import io.belay.bench.files.FilesCommand;
+import io.belay.bench.kv.KvCommand;
 import io.belay.bench.report.CheckCommand;
 import io.belay.bench.report.ReportCommand;
 import io.belay.node.cli.SubCommand;
@@ -36,6 +37,7 @@ import picocli.CommandLine.Spec;
         FanoutCommand.class,
         LinksCommand.class,
         FilesCommand.class,
+        KvCommand.class,
         PartsCommand.class,
         ReportCommand.class,
         CheckCommand.class

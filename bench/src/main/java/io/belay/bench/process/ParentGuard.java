@@ -39,7 +39,7 @@ public final class ParentGuard
     }
 
     /** The next line that the parent says; null when none has come in time. */
-    String line(final long timeoutMs) throws InterruptedException
+    public String line(final long timeoutMs) throws InterruptedException
     {
         return lines.poll(timeoutMs, TimeUnit.MILLISECONDS);
     }

@@ -59,10 +59,14 @@ public final class Parts
         final List<String> failures = new ArrayList<>();
         for (final Part<M> part : parts)
         {
+            final int failureCount = failures.size();
             try (Site site = new Site(found.directory().resolve(part.name()), false))
             {
                 part.measure(machines.apply(site, system.settings("wait", 2)), new Notes(found, failures), rounds);
-                site.discard();
+                if (failures.size() == failureCount) // Else its logs may tell why.
+                {
+                    site.discard();
+                }
             }
             catch (final RunException | LoadException ex)
             {

@@ -4,6 +4,7 @@ import java.lang.management.ManagementFactory;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
+import io.belay.bench.kv.Workload;
 import io.belay.bench.load.AnswerListener;
 import io.belay.bench.load.ChildSpec;
 import io.belay.bench.load.LoadException;
@@ -16,8 +17,8 @@ import io.belay.bench.result.Goals;
 
 /**
  * The process that runs and loads one peer. Which one, the {@link ChildSpec} says: {@code aeron-cluster-0},
- * {@code -1} or {@code -2}, where the number is the level of file sync, or {@code bookkeeper}; or it lets Aeron Cluster lose
- * its leaders.
+ * {@code -1} or {@code -2}, where the number is the level of file sync, {@code bookkeeper}, or {@code etcd-1} or
+ * {@code -3} with so many members; or it lets Aeron Cluster lose its leaders.
  */
 public final class PeersMain
 {
@@ -41,13 +42,14 @@ public final class PeersMain
         }
     }
 
-    private static Target connect(final ChildSpec spec, final AnswerListener answers)
+    private static Target connect(final ChildSpec spec, final AnswerListener answers) throws InterruptedException
     {
         return switch (spec.system())
         {
             case CLUSTER + "0", CLUSTER + "1", CLUSTER + "2" ->
                 new AeronClusterPeer(Integer.parseInt(spec.system().substring(CLUSTER.length())), spec, answers);
             case "bookkeeper" -> new BookKeeperPeer(spec, answers);
+            case Workload.ETCD + "-1", Workload.ETCD + "-3" -> new EtcdPeer(spec, answers);
             default -> throw new LoadException("there is no peer '" + spec.system() + "'");
         };
     }

@@ -1,0 +1,102 @@
+package io.belay.bench.peers;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+import io.belay.bench.load.LoadException;
+import io.belay.transport.UdpPorts;
+
+/** The members of one etcd, each a process on loopback with etcd's own defaults. They end with this process. */
+final class EtcdMembers
+{
+    private static final String HOST = InetAddress.getLoopbackAddress().getHostAddress();
+
+    private final Path folder;
+    private final List<String> endpoints = new ArrayList<>();
+    private final List<Process> processes = new ArrayList<>();
+    private boolean isKilled;
+
+    EtcdMembers(final String program, final Path folder, final int count) throws IOException
+    {
+        this.folder = Files.createDirectories(folder);
+        Runtime.getRuntime().addShutdownHook(new Thread(this::kill, "end-of-etcd"));
+        final List<String> peers = Stream.generate(EtcdMembers::freeUrl).limit(count).toList();
+        final String cluster = IntStream.range(0, count).mapToObj((i) -> i + "=" + peers.get(i)).collect(Collectors.joining(","));
+        for (int i = 0; i < count; i++)
+        {
+            final String endpoint = freeUrl();
+            final ProcessBuilder member = new ProcessBuilder(program, "--name", Integer.toString(i),
+                "--data-dir", folder.resolve("member-" + i).toString(), "--initial-cluster", cluster,
+                "--listen-peer-urls", peers.get(i), "--initial-advertise-peer-urls", peers.get(i),
+                "--listen-client-urls", endpoint, "--advertise-client-urls", endpoint);
+            member.environment().keySet().removeIf((name) -> name.startsWith("ETCD_")); // They are of another etcd.
+            start(member.redirectErrorStream(true).redirectOutput(log(i).toFile()));
+            endpoints.add(endpoint);
+        }
+    }
+
+    private synchronized void start(final ProcessBuilder member) throws IOException
+    {
+        if (!isKilled)
+        {
+            processes.add(member.start());
+        }
+    }
+
+    /** From this process's own block of ports, which no socket is given by chance. */
+    private static String freeUrl()
+    {
+        IOException refusal = null;
+        for (int i = 0; i < 100; i++)
+        {
+            try (ServerSocket socket = new ServerSocket(UdpPorts.free(), 1, InetAddress.getLoopbackAddress()))
+            {
+                return "http://" + HOST + ":" + socket.getLocalPort();
+            }
+            catch (final IOException ex)
+            {
+                refusal = ex;
+            }
+        }
+
+        throw new LoadException("no TCP port is free for etcd: " + refusal.getMessage(), refusal);
+    }
+
+    private Path log(final int member)
+    {
+        return folder.resolve("member-" + member + ".log");
+    }
+
+    List<String> endpoints()
+    {
+        return endpoints;
+    }
+
+    /** @throws LoadException with the last words of one that has ended. */
+    synchronized void requireAlive() throws IOException
+    {
+        for (int i = 0; i < processes.size(); i++)
+        {
+            if (!processes.get(i).isAlive())
+            {
+                throw new LoadException("etcd has ended with exit code " + processes.get(i).exitValue() + "; it said last: " +
+                    Files.readAllLines(log(i), StandardCharsets.ISO_8859_1).stream().reduce("nothing", (earlier, line) -> line));
+            }
+        }
+    }
+
+    synchronized void kill()
+    {
+        isKilled = true;
+        processes.forEach((process) -> process.destroyForcibly().onExit().join());
+    }
+}

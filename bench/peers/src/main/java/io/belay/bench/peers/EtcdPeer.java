@@ -1,0 +1,191 @@
+package io.belay.bench.peers;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.IntStream;
+
+import io.belay.bench.kv.Workload;
+import io.belay.bench.load.AnswerListener;
+import io.belay.bench.load.ChildSpec;
+import io.belay.bench.load.LoadException;
+import io.belay.bench.load.Target;
+import io.belay.bench.process.Until;
+import io.etcd.jetcd.ByteSequence;
+import io.etcd.jetcd.Client;
+import io.etcd.jetcd.KV;
+import io.etcd.jetcd.kv.TxnResponse;
+import io.etcd.jetcd.maintenance.StatusResponse;
+import io.etcd.jetcd.op.Cmp;
+import io.etcd.jetcd.op.CmpTarget;
+import io.etcd.jetcd.op.Op;
+import io.etcd.jetcd.options.PutOption;
+
+/**
+ * etcd, by gRPC to its leader, so that no member has to hand a request on. A request is a put, or a transaction with one
+ * comparison and two puts.
+ */
+final class EtcdPeer implements Target
+{
+    private static final long START_NS = TimeUnit.MINUTES.toNanos(2);
+    private static final long STATUS_S = 15;
+
+    private final AnswerListener listener;
+    private final Workload workload;
+    private final ByteSequence value;
+    private final boolean isTransactions;
+    private final BlockingQueue<End> ends = new LinkedBlockingQueue<>();
+    private final EtcdMembers members;
+    private final Client client;
+    private final KV kv;
+    private String leader;
+    private String version;
+
+    /** The failure is null for none. */
+    private record End(long id, String failure)
+    {
+    }
+
+    /** Starts the members, and writes each key once. */
+    EtcdPeer(final ChildSpec spec, final AnswerListener listener) throws InterruptedException
+    {
+        this.listener = listener;
+        workload = new Workload((int)spec.number(Workload.OPTION_KEYS, 2));
+        value = ByteSequence.from(workload.value());
+        isTransactions = Boolean.parseBoolean(spec.options().get(Workload.OPTION_TRANSACTIONS));
+        try
+        {
+            members = new EtcdMembers(spec.options().get(Workload.OPTION_PROGRAM), Path.of(spec.data(), spec.system()),
+                (int)spec.number(Workload.OPTION_MEMBERS, 1));
+            if (!Until.holds(100, START_NS, this::findLeader))
+            {
+                throw new LoadException("etcd has no leader after two minutes");
+            }
+
+            client = Client.builder().endpoints(leader).build();
+            kv = client.getKVClient();
+            fill();
+        }
+        catch (final IOException | ExecutionException | TimeoutException ex)
+        {
+            throw new LoadException("etcd did not come up: " + ex, ex);
+        }
+    }
+
+    private boolean findLeader() throws IOException
+    {
+        members.requireAlive();
+        for (final String endpoint : members.endpoints())
+        {
+            try (Client asker = Client.builder().endpoints(endpoint).build())
+            {
+                final StatusResponse status = asker.getMaintenanceClient().statusMember(endpoint)
+                    .orTimeout(STATUS_S, TimeUnit.SECONDS).exceptionally((notYet) -> null).join();
+                if (null != status && status.getLeader() == status.getHeader().getMemberId())
+                {
+                    leader = endpoint;
+                    version = status.getVersion();
+                    return true;
+                }
+            }
+        }
+
+        return false;
+    }
+
+    private void fill() throws InterruptedException, ExecutionException, TimeoutException
+    {
+        for (int from = 0; from < workload.count(); from += Workload.FILL_COUNT)
+        {
+            kv.txn().Then(IntStream.range(from, Math.min(workload.count(), from + Workload.FILL_COUNT)).mapToObj(this::put)
+                .toArray(Op[]::new)).commit().get(START_NS, TimeUnit.NANOSECONDS);
+        }
+    }
+
+    private Op put(final int number)
+    {
+        return Op.put(key(number), value, PutOption.DEFAULT);
+    }
+
+    private static ByteSequence key(final int number)
+    {
+        return ByteSequence.from(Workload.key(number));
+    }
+
+    @Override
+    public boolean send(final long id)
+    {
+        final int number = workload.draw();
+        final CompletableFuture<Boolean> isDone = !isTransactions ? kv.put(key(number), value).thenApply((response) -> true) :
+            kv.txn().If(new Cmp(key(number), Cmp.Op.GREATER, CmpTarget.modRevision(0)))
+                .Then(put(number), put(workload.drawOther(number))).commit().thenApply(TxnResponse::isSucceeded);
+        final CompletableFuture<Boolean> unused = isDone.handle((hasHeld, failure) ->
+            ends.add(new End(id, null != failure ? failure.toString() : hasHeld ? null : "a key that was put is missing")));
+
+        return true;
+    }
+
+    @Override
+    public int poll()
+    {
+        int count = 0;
+        while (tell(ends.poll()))
+        {
+            count++;
+        }
+
+        return count;
+    }
+
+    /** Blocks, and so leaves the cores to etcd. */
+    @Override
+    public void await(final long timeoutNs)
+    {
+        try
+        {
+            tell(ends.poll(timeoutNs, TimeUnit.NANOSECONDS));
+        }
+        catch (final InterruptedException ex)
+        {
+            Thread.currentThread().interrupt();
+            throw new LoadException("interrupted while waiting for etcd", ex);
+        }
+    }
+
+    private boolean tell(final End end)
+    {
+        if (null != end && null == end.failure())
+        {
+            listener.onAnswered(end.id());
+        }
+        else if (null != end)
+        {
+            listener.onFailed(end.id(), end.failure());
+        }
+
+        return null != end;
+    }
+
+    @Override
+    public Map<String, String> settings()
+    {
+        final Map<String, String> settings = PeersMain.commonSettings("etcd " + version);
+        settings.put("members", members.endpoints().size() + ", each a process on loopback, with the default syncs");
+        settings.put("client", "jetcd, by gRPC on one connection to the leader");
+
+        return settings;
+    }
+
+    @Override
+    public void close()
+    {
+        client.close();
+        members.kill();
+    }
+}

@@ -1,0 +1,125 @@
+package io.belay.bench.kv;
+
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+import io.belay.bench.floor.DiskRoom;
+import io.belay.bench.process.ChildMain;
+import io.belay.bench.process.ChildProcess;
+import io.belay.bench.process.JavaCommand;
+import io.belay.bench.process.RunException;
+import io.belay.bench.process.RunProcesses;
+import io.belay.bench.result.BenchJson;
+import io.belay.bench.run.Notes;
+
+/** A {@link LoneCopy} in a process of its own, so that its memory can be told. It answers each line with a number. */
+public final class CopyProcess
+{
+    private static final String TOLD = "TOLD ";
+    private static final long TIMEOUT_NS = TimeUnit.HOURS.toNanos(1);
+    private static final double MEBIBYTE = 1 << 20;
+
+    private final RunProcesses processes;
+    private final ChildProcess child;
+    private final int keys;
+
+    /** A put is given a count, other loads their nanoseconds. */
+    enum Ask
+    {
+        PUT, GET, SCAN, WALK, ANONYMOUS, HEAP, MAPPED
+    }
+
+    /** What the process is told at its start. */
+    record Spec(String folder, int keys, long fileBytes)
+    {
+    }
+
+    private CopyProcess(final RunProcesses processes, final String name, final Spec spec) throws RunException
+    {
+        this.processes = processes;
+        keys = spec.keys();
+        child = processes.talk(name, JavaCommand.ofThisProcess().running(CopyProcess.class, List.of()), spec);
+        processes.hear(child, ChildMain.READY, TIMEOUT_NS);
+    }
+
+    /** Waits until it holds so many keys, in a file that has room for those of the last argument. It ends with the site. */
+    static CopyProcess start(final StoreSite site, final String name, final int keys, final int keysMax)
+        throws RunException, IOException
+    {
+        final long bytes = StoreSite.FILE_BYTES_MIN + StoreSite.FILE_BYTES_A_VERSION * LoneCopy.VERSIONS_A_KEY * keysMax;
+        DiskRoom.require(site.folder(), bytes);
+
+        return new CopyProcess(site.processes(), name, new Spec(site.folder().resolve(name).toString(), keys, bytes));
+    }
+
+    long versions()
+    {
+        return (long)keys * LoneCopy.VERSIONS_A_KEY;
+    }
+
+    double ask(final Ask ask, final long amount) throws RunException
+    {
+        child.tell(ask + " " + amount);
+
+        return Double.parseDouble(processes.hear(child, TOLD, TIMEOUT_NS));
+    }
+
+    public static void main(final String[] args) throws InterruptedException
+    {
+        final Spec spec = BenchJson.ofLine(args[0], Spec.class);
+        ChildMain.run((parent) ->
+        {
+            final LoneCopy copy = new LoneCopy(Path.of(spec.folder()), spec.fileBytes(), spec.keys());
+            System.out.println(ChildMain.READY);
+            while (true)
+            {
+                final String[] words = parent.line(Long.MAX_VALUE).split(" ", -1);
+                System.out.println(TOLD + answer(copy, Ask.valueOf(words[0]), Long.parseLong(words[1])));
+            }
+        }, spec.folder());
+    }
+
+    private static double answer(final LoneCopy copy, final Ask ask, final long amount) throws IOException
+    {
+        return switch (ask)
+        {
+            case PUT -> copy.usPerPut(amount);
+            case GET -> 1e6 / perSecond(copy::get, amount);
+            case SCAN -> perSecond(copy::scan, amount);
+            case WALK -> perSecond(copy::walk, amount);
+            case ANONYMOUS -> resident("RssAnon:");
+            case MAPPED -> resident("RssFile:");
+            case HEAP ->
+            {
+                ManagementFactory.getMemoryMXBean().gc();
+                yield ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed() / MEBIBYTE;
+            }
+        };
+    }
+
+    private static double perSecond(final LongSupplier work, final long ns)
+    {
+        final long startNs = System.nanoTime();
+        long count = 0;
+        do
+        {
+            count += work.getAsLong();
+        }
+        while (System.nanoTime() - startNs < ns);
+
+        return count / Notes.secondsSince(startNs);
+    }
+
+    private static double resident(final String field) throws IOException
+    {
+        return Files.readAllLines(Path.of("/proc/self/status"), StandardCharsets.ISO_8859_1).stream()
+            .filter((line) -> line.startsWith(field))
+            .mapToDouble((line) -> Long.parseLong(line.replaceAll("\\D", "")) * 1024 / MEBIBYTE).findFirst().orElse(Double.NaN);
+    }
+}

@@ -1,0 +1,75 @@
+package io.belay.bench.kv;
+
+import java.io.File;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+import io.belay.bench.floor.PeerCommand;
+import io.belay.bench.load.LoadException;
+import io.belay.bench.process.Loader;
+import io.belay.bench.process.RunException;
+import io.belay.bench.result.KvGoals;
+import io.belay.bench.run.Notes;
+
+/** The clusters of etcd, each with its client in a process of {@code bench/peers}. */
+final class Etcd
+{
+    private Etcd()
+    {
+    }
+
+    /**
+     * Starts them, each with all keys and warm; they end with the site. One that cannot be had is noted as a failure.
+     *
+     * @return by the number of members.
+     */
+    static Map<Integer, Loader> start(
+        final StoreSite site, final Notes notes, final Turns turns, final int keys, final boolean isTransactions)
+    {
+        final Map<Integer, Loader> clusters = new TreeMap<>();
+        try
+        {
+            final Path program = find(System.getenv().getOrDefault("PATH", ""));
+            final List<String> command = PeerCommand.of(PeerCommand.jar(), Workload.ETCD);
+            for (final int members : KvGoals.MEMBERS)
+            {
+                final Map<String, String> options = Map.of(Workload.OPTION_PROGRAM, program.toString(),
+                    Workload.OPTION_MEMBERS, Integer.toString(members), Workload.OPTION_KEYS, Integer.toString(keys),
+                    Workload.OPTION_TRANSACTIONS, Boolean.toString(isTransactions));
+                final String name = Workload.ETCD + "-" + members;
+                final Loader loader = new Loader(site.processes(), name, command,
+                    site.processes().spec(name, 1, "wait", Workload.VALUE_BYTES, options));
+                turns.warm(loader::run);
+                clusters.put(members, loader);
+            }
+        }
+        catch (final RunException | LoadException ex)
+        {
+            notes.failures().add((isTransactions ? "txn: " : "rate: ") + ex.getMessage());
+        }
+
+        return clusters;
+    }
+
+    /** Ends them, and notes how they were run. */
+    static void end(final Map<Integer, Loader> clusters, final Notes notes, final Turns turns)
+        throws RunException, InterruptedException
+    {
+        for (final Map.Entry<Integer, Loader> cluster : clusters.entrySet())
+        {
+            notes.found().describe(Workload.ETCD + "-" + cluster.getKey(), cluster.getValue().end().settings(), turns.warmUp());
+        }
+    }
+
+    static Path find(final String path)
+    {
+        return Stream.of(path.split(File.pathSeparator, -1)).filter((folder) -> !folder.isEmpty())
+            .map((folder) -> Path.of(folder, Workload.ETCD).toAbsolutePath())
+            .filter((file) -> Files.isRegularFile(file) && Files.isExecutable(file)).findFirst()
+            .orElseThrow(() -> new LoadException("there is no etcd on the PATH; on Debian: apt install etcd-server"));
+    }
+}

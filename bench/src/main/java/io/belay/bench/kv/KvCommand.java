@@ -1,0 +1,98 @@
+package io.belay.bench.kv;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.Callable;
+
+import io.belay.bench.load.LoadException;
+import io.belay.bench.process.RunException;
+import io.belay.bench.run.Duration;
+import io.belay.bench.run.Findings;
+import io.belay.bench.run.Part;
+import io.belay.bench.run.Parts;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/**
+ * Measures the key-value store.
+ */
+@Command(
+    name = "kv",
+    mixinStandardHelpOptions = true,
+    sortOptions = false,
+    description = {
+        "Measures the key-value store, with keys of 16 bytes drawn at random and values of 100. Two nodes and two 'belay kv " +
+            "serve' are real processes. The sides of a ratio take turns.",
+        "put: p50 of a put, against a plain append of as many bytes in another market.",
+        "rate: puts a second with 64 in flight, against etcd with one member and with three.",
+        "txn: p50 of a transaction with one get and two puts, against etcd's with one comparison and two puts.",
+        "scan: the present of a store with 10 versions a key, against a raw LMDB cursor. No nodes.",
+        "size: time per put and get, and memory, against a store of a tenth of the versions. Both begin with 10 versions a " +
+            "key, so the larger has 10 times the keys. After each round compaction removes as many as were put. No nodes.",
+        "idle: p50 of plain appends, with idle store processes beside both nodes against none.",
+        "etcd is the one on the PATH (apt install etcd-server), on loopback; its client is jetcd, by gRPC."},
+    footerHeading = "%nExit codes:%n",
+    footer = {
+        "  0 every `must` was met, 1 one was missed or could not be measured, 2 usage,",
+        "  6 cannot run here, 70 a defect."
+    })
+public final class KvCommand implements Callable<Integer>
+{
+    private static final List<String> PARTS = List.of("put", "rate", "txn", "scan", "size", "idle");
+    private static final int VERSIONS_MIN = 1000;
+
+    @Option(names = "--only", split = ",", paramLabel = "PART", description = "put, rate, txn, scan, size or idle. Default: all.")
+    private List<String> only = PARTS;
+
+    @Option(names = "--warmup", paramLabel = "TIME", defaultValue = "5s", converter = Duration.class,
+        description = "64 in flight on each system at first, so that the JVMs have compiled. Default: ${DEFAULT-VALUE}.")
+    private Duration warmup;
+
+    @Option(names = "--duration", paramLabel = "TIME", defaultValue = "1s", converter = Duration.class,
+        description = "Of each side in a round, in 10 slices. rate: three times as long and in one piece, so that it holds " +
+            "a checkpoint. Default: ${DEFAULT-VALUE}.")
+    private Duration duration;
+
+    @Option(names = "--keys", paramLabel = "N", defaultValue = "100000",
+        description = "All but size: how many the store has. Default: ${DEFAULT-VALUE}.")
+    private int keys;
+
+    @Option(names = "--versions", paramLabel = "N", defaultValue = "10000000",
+        description = "size: of the larger store. Each takes 2.5 KiB of the disk. Default: ${DEFAULT-VALUE}.")
+    private int versions;
+
+    @Mixin
+    private Parts parts;
+
+    @Override
+    public Integer call() throws IOException, InterruptedException
+    {
+        return parts.run(this::measure);
+    }
+
+    private int measure(final Findings found) throws RunException, IOException, InterruptedException
+    {
+        if (keys < 2 || versions < VERSIONS_MIN || 0 == warmup.ns() || 0 == duration.ns())
+        {
+            throw new LoadException("times must be above 0, --keys at least 2, and --versions at least " + VERSIONS_MIN);
+        }
+
+        return parts.measure(found, Parts.chosen(PARTS, only).stream().map(this::part).toList(), StoreSite::new);
+    }
+
+    private Part<StoreSite> part(final String name)
+    {
+        final Turns turns = new Turns(warmup.ns(), duration.ns());
+
+        return switch (name)
+        {
+            case "put" -> new PutPart(turns, keys);
+            case "rate" -> new RatePart(turns, keys);
+            case "txn" -> new TxnPart(turns, keys);
+            case "scan" -> new ScanPart(turns, keys);
+            case "size" -> new SizePart(turns, versions);
+            default -> new IdlePart(turns, keys);
+        };
+    }
+}

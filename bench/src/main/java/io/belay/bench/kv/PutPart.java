@@ -1,0 +1,44 @@
+package io.belay.bench.kv;
+
+import java.io.IOException;
+import java.util.List;
+
+import io.belay.bench.process.RunException;
+import io.belay.bench.result.Goal;
+import io.belay.bench.result.KvGoals;
+import io.belay.bench.run.Findings;
+import io.belay.bench.run.Notes;
+import io.belay.bench.run.Part;
+
+/** One put after the other against plain appends at the same nodes, and gets beside them. */
+record PutPart(Turns turns, int keys) implements Part<StoreSite>
+{
+    @Override
+    public String name()
+    {
+        return "put";
+    }
+
+    @Override
+    public void measure(final StoreSite site, final Notes notes, final int rounds)
+        throws RunException, IOException, InterruptedException
+    {
+        notes.found().describe(name(), site.start(keys, turns.warmupNs() + rounds * turns.sliceNs()), turns.warmUp());
+        try (StoreClient store = new StoreClient(site, keys); PlainAppends plain = new PlainAppends(site))
+        {
+            store.warmAndFill(turns);
+            Turns.take(notes, rounds, List.of(
+                turns.latency("put.applied", "applied get", Calls.oneByOne(site, store::getApplied)),
+                turns.latency(name() + KvGoals.FLOOR, PlainAppends.LABEL, Calls.oneByOne(site, plain::append)),
+                turns.latency(name() + KvGoals.BELAY, "put", Calls.oneByOne(site, store::put)),
+                turns.latency("put.current", "current get", Calls.oneByOne(site, store::getCurrent))));
+            site.requireServing();
+        }
+    }
+
+    @Override
+    public List<Goal> goals(final Findings found)
+    {
+        return KvGoals.put(found.figures());
+    }
+}

@@ -1,0 +1,72 @@
+package io.belay.bench.kv;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+import io.belay.bench.load.LoadPlan;
+import io.belay.bench.process.Loader;
+import io.belay.bench.process.RunException;
+import io.belay.bench.result.Goal;
+import io.belay.bench.result.KvGoals;
+import io.belay.bench.run.Findings;
+import io.belay.bench.run.Notes;
+import io.belay.bench.run.Part;
+
+/** Puts with many in flight. A turn is long: in short ones the store's checkpoints would fall into those of etcd. */
+record RatePart(Turns turns, int keys) implements Part<StoreSite>
+{
+    private static final int DURATIONS = 3;
+
+    @Override
+    public String name()
+    {
+        return "rate";
+    }
+
+    @Override
+    public void measure(final StoreSite site, final Notes notes, final int rounds)
+        throws RunException, IOException, InterruptedException
+    {
+        final LoadPlan plan =
+            LoadPlan.closed(Turns.IN_FLIGHT, Workload.VALUE_BYTES, turns.sliceNs(), DURATIONS * turns.durationNs());
+        notes.found().describe(name(), site.start(keys, turns.warmupNs() + rounds * plan.lengthNs()), turns.warmUp());
+        try (StoreClient store = new StoreClient(site, keys))
+        {
+            store.warmAndFill(turns);
+            final Map<Integer, Loader> clusters = Etcd.start(site, notes, turns, keys, false);
+            final Turns.Loaded puts = store.puts();
+            final List<Turns.Side> sides = new ArrayList<>();
+            sides.add(new Turns.Side(name() + KvGoals.BELAY, "/s", "puts, 64 in flight", () ->
+            {
+                final double rate = rate(site, puts, plan);
+                site.awaitRest(store);
+
+                return rate;
+            }));
+            clusters.forEach((members, etcd) -> sides.add(new Turns.Side(name() + KvGoals.ETCD + members, "/s",
+                "puts of " + KvGoals.etcd(members) + ", 64 in flight", () -> rate(site, etcd::run, plan))));
+            for (int round = 1; round <= rounds; round++)
+            {
+                Turns.round(notes, round, 1, sides);
+            }
+
+            Etcd.end(clusters, notes, turns);
+        }
+    }
+
+    private static double rate(final StoreSite site, final Turns.Loaded system, final LoadPlan plan)
+        throws RunException, IOException
+    {
+        site.awaitQuietDisk();
+
+        return Turns.sound(system.run(plan)).rate();
+    }
+
+    @Override
+    public List<Goal> goals(final Findings found)
+    {
+        return KvGoals.rate(found.figures());
+    }
+}

@@ -1,0 +1,125 @@
+package io.belay.bench.kv;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+import io.belay.bench.floor.DiskRoom;
+import io.belay.bench.load.LoadException;
+import io.belay.bench.process.ChildProcess;
+import io.belay.bench.process.NodeFile;
+import io.belay.bench.process.QuietDisk;
+import io.belay.bench.process.RunException;
+import io.belay.bench.process.RunProcesses;
+import io.belay.bench.process.Until;
+import io.belay.bench.system.BelaySettings;
+import io.belay.bench.system.BelaySystem;
+import io.belay.bench.system.Site;
+
+/** The processes of one part: a pair of nodes with a store, the etcd beside them, or a lone copy. All ends with the site. */
+final class StoreSite
+{
+    static final String STORE = "bench";
+    static final String PLAIN_MARKET = BelaySystem.marketName(0);
+    static final long TIMEOUT_NS = TimeUnit.MINUTES.toNanos(1);
+    /** A copy commits its file so long after the last time. */
+    static final long COMMIT_NS = TimeUnit.SECONDS.toNanos(2);
+    /** Of a copy's file for each version: it may fill a quarter. */
+    static final long FILE_BYTES_A_VERSION = 1280;
+    static final long FILE_BYTES_MIN = 64 << 20;
+
+    private static final String KEYS = "belay.kv." + STORE;
+    private static final long PUTS_A_SECOND_MAX = 200_000;
+
+    private final Site site;
+    private final BelaySettings settings;
+    private final List<ChildProcess> copies = new ArrayList<>();
+
+    StoreSite(final Site site, final BelaySettings settings)
+    {
+        this.site = site;
+        this.settings = settings;
+    }
+
+    /** Starts the nodes and the store, with room for so many keys and so long a load. Answers how they are set up. */
+    Map<String, String> start(final int keys, final long loadNs) throws RunException, IOException, InterruptedException
+    {
+        final long bytes = FILE_BYTES_MIN + FILE_BYTES_A_VERSION * (keys + (long)(PUTS_A_SECOND_MAX * (loadNs / 1e9)));
+        final BelaySettings own = new BelaySettings(settings.profile(), settings.clientIdle(), settings.markets(),
+            List.of(KEYS + ".markets=" + BelaySystem.marketName(1), KEYS + ".size=" + (bytes >> 20) + "m"))
+            .with(settings.nodeLines());
+        DiskRoom.require(folder(), 5 * bytes / 2);
+        final BelaySystem unused = new BelaySystem(site, own);
+        serve();
+
+        return own.describe();
+    }
+
+    /** Starts {@code belay kv serve} beside both nodes. */
+    void serve() throws RunException, InterruptedException
+    {
+        for (final String node : List.of(NodeFile.OWNER, NodeFile.STANDBY))
+        {
+            final String config = site.directories().out().resolve(node + ".properties").toString();
+            copies.add(processes().start("kv-" + node, List.of("kv", "serve", "--config", config), "READY", RunProcesses.IGNORE));
+        }
+
+        for (final ChildProcess copy : copies)
+        {
+            processes().awaitReady(copy);
+        }
+    }
+
+    void endServing() throws RunException, InterruptedException
+    {
+        requireServing();
+        copies.forEach(ChildProcess::terminate);
+        copies.forEach(ChildProcess::close);
+        copies.clear();
+    }
+
+    /** A store that has lost a copy is another one than was to be measured. */
+    void requireServing() throws RunException, InterruptedException
+    {
+        processes().requireAlive(copies.toArray(ChildProcess[]::new));
+    }
+
+    /** Waits until the copies have applied all and committed it: no other side is to pay for that. */
+    void awaitRest(final StoreClient client) throws RunException, IOException, InterruptedException
+    {
+        final boolean isInTime = Until.holds(20, TIMEOUT_NS, client::areCopiesLevel);
+        requireServing();
+        if (!isInTime)
+        {
+            throw new LoadException("the copies of the store do not catch up; see " + site.directories().out());
+        }
+
+        TimeUnit.NANOSECONDS.sleep(COMMIT_NS + COMMIT_NS / 10); // No copy tells of its commits.
+        awaitQuietDisk();
+    }
+
+    void awaitQuietDisk() throws IOException
+    {
+        new QuietDisk().await(folder());
+    }
+
+    /** On the disk that is measured; it goes with the site. */
+    Path folder() throws IOException
+    {
+        return Files.createDirectories(site.directories().data());
+    }
+
+    String driverDirectory()
+    {
+        return site.directories().aeron().toString();
+    }
+
+    RunProcesses processes()
+    {
+        return site.processes();
+    }
+}

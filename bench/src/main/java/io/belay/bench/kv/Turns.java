@@ -1,0 +1,119 @@
+package io.belay.bench.kv;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.stream.DoubleStream;
+
+import io.belay.bench.load.LoadException;
+import io.belay.bench.load.LoadPlan;
+import io.belay.bench.process.RunException;
+import io.belay.bench.result.Measurement;
+import io.belay.bench.result.PerRound;
+import io.belay.bench.run.Notes;
+
+/**
+ * Lets the sides of a ratio take turns in short slices, so that the moods of disk and cores meet all alike.
+ *
+ * @param warmupNs   of each system.
+ * @param durationNs of each side in a round.
+ */
+record Turns(long warmupNs, long durationNs)
+{
+    static final int SLICES = 10;
+    static final int IN_FLIGHT = 64;
+
+    /** Measures for a moment. */
+    @FunctionalInterface
+    interface Slice
+    {
+        /** NaN when nothing was done in it. */
+        double measure() throws RunException, IOException, InterruptedException;
+    }
+
+    /** A system that can be loaded. */
+    @FunctionalInterface
+    interface Loaded
+    {
+        Measurement run(LoadPlan plan) throws RunException;
+    }
+
+    /** What gives one figure a round. */
+    record Side(String name, String unit, String label, Slice slice)
+    {
+    }
+
+    long sliceNs()
+    {
+        return Math.max(1, durationNs / SLICES);
+    }
+
+    void warm(final Loaded system) throws RunException
+    {
+        system.run(LoadPlan.closed(IN_FLIGHT, Workload.VALUE_BYTES, warmupNs, 0));
+    }
+
+    String warmUp()
+    {
+        return warmupNs / 1_000_000 + " ms with " + IN_FLIGHT + " in flight";
+    }
+
+    /** The p50 of one request after the other. A slice leaves out its beginning, in which the system wakes up. */
+    Side latency(final String name, final String label, final Loaded system)
+    {
+        return new Side(name, "us", label + ", p50", () ->
+        {
+            final Measurement slice = sound(system.run(LoadPlan.closed(1, Workload.VALUE_BYTES, sliceNs() / 10, sliceNs())));
+
+            return 0 == slice.count() ? Double.NaN : slice.p50Ns() / 1e3;
+        });
+    }
+
+    static Measurement sound(final Measurement measurement)
+    {
+        if (measurement.failed() > 0)
+        {
+            throw new LoadException(measurement.system() + ": " + measurement.invalidReason());
+        }
+
+        return measurement;
+    }
+
+    /** One round that does not count, and then those that do. */
+    static void take(final Notes notes, final int rounds, final List<Side> sides)
+        throws RunException, IOException, InterruptedException
+    {
+        for (int round = 0; round <= rounds; round++)
+        {
+            round(notes, round, SLICES, sides);
+        }
+    }
+
+    /** A side's figure is the median of its slices. Round 0 is not noted. */
+    static void round(final Notes notes, final int round, final int slices, final List<Side> sides)
+        throws RunException, IOException, InterruptedException
+    {
+        final double[][] values = new double[sides.size()][slices];
+        for (int slice = 0; slice < slices; slice++)
+        {
+            for (int turn = 0; turn < sides.size(); turn++)
+            {
+                final int side = 0 == (round + slice) % 2 ? turn : sides.size() - 1 - turn;
+                values[side][slice] = sides.get(side).slice().measure();
+            }
+        }
+
+        for (int side = 0; round > 0 && side < sides.size(); side++)
+        {
+            note(notes, round, sides.get(side), values[side]);
+        }
+    }
+
+    static void note(final Notes notes, final int round, final Side side, final double... slices)
+    {
+        final double median = PerRound.median(DoubleStream.of(slices).filter(Double::isFinite).toArray());
+        if (!Double.isNaN(median))
+        {
+            notes.figure(side.name(), round, median, side.unit(), side.label());
+        }
+    }
+}

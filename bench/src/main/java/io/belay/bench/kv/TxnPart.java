@@ -1,0 +1,51 @@
+package io.belay.bench.kv;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+import io.belay.bench.process.Loader;
+import io.belay.bench.process.RunException;
+import io.belay.bench.result.Goal;
+import io.belay.bench.result.KvGoals;
+import io.belay.bench.run.Findings;
+import io.belay.bench.run.Notes;
+import io.belay.bench.run.Part;
+
+/** One transaction after the other. That of the store reads first, and so has a round trip more than that of etcd. */
+record TxnPart(Turns turns, int keys) implements Part<StoreSite>
+{
+    @Override
+    public String name()
+    {
+        return "txn";
+    }
+
+    @Override
+    public void measure(final StoreSite site, final Notes notes, final int rounds)
+        throws RunException, IOException, InterruptedException
+    {
+        notes.found().describe(name(), site.start(keys, turns.warmupNs() + rounds * turns.durationNs() / 2), turns.warmUp());
+        try (StoreClient store = new StoreClient(site, keys))
+        {
+            store.warmAndFill(turns);
+            final Map<Integer, Loader> clusters = Etcd.start(site, notes, turns, keys, true);
+            final List<Turns.Side> sides = new ArrayList<>(List.of(
+                turns.latency("txn.expect", "batch: one expect, two puts", Calls.oneByOne(site, store::expectAndPut)),
+                turns.latency(name() + KvGoals.BELAY, "transaction: one get, two puts",
+                    Calls.oneByOne(site, store::transaction))));
+            clusters.forEach((members, etcd) -> sides.add(turns.latency(
+                name() + KvGoals.ETCD + members, KvGoals.etcd(members) + ": one comparison, two puts", etcd::run)));
+            Turns.take(notes, rounds, sides);
+            site.requireServing();
+            Etcd.end(clusters, notes, turns);
+        }
+    }
+
+    @Override
+    public List<Goal> goals(final Findings found)
+    {
+        return KvGoals.txn(found.figures());
+    }
+}

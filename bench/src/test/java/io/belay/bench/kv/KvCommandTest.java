@@ -1,0 +1,106 @@
+package io.belay.bench.kv;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+import io.belay.bench.load.LoadException;
+import io.belay.bench.load.WholeBenchmark;
+import io.belay.bench.result.BenchFile;
+import io.belay.bench.result.BenchJson;
+import io.belay.node.cli.Belay;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Real processes. Which ratios are met says nothing at these sizes, and beside other tests. */
+@Timeout(value = 600, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class KvCommandTest
+{
+    private final StringWriter said = new StringWriter();
+
+    @TempDir
+    private Path directory;
+
+    private int bench(final String options, final String... more)
+    {
+        return Belay.commandLine().setOut(new PrintWriter(said)).setErr(new PrintWriter(said)).execute(Stream.of(
+            Stream.of("bench", "kv", "--dir", directory.resolve("run").toString()), Stream.of(options.split(" ", -1)),
+            Stream.of(more)).flatMap((each) -> each).toArray(String[]::new));
+    }
+
+    private BenchFile measure(final String parts) throws IOException
+    {
+        final Path json = directory.resolve("kv.json");
+        final int code = bench("--rounds 1 --warmup 100ms --duration 200ms --keys 250 --versions 2000 --only " + parts,
+            "--json", json.toString());
+        assertTrue(code <= 1, said::toString);
+
+        return BenchJson.readBench(json);
+    }
+
+    @Test
+    void shouldRefuseWrongOptionsBeforeAnythingIsStarted()
+    {
+        for (final String options : List.of("--only get", "--rounds 0", "--keys 1", "--versions 999", "--duration 0s"))
+        {
+            assertEquals(2, bench(options), said::toString);
+        }
+
+        assertTrue(Files.notExists(directory.resolve("run")));
+    }
+
+    @Test
+    void shouldSayHowToInstallEtcdUntilItIsOnThePath() throws IOException
+    {
+        final Path etcd = Files.createFile(directory.resolve("etcd"));
+        final String path = directory.resolve("none") + "::" + directory;
+
+        assertTrue(assertThrows(LoadException.class, () -> Etcd.find(path)).getMessage().contains("apt install etcd-server"));
+
+        assertTrue(etcd.toFile().setExecutable(true));
+        assertEquals(etcd, Etcd.find(path));
+    }
+
+    @Test
+    void shouldMeasurePutScanAndSizeAndLeaveNothingBehind() throws IOException
+    {
+        final BenchFile found = measure("put,scan,size");
+
+        assertFalse(said.toString().contains("not measured"), said::toString);
+        assertEquals(5, found.goals().stream().filter((goal) -> goal.value() > 0).count(), said::toString);
+        assertEquals(figure(found, "put.belay") / figure(found, "put.floor"), found.goals().get(0).value(), 1e-6);
+        try (Stream<Path> left = Files.list(directory.resolve("run")))
+        {
+            assertEquals(List.of(), left.toList());
+        }
+    }
+
+    /** The client of etcd is built after this module, and has its test there. */
+    @Test
+    @WholeBenchmark
+    void shouldMeasureTheSidesOfTheStoreInTheOtherParts() throws IOException
+    {
+        final BenchFile found = measure("rate,txn,idle");
+
+        for (final String name : List.of("rate.belay", "txn.belay", "txn.expect", "idle.belay", "idle.floor"))
+        {
+            assertTrue(figure(found, name) > 0, said::toString);
+        }
+    }
+
+    private static double figure(final BenchFile found, final String name)
+    {
+        return found.figures().stream().filter((each) -> name.equals(each.name())).mapToDouble(BenchFile.Figure::value).sum();
+    }
+}
