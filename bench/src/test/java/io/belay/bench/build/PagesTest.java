@@ -29,7 +29,7 @@ class PagesTest
     private static final Pattern CODE = Pattern.compile("```.*?```", Pattern.DOTALL);
     /** A type stands by itself, or with a method behind it: {@code QuorumTest.shouldCount}. */
     private static final Pattern TYPE = Pattern.compile("(?:`|\\{@code )([A-Z][a-z]\\w*[A-Z]\\w*)(?:\\.(\\w+))?[`}]");
-    private static final int FOLDERS_DEEP = 3;
+    private static final int FOLDERS_DEEP = 4;
 
     @Test
     void shouldLeadSomewhereWithEachLink() throws IOException
