@@ -99,7 +99,20 @@ final class Cluster implements AutoCloseable
     /** Dead clients are noticed soon, and positions move on under a loaded machine. */
     void startDriver()
     {
-        driver = BelayDriver.launch(DriverConfig.embedded()
+        startDriver(DriverConfig.embedded());
+    }
+
+    /** In the same directory. */
+    void restartDriver()
+    {
+        final String name = aeronDirectory();
+        stopDriver();
+        startDriver(DriverConfig.embedded().withDirectory(name));
+    }
+
+    private void startDriver(final DriverConfig config)
+    {
+        driver = BelayDriver.launch(config
             .with("aeron.client.liveness.timeout", "3s", "test")
             .with("aeron.publication.linger.timeout", "1s", "test")
             .with("aeron.timer.interval", "50ms", "test"));
