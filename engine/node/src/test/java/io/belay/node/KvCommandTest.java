@@ -21,6 +21,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 import io.belay.clock.Hlc;
+import io.belay.kv.Timestamps;
 import io.belay.transport.Await;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -127,6 +128,9 @@ class KvCommandTest
         assertEquals("2\n", out("get", "time"));
         assertEquals("2\n", out("get", "time", "--applied"));
         assertEquals("2\n", out("get", "time", "--at", "-0s"));
+        final String instant = Timestamps.instant(Hlc.parse(second)).plusNanos(1_000_007).toString();
+        assertEquals("2\n", out("get", "time", "--at", instant));
+        assertEquals("2\n", out("get", "time", "--at", instant.replace('.', ',').replace("Z", "+00:00")), "as by date -Ins");
         assertEquals("1\n", out("get", "time", "--at", first));
         assertEquals("time\t1\n", out("scan", "time", "--at", Hlc.parse(first)));
         assertEquals("{\"key\":\"time\",\"value\":\"1\",\"timestamp\":\"" + first + "\",\"readAt\":\"" + first + "\"}\n",

@@ -174,7 +174,9 @@ abstract class KvAction implements Callable<Integer>
         return isHex ? HexFormat.of().parseHex(text) : text.getBytes(UTF_8);
     }
 
-    /** A timestamp as it is printed, an ISO time, a number, or a duration behind a minus: so long ago. */
+    /**
+     * A timestamp as it is printed, an ISO time (its millisecond counts), a number, or a duration behind a minus: so long ago.
+     */
     static long parseTime(final String text)
     {
         try
@@ -184,7 +186,8 @@ abstract class KvAction implements Callable<Integer>
                 return Timestamps.of(Instant.now().minusNanos(Durations.parseNs(text.substring(1))));
             }
 
-            return text.matches("[0-9]+") ? Long.parseLong(text) : Hlc.parse(text);
+            return text.matches("[0-9]+") ? Long.parseLong(text) :
+                Hlc.parse(text.replaceFirst("[.,]([0-9]{3})[0-9]+", ".$1"));
         }
         catch (final IllegalArgumentException ex)
         {
