@@ -171,6 +171,12 @@ abstract class KvAction implements Callable<Integer>
             throw new IllegalArgumentException("'" + text + "' is not hexadecimal: two of 0-9 and a-f for each byte");
         }
 
+        if (text.indexOf('\uFFFD') >= 0) // What Java makes of each byte of an argument that its locale does not know.
+        {
+            throw new IllegalArgumentException("a key or value is no text in this locale, and would be changed: set " +
+                "LC_ALL=C.UTF-8, or give its bytes by --hex, --hex-keys or --file");
+        }
+
         return isHex ? HexFormat.of().parseHex(text) : text.getBytes(UTF_8);
     }
 

@@ -97,9 +97,9 @@ final class KvTransaction extends KvAction
         return (store) -> run(store, statements);
     }
 
-    private static List<String> words(final String text)
+    private List<String> words(final String text)
     {
-        if (text.indexOf('\uFFFD') >= 0)
+        if (null != file && text.indexOf('\uFFFD') >= 0)
         {
             throw new IllegalArgumentException("it is neither UTF-8 nor UTF-16: save it as one of these");
         }
