@@ -568,8 +568,10 @@ class KvStoreTest
     @Test
     void shouldNeedNeitherLmdbNorChronicleAndAllocateNothingForAPutOrARead() throws URISyntaxException
     {
-        try (Child program = program("aeron-all|commons-codec"))
+        try (Child lacking = program("aeron-all"); Child program = program("aeron-all|commons-codec"))
         {
+            assertEquals(1, lacking.awaitExit(), lacking::output);
+            assertTrue(lacking.output().contains("NoClassDefFoundError"), lacking::output);
             assertEquals(0, program.awaitExit(), program::output);
             assertEquals("put 0\nget 0\nprogram=keys 1", program.output());
         }

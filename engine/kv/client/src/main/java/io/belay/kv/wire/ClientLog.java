@@ -59,6 +59,11 @@ public final class ClientLog implements ShardLog, AutoCloseable
             }
             catch (final CompletionException ex)
             {
+                if (ex.getCause() instanceof Error error) // Such as a jar that is missing: no owner would mend that.
+                {
+                    throw error;
+                }
+
                 trouble = String.valueOf(ex.getCause().getMessage());
                 failedNs = System.nanoTime();
             }
