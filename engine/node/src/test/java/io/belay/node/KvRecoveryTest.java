@@ -32,6 +32,7 @@ import io.belay.kv.Result;
 import io.belay.transport.Await;
 import org.agrona.CloseHelper;
 import org.agrona.IoUtil;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -44,6 +45,8 @@ class KvRecoveryTest
     private static final long BRIEF_NS = TimeUnit.SECONDS.toNanos(1);
     private static final String MARK = "a value to be found in the file";
     private static final int PAGE_BYTES = 4096;
+    private static final int PAGE_HEAD_BYTES = 16;
+    private static final int FREE_ROOT_OFFSET = 80;
 
     @TempDir
     private Path directory;
@@ -237,11 +240,22 @@ class KvRecoveryTest
         }
     }
 
+    /** Their list, which no read comes by. The checkpoint begins with LMDB's meta page. */
+    private void zeroFreePages(final String store) throws IOException
+    {
+        final byte[] meta = Files.readAllBytes(kv.folderOf(BETA, store).resolve("checkpoint"));
+        try (RandomAccessFile file = new RandomAccessFile(kv.folderOf(BETA, store).resolve("data.mdb").toFile(), "rw"))
+        {
+            file.seek(new UnsafeBuffer(meta).getLong(FREE_ROOT_OFFSET) * PAGE_BYTES);
+            file.write(new byte[PAGE_BYTES]);
+        }
+    }
+
     /** Damage may crash LMDB: so it runs in another process, which is started again as a service would be. */
     @Test
     void shouldSetADamagedFileAsideAndMakeItAnew() throws IOException
     {
-        final List<String> stores = List.of("cut", "flipped", "random", "zeroed");
+        final List<String> stores = List.of("cut", "flipped", "free", "random", "zeroed");
         kv = new KvSite(directory, stores.toArray(String[]::new)).start();
         final Batch batch = new Batch();
         IntStream.range(0, 200).forEach((i) -> batch.put("key" + i, MARK));
@@ -249,16 +263,21 @@ class KvRecoveryTest
         clients.forEach((client) -> client.commit(batch));
         clients.forEach(KvSite::awaitEqual);
         kv.stopServing(BETA);
+        kv.serve(BETA); // A second commit frees pages.
+        kv.stopServing(BETA);
 
         final long seed = Long.getLong("belay.test.seed", System.nanoTime());
         final Random random = new Random(seed);
         damage("flipped", (page, offset) -> page[offset] ^= 1);
         damage("zeroed", (page, offset) -> Arrays.fill(page, (byte)0));
-        damage("random", (page, offset) -> IntStream.range(16, PAGE_BYTES).forEach((i) -> page[i] = (byte)random.nextInt()));
+        damage("random",
+            (page, offset) -> IntStream.range(PAGE_HEAD_BYTES, PAGE_BYTES).forEach((i) -> page[i] = (byte)random.nextInt()));
         try (RandomAccessFile file = new RandomAccessFile(kv.folderOf(BETA, "cut").resolve("data.mdb").toFile(), "rw"))
         {
             file.setLength(3 * PAGE_BYTES);
         }
+
+        zeroFreePages("free");
 
         final StringBuilder said = new StringBuilder("seed " + seed + "\n");
         for (int start = 0; said.indexOf("READY") < 0; start++)

@@ -23,6 +23,7 @@ import io.belay.kv.state.DamagedStoreException;
 import io.belay.kv.state.ShardState;
 import io.belay.kv.state.StoreStream;
 import io.belay.kv.state.Table;
+import io.belay.kv.state.VersionedStore;
 import io.belay.wire.MarketId;
 import org.agrona.CloseHelper;
 import org.agrona.IoUtil;
@@ -102,6 +103,11 @@ final class CopyFolder
         try
         {
             store = LmdbStore.open(folder, config.sizeBytes(), executor);
+            if (store.cursor(Table.STATE).first())
+            {
+                new VersionedStore(store, marketId).commit(); // Only a write reads LMDB's list of free pages.
+            }
+
             StoreStream.verify(store, marketId);
 
             return store;
