@@ -27,6 +27,7 @@ import picocli.CommandLine.Spec;
     name = "crash",
     mixinStandardHelpOptions = true,
     sortOptions = false,
+    subcommands = KvCutsCommand.class,
     description = {
         "Starts pairs of nodes with their drivers and trading processes, kills, stops, cuts and confuses them while " +
             "orders flow, heals them, and checks after each round that every acknowledged append is in both journals, " +

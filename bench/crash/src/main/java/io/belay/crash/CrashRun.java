@@ -199,7 +199,7 @@ final class CrashRun implements AutoCloseable
         {
             bench.close();
             isDown.countDown();
-            forgetExit();
+            forget(onExit);
         }
 
         if (wasInterrupted)
@@ -208,11 +208,11 @@ final class CrashRun implements AutoCloseable
         }
     }
 
-    private void forgetExit()
+    static void forget(final Thread hook)
     {
         try
         {
-            Runtime.getRuntime().removeShutdownHook(onExit);
+            Runtime.getRuntime().removeShutdownHook(hook);
         }
         catch (final IllegalStateException ignore)
         {

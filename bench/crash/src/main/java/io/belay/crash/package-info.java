@@ -30,6 +30,8 @@
  * again, or timestamps that follow the wall clock was found out within a few rounds each. Try that again when a check
  * changes.
  * <p>
+ * <b>{@code belay crash kv}</b> cuts the power under the file of a key-value store, without nodes: {@code KvCuts}.
+ * <p>
  * <b>Needs:</b> power cuts and full disks: root, loop devices, {@code mkfs.ext4}, {@code perl}. Disks that fail or are
  * slow, clocks that jump: a C compiler, for a library that is preloaded and takes its orders from shared memory. Cut links:
  * root, {@code ip}, {@code nsenter}; lossy ones {@code nft} as well. What is missing is skipped by name. A {@code kill -9}

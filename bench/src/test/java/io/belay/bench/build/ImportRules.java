@@ -43,7 +43,7 @@ final class ImportRules
             "bench/simulator", "wire", "journal", "transfer", "transport", "clock", "client", "replication", "fanout",
             "files", "kv", "coordination")),
         entry("crash", new Room(
-            "bench/crash", "wire", "journal", "transport", "client", "coordination.cluster", "node", "bench")),
+            "bench/crash", "wire", "journal", "transport", "clock", "client", "kv", "coordination.cluster", "node", "bench")),
         entry("bench", new Room(
             "bench", "wire", "wake", "journal", "driver", "transport", "clock", "client", "replication", "fanout", "files",
             "kv", "coordination", "coordination.cluster", "node")));

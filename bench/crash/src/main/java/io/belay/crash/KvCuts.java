@@ -1,0 +1,221 @@
+package io.belay.crash;
+
+import java.io.IOException;
+import java.nio.MappedByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.SplittableRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+
+import io.belay.bench.process.ChildProcess;
+import io.belay.bench.process.JavaCommand;
+import io.belay.bench.process.RunException;
+import io.belay.bench.process.Until;
+import io.belay.kv.lmdb.LmdbStore;
+import io.belay.node.cli.ExitCodes;
+import org.agrona.IoUtil;
+
+/**
+ * One store on a disk of its own, whose power is cut again and again. It may be closed from another thread.
+ */
+final class KvCuts implements AutoCloseable
+{
+    private static final long PATIENCE_MS = 180_000;
+    private static final long LOOK_INTERVAL_MS = 10;
+    private static final int WRITING_MS_MAX = 300;
+    private static final int STALL_FRAMES_MAX = 1000;
+    private static final int PAGE_BYTES = 4096;
+    private static final int STRETCHES_MAX = 64;
+    /** A stretch that is written back has up to 2 to the power of this pages. */
+    private static final int STRETCH_BITS_MAX = 8;
+
+    private final Path folder;
+    private final Consumer<String> screen;
+    private final SplittableRandom random;
+    private final long scriptSeed;
+    private final AtomicLong storedTxid = new AtomicLong();
+    private Volume volume;
+    private ChildProcess writer;
+    private volatile long openedTxid;
+    private volatile boolean isStalled;
+    private boolean isToStall;
+    private int writerCount;
+    private boolean isClosed;
+
+    /** @param folder for the image, its mount point and the logs. */
+    KvCuts(final Path folder, final SplittableRandom random, final Consumer<String> screen)
+    {
+        this.folder = folder;
+        this.random = random;
+        this.screen = screen;
+        scriptSeed = random.nextLong();
+    }
+
+    /** Makes the disk and the store. */
+    void begin(final Volume.Kind kind) throws RunException, IOException, InterruptedException
+    {
+        mount(kind);
+        if (!startWriter(0))
+        {
+            throw new RunException(ExitCodes.PRECONDITION, "no store can be written, before any cut: " + complaint());
+        }
+    }
+
+    private synchronized void mount(final Volume.Kind kind) throws RunException
+    {
+        requireOpen();
+        try
+        {
+            volume = Volume.create(kind, Files.createDirectories(folder), "disk");
+        }
+        catch (final IOException ex)
+        {
+            throw new RunException(ExitCodes.PRECONDITION, "no disk can be mounted here: " + ex.getMessage(), ex);
+        }
+    }
+
+    /** Answers whether the store is sound afterwards. If not, it is of no further use. */
+    boolean cut(final int number) throws RunException, IOException, InterruptedException
+    {
+        Until.holds(LOOK_INTERVAL_MS, TimeUnit.MILLISECONDS.toNanos(PATIENCE_MS),
+            () -> !isToStall || isStalled || !writer.isAlive());
+        if (writer.awaitEnd(random.nextInt(WRITING_MS_MAX)))
+        {
+            requireOpen();
+            screen.accept("cut " + number + ": VIOLATION, the writer has ended before it: " + complaint());
+            return false;
+        }
+
+        final String when = isStalled ? "while a sync stalls" : "at any moment";
+        final long knownTxid = writeBackAndCut();
+        killWriter();
+        volume.powerUp();
+        storedTxid.set(knownTxid);
+        final boolean isSound = startWriter(knownTxid);
+        requireOpen();
+        screen.accept(String.format(Locale.ROOT, "cut %d: %s, txid %d known to be stored; %s", number, when, knownTxid,
+            isSound ? "opens at " + openedTxid + ", sound" : "VIOLATION: " + complaint()));
+
+        return isSound;
+    }
+
+    /** Answers what was known to be stored before: a sync that returns while a file system goes down may lie. */
+    private synchronized long writeBackAndCut() throws RunException, IOException
+    {
+        requireOpen();
+        final MappedByteBuffer data = IoUtil.mapExistingFile(storeFolder().resolve(LmdbStore.DATA_FILE).toFile(), "data");
+        try
+        {
+            for (int left = 1 + random.nextInt(STRETCHES_MAX); left > 0; left--)
+            {
+                final int length = PAGE_BYTES << random.nextInt(STRETCH_BITS_MAX + 1);
+                data.force(random.nextInt((data.capacity() - length) / PAGE_BYTES) * PAGE_BYTES, length);
+            }
+
+            data.force(0, 2 * PAGE_BYTES); // The meta pages.
+        }
+        finally
+        {
+            IoUtil.unmap(data);
+        }
+
+        final long knownTxid = storedTxid.get();
+        Volume.cutPower(List.of(volume));
+
+        return knownTxid;
+    }
+
+    private Path storeFolder()
+    {
+        return volume.root().resolve("store");
+    }
+
+    private void killWriter() throws IOException, InterruptedException
+    {
+        writer.kill();
+        if (!writer.awaitEnd(PATIENCE_MS)) // Also for its last lines, which must not count as the next one's.
+        {
+            throw new IOException("the writer (pid " + writer.pid() + ") outlives kill -9");
+        }
+    }
+
+    /** Answers whether it has found the store sound. */
+    private boolean startWriter(final long knownTxid) throws RunException, IOException, InterruptedException
+    {
+        final List<String> flags = new ArrayList<>(Workbench.JVM_FLAGS);
+        flags.add("-XX:ErrorFile=" + folder.resolve("hs_err.log")); // Damage may crash LMDB.
+        final JavaCommand java = JavaCommand.ofThisProcess();
+        // By chance few cuts would fall between a commit and the writing of its pages, where the danger is.
+        isToStall = random.nextBoolean();
+        isStalled = false;
+        final List<String> command = java.with(flags, java.classPath()).running(KvWriter.class, List.of(
+            storeFolder().toString(), Long.toString(scriptSeed), Long.toString(knownTxid),
+            Integer.toString(isToStall ? random.nextInt(STALL_FRAMES_MAX) : Integer.MAX_VALUE)));
+        synchronized (this)
+        {
+            requireOpen();
+            writerCount++;
+            writer = ChildProcess.start("writer", command, KvWriter.SOUND, log(), this::onLine);
+        }
+
+        return writer.awaitReady(PATIENCE_MS);
+    }
+
+    private void onLine(final String line)
+    {
+        if (line.startsWith(KvWriter.STORED))
+        {
+            storedTxid.set(Long.parseLong(line.substring(KvWriter.STORED.length())));
+        }
+        else if (line.startsWith(KvWriter.OPENED))
+        {
+            openedTxid = Long.parseLong(line.substring(KvWriter.OPENED.length()));
+        }
+        else if (line.equals(KvWriter.STALLED))
+        {
+            isStalled = true;
+        }
+    }
+
+    private Path log()
+    {
+        return folder.resolve("writer-" + writerCount + ".log");
+    }
+
+    private String complaint() throws InterruptedException
+    {
+        final String end = writer.awaitEnd(1000) ? "its process has ended with " + writer.exitCode() : "its process hangs";
+
+        return writer.lastWords().lines().filter((line) -> line.startsWith(ChildProcess.FAILED)).findFirst()
+            .map((line) -> line.substring(ChildProcess.FAILED.length())).orElse(end) + "; see " + log();
+    }
+
+    private synchronized void requireOpen() throws RunException
+    {
+        if (isClosed)
+        {
+            throw new RunException(Order.EXIT_INTERRUPTED, "interrupted");
+        }
+    }
+
+    /** Leaves no process and no mount; the image stays. */
+    @Override
+    public synchronized void close() throws IOException
+    {
+        isClosed = true;
+        if (null != writer)
+        {
+            writer.close();
+        }
+
+        if (null != volume)
+        {
+            volume.close();
+        }
+    }
+}

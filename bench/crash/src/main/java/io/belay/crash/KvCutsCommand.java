@@ -1,0 +1,146 @@
+package io.belay.crash;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Locale;
+import java.util.SplittableRandom;
+import java.util.concurrent.Callable;
+
+import io.belay.bench.process.RunDirectories;
+import io.belay.bench.process.RunException;
+import io.belay.node.cli.ExitCodes;
+import org.agrona.CloseHelper;
+import org.agrona.IoUtil;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/**
+ * Cuts the power under the files of key-value stores, and counts those that it has damaged.
+ */
+@Command(
+    name = "kv",
+    mixinStandardHelpOptions = true,
+    sortOptions = false,
+    description = {
+        "Cuts the power under the file of a key-value store. Needs root and loop devices.",
+        "A process applies random commands; before half of the cuts its sync stalls. Random pages and both meta pages are " +
+            "written back, and the file system is stopped without a flush. Then the store must open, be whole, be no older " +
+            "than its last checkpoint, and equal a model: at once, and after " + KvWriter.MORE_FRAMES + " more frames."},
+    footerHeading = "%nExit codes:%n",
+    footer = "  0 no violation, 1 a violation, 2 usage, 6 cannot run here, 130 interrupted.")
+final class KvCutsCommand implements Callable<Integer>
+{
+    /** So most cuts meet a store that earlier ones have met. */
+    private static final int CUTS_OF_A_STORE = 10;
+
+    @Option(names = "--cuts", paramLabel = "N", defaultValue = "20", description = "How many. Default: ${DEFAULT-VALUE}.")
+    private int cuts;
+
+    @Option(names = "--disk", paramLabel = "ext4|xfs", defaultValue = "ext4", description = "Default: ${DEFAULT-VALUE}.")
+    private Volume.Kind kind;
+
+    @Option(names = "--seed", paramLabel = "N", description = "Of commands and pages, though not of the timing. Default: " +
+        "chosen, and printed.")
+    private long seed = System.nanoTime() & 0xFFFF_FFFFL;
+
+    @Option(names = "--dir", paramLabel = "DIR", description = "For images and logs, of which those with a violation stay; " +
+        "empty or not there yet. Default: a new one in the temporary folder.")
+    private Path directory;
+
+    @Spec
+    private CommandSpec spec;
+
+    private int cutCount;
+    private int violationCount;
+
+    @Override
+    public Integer call() throws IOException, InterruptedException
+    {
+        if (cuts < 1)
+        {
+            throw new ParameterException(spec.commandLine(), "--cuts " + cuts + " is not 1 or more");
+        }
+
+        try
+        {
+            run();
+
+            return 0 == violationCount ? ExitCodes.OK : ExitCodes.NEGATIVE;
+        }
+        catch (final RunException ex)
+        {
+            spec.commandLine().getErr().println("belay crash kv: " + ex.getMessage());
+            spec.commandLine().getErr().flush();
+
+            return ex.exitCode();
+        }
+    }
+
+    private void run() throws RunException, IOException, InterruptedException
+    {
+        if (null != directory)
+        {
+            RunDirectories.requireEmpty(directory);
+        }
+
+        if (null != Volume.whyNot())
+        {
+            throw new RunException(ExitCodes.PRECONDITION, "cannot cut the power here: " + Volume.whyNot());
+        }
+
+        final Path folder =
+            (null == directory ? Files.createTempDirectory("belay-crash") : Files.createDirectories(directory)).toRealPath();
+        final String disk = kind.name().toLowerCase(Locale.ROOT);
+        final SplittableRandom random = new SplittableRandom(seed);
+        say("seed " + seed + ", " + disk + ", in " + folder);
+        for (int number = 1; cutCount < cuts; number++)
+        {
+            cutStore(folder.resolve("store-" + number), random.split());
+        }
+
+        say("cuts on " + disk + ": " + cutCount + ", violations: " + violationCount);
+        if (null == directory && 0 == violationCount)
+        {
+            Files.delete(folder);
+        }
+    }
+
+    private void cutStore(final Path folder, final SplittableRandom random) throws RunException, IOException, InterruptedException
+    {
+        final KvCuts store = new KvCuts(folder, random, this::say);
+        final Thread onExit = new Thread(() -> CloseHelper.quietClose(store), "crash-cleanup"); // A mount outlives a process.
+        Runtime.getRuntime().addShutdownHook(onExit);
+        boolean isSound = true;
+        try (store)
+        {
+            store.begin(kind);
+            for (int i = 0; isSound && i < CUTS_OF_A_STORE && cutCount < cuts; i++)
+            {
+                isSound = store.cut(++cutCount);
+            }
+        }
+        finally
+        {
+            CrashRun.forget(onExit);
+        }
+
+        if (isSound)
+        {
+            IoUtil.delete(folder.toFile(), true);
+        }
+        else
+        {
+            violationCount++;
+        }
+    }
+
+    private void say(final String line)
+    {
+        spec.commandLine().getOut().println(line);
+        spec.commandLine().getOut().flush();
+    }
+}

@@ -1,0 +1,98 @@
+package io.belay.crash;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+
+import io.belay.kv.state.Version;
+import io.belay.kv.state.VersionedStore;
+import io.belay.kv.wire.Keys;
+import io.belay.sbe.kv.OpKind;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * What a store must hold after the frames of a {@link KvScript}, found without the store's code.
+ */
+final class KvModel
+{
+    private final NavigableMap<String, Value> values = new TreeMap<>();
+    private final KvScript script;
+    private long txid;
+
+    private record Value(long txid, KvScript.Op put)
+    {
+        boolean isAliveAt(final long now)
+        {
+            return 0 == put.lifeMs() || now < txid + put.lifeMs();
+        }
+    }
+
+    KvModel(final KvScript script)
+    {
+        this.script = script;
+    }
+
+    /** Forwards only. */
+    KvModel advanceTo(final long wanted)
+    {
+        while (txid < wanted)
+        {
+            final List<KvScript.Op> ops = script.ops(++txid);
+            if (ops.stream().noneMatch((op) -> OpKind.EXPECT == op.kind() && isAlive(op.key())))
+            {
+                ops.forEach(this::apply);
+            }
+        }
+
+        return this;
+    }
+
+    private void apply(final KvScript.Op op)
+    {
+        switch (op.kind())
+        {
+            case PUT -> values.put(op.key(), new Value(txid, op));
+            case DELETE -> values.remove(op.key());
+            case DELETE_RANGE -> values.subMap(op.key(), op.value()).clear();
+            default -> { }
+        }
+    }
+
+    private boolean isAlive(final String key)
+    {
+        return values.containsKey(key) && values.get(key).isAliveAt(txid);
+    }
+
+    /** @throws IllegalStateException when the store, read as of this model's frame, has other keys, values or timestamps. */
+    void requireIn(final VersionedStore store)
+    {
+        final long at = KvScript.timestampOf(txid);
+        final DirectBuffer open = new UnsafeBuffer(new byte[0]);
+        final List<String> found = new ArrayList<>();
+        store.scan(open, open, false, at, (key, version) ->
+            !Version.isAlive(version, at) || found.add(requireEqual(new String(Keys.copy(key), US_ASCII), version)));
+        final List<String> wanted = values.keySet().stream().filter(this::isAlive).toList();
+        if (!wanted.equals(found))
+        {
+            throw new IllegalStateException("as of txid " + txid + " it has " + found.size() + " keys, not " + wanted.size());
+        }
+    }
+
+    private String requireEqual(final String key, final DirectBuffer version)
+    {
+        final byte[] bytes = Keys.copy(version);
+        final Value wanted = values.get(key);
+        if (null == wanted || KvScript.timestampOf(wanted.txid()) != Version.timestamp(version) ||
+            !Arrays.equals(wanted.put().value().getBytes(US_ASCII), Arrays.copyOfRange(bytes, Version.HEAD_LENGTH, bytes.length)))
+        {
+            throw new IllegalStateException("as of txid " + txid + " key " + key + " is not what was written");
+        }
+
+        return key;
+    }
+}

@@ -1,0 +1,145 @@
+package io.belay.crash;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ThreadLocalRandom;
+
+import io.belay.bench.process.ChildMain;
+import io.belay.kv.lmdb.LmdbStore;
+import io.belay.kv.state.Applier;
+import io.belay.kv.state.StoreStream;
+import io.belay.kv.state.VersionedStore;
+import org.agrona.ExpandableArrayBuffer;
+
+/**
+ * The process whose power is cut. It checks what the last cut has left of a store, and then writes until the next one.
+ */
+public final class KvWriter
+{
+    /** Begins the line with the txid at which the store has opened. */
+    static final String OPENED = "OPENED ";
+    /** Says that all checks have passed. */
+    static final String SOUND = "SOUND";
+    /** Begins a line with a txid whose checkpoint is on the disk. */
+    static final String STORED = "STORED ";
+    /** Says that a commit stands whose sync will never begin. */
+    static final String STALLED = "STALLED";
+    /** Applied before the second check: pages that are wrongly taken for free show only once they are used. */
+    static final int MORE_FRAMES = 300;
+
+    private static final long MARKET_ID = 1;
+    private static final long SIZE_BYTES = 64L << 20;
+    private static final int COMMIT_FRAMES_MAX = 100;
+
+    private final ExpandableArrayBuffer frame = new ExpandableArrayBuffer();
+    private final Executor syncer = Executors.newSingleThreadExecutor();
+    private final KvScript script;
+    private final KvModel past;
+    private final KvModel present;
+    private final LmdbStore file;
+    private final VersionedStore store;
+    private final Applier applier;
+    private long committedTxid;
+    private long storedTxid;
+    private long dueTxid;
+    private long stallTxid = Long.MAX_VALUE;
+
+    private KvWriter(final Path folder, final KvScript script) throws IOException
+    {
+        this.script = script;
+        past = new KvModel(script);
+        present = new KvModel(script);
+        file = LmdbStore.open(folder, SIZE_BYTES, this::sync);
+        store = new VersionedStore(file, MARKET_ID);
+        applier = new Applier(store, (verdict) -> { });
+        committedTxid = store.state().txid();
+    }
+
+    /**
+     * @param args the store's folder, the seed, the last txid that is known to be stored, and after how many frames behind the
+     *             checks the syncs stall.
+     */
+    public static void main(final String[] args) throws InterruptedException
+    {
+        ChildMain.run((parent) -> new KvWriter(Path.of(args[0]), new KvScript(Long.parseLong(args[1])))
+            .run(Long.parseLong(args[2]), Integer.parseInt(args[3])));
+    }
+
+    private void sync(final Runnable work)
+    {
+        if (store.state().txid() < stallTxid)
+        {
+            syncer.execute(work);
+        }
+        else
+        {
+            System.out.println(STALLED);
+        }
+    }
+
+    private void run(final long knownTxid, final int stallFrames) throws IOException
+    {
+        final long openedTxid = store.state().txid();
+        System.out.println(OPENED + openedTxid);
+        if (openedTxid < knownTxid)
+        {
+            throw new IllegalStateException("it opens at txid " + openedTxid + ", though " + knownTxid + " was stored");
+        }
+
+        check();
+        writeUpTo(openedTxid + MORE_FRAMES);
+        commit();
+        check();
+        System.out.println(SOUND);
+        stallTxid = store.state().txid() + stallFrames;
+        writeUpTo(Long.MAX_VALUE);
+    }
+
+    private void check() throws IOException
+    {
+        StoreStream.verify(file, MARKET_ID);
+        past.advanceTo(store.state().txid() - KvScript.HISTORY).requireIn(store);
+        present.advanceTo(store.state().txid()).requireIn(store);
+    }
+
+    /** Commits when {@code ServingCopy} would, but after some frames in place of some seconds. */
+    private void writeUpTo(final long lastTxid)
+    {
+        for (long txid = store.state().txid() + 1; txid <= lastTxid; txid++)
+        {
+            if (!file.hasRoom())
+            {
+                commit();
+            }
+
+            applier.apply(1, txid, txid, KvScript.timestampOf(txid), frame, 0, script.encode(txid, frame));
+            if (file.mayCommit())
+            {
+                onStored(committedTxid);
+                if (txid >= dueTxid)
+                {
+                    commit();
+                }
+            }
+        }
+    }
+
+    private void commit()
+    {
+        store.commit();
+        onStored(committedTxid); // A commit waits for the checkpoint before it.
+        committedTxid = store.state().txid();
+        dueTxid = committedTxid + 1 + ThreadLocalRandom.current().nextInt(COMMIT_FRAMES_MAX);
+    }
+
+    private void onStored(final long txid)
+    {
+        if (txid > storedTxid)
+        {
+            storedTxid = txid;
+            System.out.println(STORED + txid);
+        }
+    }
+}
