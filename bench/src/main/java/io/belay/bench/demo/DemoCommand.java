@@ -54,7 +54,7 @@ public final class DemoCommand implements SubCommand, Callable<Integer>
     private static final int COUNT_MAX = 26_843_545;
     private static final List<String> WITH_COLD =
         List.of("--orders", "--rate", "--markets", "--seed", "--out", "--keep", "--format");
-    private static final List<String> WITH_PULL = List.of("--seed", "--out", "--keep", "--format");
+    private static final List<String> WITH_PULL_OR_KV = List.of("--seed", "--out", "--keep", "--format");
 
     @Option(names = "--orders", paramLabel = "FILE", description = "Order events as a LOBSTER message file, also " +
         "as a spreadsheet saves it; they are repeated, with new order ids, as often as needed. Default: made-up events.")
@@ -110,6 +110,10 @@ public final class DemoCommand implements SubCommand, Callable<Integer>
     @Option(names = "--pull", description = "Another demo: files are announced, and a third machine without a node must " +
         "get each. Goes only with --seed, --out, --keep and --format.")
     private boolean pull;
+
+    @Option(names = "--kv", description = "Another demo: clients count in a key-value store while the owner and a process of " +
+        "the store are killed. Goes only with --seed, --out, --keep and --format.")
+    private boolean kv;
 
     @Option(names = "--format", paramLabel = "text|json", defaultValue = "text",
         description = "json: nothing but the summary is written to standard output. Default: ${DEFAULT-VALUE}.")
@@ -180,6 +184,11 @@ public final class DemoCommand implements SubCommand, Callable<Integer>
             return new PullDemo(config, screen, RunDirectories.create(config.out()));
         }
 
+        if (kv)
+        {
+            return new KvDemo(config, screen, RunDirectories.create(config.out()));
+        }
+
         screen.step("flow", config.flowText());
 
         return new DemoRun(config, screen, RunDirectories.create(config.out()));
@@ -226,7 +235,8 @@ public final class DemoCommand implements SubCommand, Callable<Integer>
     private DemoConfig config() throws RunException
     {
         requireOnly("--cold", WITH_COLD);
-        requireOnly("--pull", WITH_PULL);
+        requireOnly("--pull", WITH_PULL_OR_KV);
+        requireOnly("--kv", WITH_PULL_OR_KV);
         if (null != cold && null != rate && (rate < ColdDemo.RATE_MIN || rate > ColdDemo.RATE_MAX))
         {
             throw wrong("with --cold, --rate is " + ColdDemo.RATE_MIN + " to " + ColdDemo.RATE_MAX);

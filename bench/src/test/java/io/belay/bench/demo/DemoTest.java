@@ -114,7 +114,7 @@ class DemoTest
     }
 
     @Test
-    void shouldNameTheOptionsThatColdAndPullExclude()
+    void shouldNameTheOptionsThatTheOtherDemosExclude()
     {
         final String cold = directory.resolve("cold").toString();
 
@@ -122,9 +122,10 @@ class DemoTest
         assertEquals(2, demo("--cold", cold, "--kill-owner", "--count", "5"));
         assertEquals(2, demo("--cold", cold, "--rate", "max"));
         assertEquals(2, demo("--pull", "--sealed"));
+        assertEquals(2, demo("--kv", "--kill-owner"));
 
         for (final String words : List.of("--cold excludes --pull:", "--cold excludes --kill-owner and --count:",
-            "--rate is 100 to", "--pull excludes --sealed:"))
+            "--rate is 100 to", "--pull excludes --sealed:", "--kv excludes --kill-owner:"))
         {
             assertTrue(err.toString().contains(words), err::toString);
         }
@@ -182,6 +183,24 @@ class DemoTest
         assertEquals(Files.readString(results.resolve("summary.json")), out.toString());
         assertEquals(6, out.toString().lines().filter((line) -> line.contains("\"equal\": true")).count(), out::toString);
         assertFalse(Files.exists(results.resolve("gamma")));
+        assertNoTraceIn(Path.of("/dev/shm"));
+    }
+
+    @Test
+    void shouldLoseAndDoubleNoCountWhenTheOwnerAndAStoreProcessAreKilled() throws IOException
+    {
+        final Path results = directory.resolve("out");
+
+        final int exitCode = demo("--kv", "--out", results.toString());
+
+        assertEquals(0, exitCode, () -> out + System.lineSeparator() + err);
+        final String summary = Files.readString(results.resolve("summary.json"));
+        assertTrue(number(summary, "counted") > 0, summary);
+        assertEquals(number(summary, "counted"), number(summary, "sum"));
+        assertTrue(summary.contains("\"digestsEqual\": true"), summary);
+        assertTrue(number(summary, "valueBefore") < number(summary, "valueNow"), summary);
+        assertTrue(out.toString().strip().endsWith("--at -5s  ->  " + number(summary, "valueBefore")), out::toString);
+        assertFalse(Files.exists(results.resolve("c3")));
         assertNoTraceIn(Path.of("/dev/shm"));
     }
 

@@ -1,0 +1,213 @@
+package io.belay.bench.demo;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+import io.belay.bench.process.ChildProcess;
+import io.belay.bench.process.NodeFile;
+import io.belay.bench.process.RunDirectories;
+import io.belay.bench.process.RunException;
+import io.belay.bench.process.RunProcesses;
+import io.belay.bench.process.Until;
+import io.belay.bench.result.BenchJson;
+import io.belay.kv.BelayStore;
+import io.belay.kv.CopyStatus;
+import io.belay.kv.StoreException;
+import io.belay.node.NodeStatus;
+import io.belay.node.cli.ExitCodes;
+
+/**
+ * Clients count in a key-value store while its owner's node is killed, and then one of its processes.
+ */
+final class KvDemo extends PairDemo
+{
+    private static final String STORE = "demo";
+    private static final String MARKET = "demo-kv";
+    private static final String SHOWN_KEY = Counters.KEYS.get(0);
+    private static final int PAST_S = 5;
+    /** Before each kill, and behind it. */
+    private static final int COUNTS_OF_A_STEP = 50;
+
+    private final DemoGroup group = DemoGroup.onFreePorts();
+    private final Counters counters = new Counters();
+    private List<CopyStatus> copies = List.of();
+
+    KvDemo(final DemoConfig config, final Screen screen, final RunDirectories directories)
+    {
+        super(config, screen, directories);
+    }
+
+    @Override
+    List<String> nodeSettings(final String node)
+    {
+        final List<String> lines = new ArrayList<>(group.configuration(node));
+        lines.addAll(Accident.configuration(Fault.KILL_OWNER));
+        lines.addAll(List.of("belay.kv." + STORE + ".markets=" + MARKET, "belay.kv." + STORE + ".size=64m"));
+
+        return lines;
+    }
+
+    @Override
+    public int run() throws RunException, IOException, InterruptedException
+    {
+        final ChildProcess owner = startNodes(List.of(MARKET), "").get(0);
+        final ChildProcess third = watched(group.startThird(processes, directories));
+        final List<ChildProcess> stores = List.of(startStore(NodeFile.OWNER, ""), startStore(NodeFile.STANDBY, ""));
+        screen.step("group", "3 coordinators decide who goes on alone: one inside each node, and pid " + third.pid());
+        awaitReady(stores);
+        group.watch(List.of(MARKET), directories);
+        try (BelayStore store = BelayStore.connect(context()))
+        {
+            await("the copies are not ready", () -> areReady(store));
+            screen.verdict("store", true,
+                text("'belay kv serve' beside each node, pids %d and %d", stores.get(0).pid(), stores.get(1).pid()));
+
+            return countAndCheck(store, owner, stores.get(1));
+        }
+        catch (final StoreException ex)
+        {
+            throw new RunException(ExitCodes.UNREACHABLE, ex.getMessage() + "; see " + directories.out().resolve("log"), ex);
+        }
+    }
+
+    /** The folder is on the command line, where it wins over BELAY_KV_DIR: that may name one which is in use. */
+    private ChildProcess startStore(final String node, final String suffix) throws RunException
+    {
+        return watched(processes.start("kv-" + node + suffix, List.of("kv", "serve", "--config", fileOf(node).toString(),
+            "-Dbelay.kv.dir=" + directories.node(node).resolve("kv")), "READY kv", RunProcesses.IGNORE));
+    }
+
+    private BelayStore.Context context()
+    {
+        return new BelayStore.Context(STORE).aeronDirectoryName(directories.aeron().toString())
+            .connectTimeoutNs(TimeUnit.MILLISECONDS.toNanos(PATIENCE_MS));
+    }
+
+    private boolean areReady(final BelayStore store)
+    {
+        final Map<String, CopyStatus> all = store.status();
+        copies = NODES.stream().map(all::get).filter((copy) -> null != copy && copy.isReady()).toList();
+
+        return NODES.size() == copies.size();
+    }
+
+    private int countAndCheck(final BelayStore store, final ChildProcess owner, final ChildProcess standbyStore)
+        throws RunException, IOException, InterruptedException
+    {
+        counters.start(this::context, config.seed());
+        screen.step("clients", text("%d count up the keys %s: read, add one, write, in a transaction. Half of them wait only " +
+            "%d ms", Counters.CLIENT_COUNT, String.join(", ", Counters.KEYS), Counters.IMPATIENT_MS));
+        awaitCounts();
+        final long pastNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(PAST_S);
+        group.await(directories);
+        loseOwner(owner);
+        await("the copies are not ready", () -> areReady(store));
+        loseStore(standbyStore, store);
+
+        // Asked while they still count: on a busy machine the command may take longer to start than it looks back.
+        awaitClients("the clock stands still", () -> System.nanoTime() - pastNs > 0);
+        final long valueBefore = get("get-past", "--at", "-" + PAST_S + "s");
+        counters.stop();
+        awaitClients("a client does not learn what has become of its transaction", counters::haveEnded);
+        counters.requireWell();
+
+        return checkAndReport(store, valueBefore, get("get-now"));
+    }
+
+    private void awaitClients(final String failure, final Until.Condition<RunException> condition)
+        throws RunException, InterruptedException
+    {
+        await(failure, () ->
+        {
+            counters.requireWell();
+
+            return condition.holds();
+        });
+    }
+
+    private void awaitCounts() throws RunException, InterruptedException
+    {
+        final long wanted = counters.total() + COUNTS_OF_A_STEP;
+        awaitClients("the clients do not count", () -> counters.total() >= wanted);
+    }
+
+    private void loseOwner(final ChildProcess owner) throws RunException, InterruptedException
+    {
+        screen.step("kill", text("kill -9 %d: the owner, %s, after %,d counts", owner.pid(), owner.name(), counters.total()));
+        kill(List.of(owner));
+        awaitClients(NodeFile.STANDBY + " has not taken over", () -> isOwnedByStandby(1));
+        awaitCounts();
+        screen.verdict("node", true, NodeFile.STANDBY + " has taken over by itself, and the clients count on  W=1");
+
+        final ChildProcess again = startNode(NodeFile.OWNER, "-again");
+        awaitClients(NodeFile.OWNER + " is not back", () -> isOwnedByStandby(2));
+        screen.verdict("node", true, text("%s is back as the standby, pid %d  W=2", NodeFile.OWNER, again.pid()));
+    }
+
+    private boolean isOwnedByStandby(final int w)
+    {
+        return NodeStatus.read(directories.node(NodeFile.STANDBY)).markets().stream()
+            .anyMatch((market) -> market.isOwner() && "LIVE".equals(market.state()) && w == market.w());
+    }
+
+    private void loseStore(final ChildProcess victim, final BelayStore store) throws RunException, InterruptedException
+    {
+        screen.step("kill", text("kill -9 %d: 'belay kv serve' beside %s, the new owner, after %,d counts",
+            victim.pid(), NodeFile.STANDBY, counters.total()));
+        kill(List.of(victim));
+        awaitCounts();
+        screen.verdict("store", true, "the clients count on, with the copy beside " + NodeFile.OWNER);
+
+        final ChildProcess again = startStore(NodeFile.STANDBY, "-again");
+        awaitClients("the copy beside " + NodeFile.STANDBY + " is not back", () -> again.isReady() && areReady(store));
+        awaitCounts();
+        screen.verdict("store", true, text("the copy beside %s has caught up again, pid %d", NodeFile.STANDBY, again.pid()));
+    }
+
+    private long get(final String name, final String... more) throws RunException, InterruptedException
+    {
+        final List<String> command = new ArrayList<>(List.of(
+            "kv", "get", SHOWN_KEY, "--store", STORE, "--config", fileOf(NodeFile.OWNER).toString()));
+        command.addAll(List.of(more));
+        final ChildProcess get = startCommand(name, command);
+        processes.awaitDone(get, PATIENCE_MS);
+
+        return get.lastWords().lines().filter((line) -> line.matches("[0-9]+")).mapToLong(Long::parseLong).findFirst().orElse(0);
+    }
+
+    private int checkAndReport(final BelayStore store, final long valueBefore, final long valueNow)
+        throws RunException, IOException, InterruptedException
+    {
+        final List<Long> values = Counters.KEYS.stream().map((key) -> Counters.valueOf(store, key)).toList();
+        final long sum = values.stream().mapToLong(Long::longValue).sum();
+        final boolean isExact = values.equals(Counters.KEYS.stream().map(counters::count).toList());
+        screen.step("clients", text("%,d transactions counted; %,d had ended UNKNOWN, and were settled by resend",
+            counters.total(), counters.unknownCount()));
+        check("check", isExact, text("no count is lost or doubled: the keys are %s, together %,d", values, sum));
+
+        await("the copies do not reach the same txid", () -> areReady(store) && copies.get(0).txid() == copies.get(1).txid());
+        final boolean isSame = copies.get(0).digest() == copies.get(1).digest();
+        check("check", isSame, text("both copies are equal at txid %,d: digests %016x and %016x",
+            copies.get(0).txid(), copies.get(0).digest(), copies.get(1).digest()));
+        check("check", valueNow == values.get(0) && 0 < valueBefore && valueBefore < valueNow,
+            "the past can be read: 'belay kv get' was run with --at just before the clients stopped, and without afterwards");
+
+        final boolean isPassed = report("belay-demo-kv/1", BenchJson.object(
+            "counted", counters.total(), "sum", sum, "unknown", counters.unknownCount(), "txid", copies.get(0).txid(),
+            "digestsEqual", isSame, "valueNow", valueNow, "valueBefore", valueBefore, "seed", config.seed()));
+        screen.step("now", text("belay kv get %s           ->  %d", SHOWN_KEY, valueNow));
+        screen.step("before", text("belay kv get %s --at -%ds  ->  %d", SHOWN_KEY, PAST_S, valueBefore));
+
+        return isPassed ? ExitCodes.OK : isExact ? ExitCodes.CORRUPTION : ExitCodes.NEGATIVE;
+    }
+
+    @Override
+    public void close()
+    {
+        counters.abandon();
+        super.close();
+    }
+}
