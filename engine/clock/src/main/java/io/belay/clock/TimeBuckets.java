@@ -20,6 +20,7 @@ public final class TimeBuckets
     private final int[] counts = new int[LENGTH];
     private long count;
     private long maxNs;
+    private long sumNs;
 
     /**
      * @param durationNs to count; one below 0 counts as 0.
@@ -28,6 +29,7 @@ public final class TimeBuckets
     {
         counts[indexOf(durationNs)]++;
         count++;
+        sumNs += Math.max(0, durationNs);
         if (durationNs > maxNs)
         {
             maxNs = durationNs;
@@ -47,6 +49,7 @@ public final class TimeBuckets
         }
 
         count += other.count;
+        sumNs += other.sumNs;
         maxNs = Math.max(maxNs, other.maxNs);
     }
 
@@ -60,6 +63,7 @@ public final class TimeBuckets
             Arrays.fill(counts, 0);
             count = 0;
             maxNs = 0;
+            sumNs = 0;
         }
     }
 
@@ -104,6 +108,29 @@ public final class TimeBuckets
         }
 
         return maxNs;
+    }
+
+    /**
+     * @return of all since the last reset, in nanoseconds.
+     */
+    public long sumNs()
+    {
+        return sumNs;
+    }
+
+    /**
+     * @param boundNs exact where it is a power of two.
+     * @return how many of those counted took no longer.
+     */
+    public long countUpTo(final long boundNs)
+    {
+        long seen = 0;
+        for (int i = indexOf(boundNs); i >= 0; i--)
+        {
+            seen += counts[i];
+        }
+
+        return seen;
     }
 
     private static int indexOf(final long durationNs)

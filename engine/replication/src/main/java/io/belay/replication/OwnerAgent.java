@@ -20,6 +20,7 @@ import io.belay.replication.log.EntryPublisher;
 import io.belay.replication.log.MarketShelf;
 import io.belay.replication.log.OwnDisk;
 import io.belay.replication.log.OwnerConfig;
+import io.belay.replication.log.OwnerEvents;
 import io.belay.replication.log.OwnerNode;
 import io.belay.replication.log.TroubleHandler;
 import io.belay.replication.term.OperatorCommands;
@@ -27,6 +28,7 @@ import io.belay.replication.term.OwnerMarket;
 import io.belay.replication.term.OwnerMarkets;
 import io.belay.replication.term.PeerAdapter;
 import io.belay.replication.term.PeerNodes;
+import io.belay.sbe.client.RefusalCode;
 import io.belay.transport.InboundStream;
 import io.belay.transport.OutboundStream;
 import io.belay.transport.SourceListener;
@@ -130,6 +132,12 @@ public final class OwnerAgent implements Agent
     public void arbiter(final Arbiter arbiter)
     {
         node.arbiter = arbiter;
+    }
+
+    /** Before the agent starts. */
+    public void events(final OwnerEvents events)
+    {
+        node.events = events;
     }
 
     /** A node of the cluster, to be named to clients that look for an owner. Before the agent starts. */
@@ -253,6 +261,12 @@ public final class OwnerAgent implements Agent
     public long refusedCount()
     {
         return sessions.refusedCount();
+    }
+
+    /** How many of them for one reason. */
+    public long refusedCount(final RefusalCode code)
+    {
+        return sessions.refusedCount(code);
     }
 
     /** How many messages could not be read. */

@@ -5,6 +5,7 @@ import io.belay.journal.EpochChain;
 import io.belay.replication.log.OwnerState;
 import io.belay.replication.term.OwnerMarket;
 import io.belay.sbe.wal.Alone;
+import io.belay.wire.Epoch;
 
 /**
  * What can be seen of one market at its owner. For the owner agent's thread.
@@ -47,6 +48,15 @@ public final class OwnerView
         final int newest = chain.newestEstablished();
 
         return newest < 0 ? MarketDefinition.NOBODY : chain.standbyNodeId(newest);
+    }
+
+    /** The node that made the newest established epoch; 0 for nobody. */
+    public int establishedNodeId()
+    {
+        final EpochChain chain = market.place().chain();
+        final int newest = chain.newestEstablished();
+
+        return newest < 0 ? MarketDefinition.NOBODY : Epoch.nodeId(chain.epoch(newest));
     }
 
     /** Who may go on alone now, as far as the own journal knows. */

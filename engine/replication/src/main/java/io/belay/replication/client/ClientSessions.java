@@ -36,6 +36,7 @@ public final class ClientSessions
     private LongConsumer onClosed = (sessionId) -> { };
     private long nextId;
     private final MutableInteger awaited = new MutableInteger();
+    private final long[] refusedCounts = new long[RefusalCode.values().length];
     private long refusedCount;
 
     private record Opening(ClientSession session, long correlationId, RefusalCode code, long deadlineNs)
@@ -81,6 +82,11 @@ public final class ClientSessions
     public long refusedCount()
     {
         return refusedCount;
+    }
+
+    public long refusedCount(final RefusalCode code)
+    {
+        return refusedCounts[code.value()];
     }
 
     Iterable<ClientSession> all()
@@ -246,6 +252,7 @@ public final class ClientSessions
         if (OutcomeKind.REFUSED == kind)
         {
             refusedCount++;
+            refusedCounts[code.value()]++;
         }
 
         if (session.isClosed() || (session.owed.isEmpty() &&

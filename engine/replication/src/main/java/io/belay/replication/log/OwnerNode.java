@@ -20,6 +20,8 @@ public final class OwnerNode
     private long nextSession;
     /** Who decides which node goes on alone, where either may. Known before the markets. */
     public Arbiter arbiter = Arbiter.NOBODY;
+    /** Known before the agent starts. */
+    public OwnerEvents events = OwnerEvents.NONE;
     /** How many markets are configured. */
     public int marketCount;
 

@@ -19,6 +19,7 @@ final class CommandReply
     private final long correlationId;
     private final long startNs;
     private final CommandGroup group;
+    private String command = "";
     private CommandCode code;
     private String text;
     private long marketId;
@@ -47,6 +48,13 @@ final class CommandReply
         this.session = session;
         this.correlationId = correlationId;
         startNs = node.nanoTime();
+    }
+
+    /** As it stands in the node's history. */
+    CommandReply of(final String words)
+    {
+        command = words;
+        return this;
     }
 
     /** It was done. */
@@ -80,6 +88,7 @@ final class CommandReply
         if (null == group)
         {
             answered.add(this);
+            node.events.onCommand(command, marketId, how.name(), words, durationNs);
         }
         else
         {

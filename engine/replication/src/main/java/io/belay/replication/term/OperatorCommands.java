@@ -57,7 +57,9 @@ public final class OperatorCommands
         final boolean isVouched,
         final String nodeName)
     {
-        final CommandReply reply = new CommandReply(node, nodes, replies, session, correlationId, null);
+        final CommandReply reply = new CommandReply(node, nodes, replies, session, correlationId, null)
+            .of(inWords(command, marketId, nodeName) + (isLossAccepted ? " --accept-loss" : "") +
+                (isVouched ? " --old-disk-is-wiped" : ""));
         final OwnerMarket market = markets.get(marketId);
         if (session.isRemote)
         {
@@ -90,6 +92,16 @@ public final class OperatorCommands
                 default -> assign(market, reply, nodeName, isLossAccepted, isVouched);
             }
         }
+    }
+
+    private static String inWords(final Command command, final long marketId, final String nodeName)
+    {
+        return switch (command)
+        {
+            case PROMOTE -> 0 == marketId ? "promote --all-of " + nodeName : "promote";
+            case HANDOVER -> "handover --to " + nodeName;
+            default -> "assign --standby " + (nodeName.isEmpty() ? "none" : nodeName);
+        };
     }
 
     private void promoteAllOf(

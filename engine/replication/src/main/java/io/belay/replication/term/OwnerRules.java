@@ -71,6 +71,7 @@ final class OwnerRules
         final String why = "the owner is silent, and this node goes on in its place, alone (W=1) until node " +
             nodes.name(next.partnerNodeId()) + " holds all of it";
         market.report(why, null);
+        node.events.onFailover(market.log().marketId());
 
         return Decision.begin(next, why);
     }

@@ -314,6 +314,7 @@ final class Terms
     private int become(final OwnerState next)
     {
         market.become(next);
+        node.events.onState(log.marketId(), next, market.trouble());
         if (OwnerState.LIVE == next)
         {
             market.trouble("");
