@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLongArray;
@@ -34,6 +35,7 @@ public final class Link implements AutoCloseable
 
     private final SecretFile file;
     private final AtomicLongArray refused = new AtomicLongArray(Refusal.values().length);
+    private final List<Sealer> sealers = new CopyOnWriteArrayList<>();
     private final Map<LinkCounters.Kind, AtomicCounter> counters = new EnumMap<>(LinkCounters.Kind.class);
     private final CountDownLatch closed = new CountDownLatch(1);
     private volatile Keyring keyring;
@@ -135,7 +137,10 @@ public final class Link implements AutoCloseable
 
     Sealer newSealer()
     {
-        return new Sealer(this::keyring, SystemEpochClock.INSTANCE);
+        final Sealer sealer = new Sealer(this::keyring, SystemEpochClock.INSTANCE);
+        sealers.add(sealer);
+
+        return sealer;
     }
 
     @SuppressWarnings("EnumOrdinal") // It never leaves this class.
@@ -246,6 +251,7 @@ public final class Link implements AutoCloseable
             counters.get(LinkCounters.Kind.SECRETS).set(keyring.secrets().size());
             counters.get(LinkCounters.Kind.TAKES_PLAIN).set(keyring.takesPlain() ? 1 : 0);
             counters.get(LinkCounters.Kind.FILE_REFUSED).set(isFileRefused ? 1 : 0);
+            counters.get(LinkCounters.Kind.SEALED).set(sealers.stream().mapToLong(Sealer::count).sum());
             for (final Refusal refusal : Refusal.values())
             {
                 counters.get(LinkCounters.Kind.of(refusal)).set(refused(refusal));
@@ -258,6 +264,7 @@ public final class Link implements AutoCloseable
     public synchronized void close()
     {
         counters.clear();
+        sealers.clear();
         closed.countDown();
     }
 }

@@ -42,7 +42,9 @@ public final class LinkCounters
         REFUSED_PLAIN(4, 0),
         REFUSED_FOREIGN(5, 0),
         REFUSED_REPEATED(6, 0),
-        REFUSED_STALE(7, 0);
+        REFUSED_STALE(7, 0),
+        /** Datagrams that were sealed. */
+        SEALED(8, 0);
 
         private final int code;
         private final long withoutFile;

@@ -5,6 +5,7 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import java.nio.ByteBuffer;
 import java.security.SecureRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
 import org.agrona.concurrent.EpochClock;
@@ -27,6 +28,7 @@ public final class Sealer
     private Secret secret;
     private Gcm cipher;
     private long count;
+    private final AtomicLong shownCount = new AtomicLong();
 
     /**
      * @param keyring as it is now.
@@ -62,8 +64,17 @@ public final class Sealer
         space.sealed.putInt(Datagram.VERSION_OFFSET, Datagram.versionAndId(secret.id()), LITTLE_ENDIAN);
         space.sealed.putLong(Datagram.LIFE_OFFSET, life, LITTLE_ENDIAN);
         space.sealed.putLong(Datagram.COUNT_OFFSET, ++count, LITTLE_ENDIAN);
+        shownCount.setRelease(count);
         cipher.seal(space.nonce(), space.frame, length, space.sealed.byteArray(), Datagram.HEADER_LENGTH);
 
         return datagram.clear().limit(length + Datagram.OVERHEAD);
+    }
+
+    /**
+     * @return how many datagrams it has sealed. Any thread may ask.
+     */
+    public long count()
+    {
+        return shownCount.get();
     }
 }
