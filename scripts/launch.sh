@@ -75,15 +75,20 @@ launch()
     [ "$(java_release "$JAVA")" -lt 23 ] || UNSAFE_MEMORY=--sun-misc-unsafe-memory-access=allow
 
     COMPILERS=
-    [ "${1:-}" != coordinator ] || COMPILERS=-XX:TieredStopAtLevel=1
+    HEAP=-Xms256m
+    NICE=
+    case ${1:-} in
+        coordinator) COMPILERS=-XX:TieredStopAtLevel=1 ;;
+        metrics | dashboard) COMPILERS=-XX:TieredStopAtLevel=1 HEAP=-Xms16m NICE="nice -n 19" ;; # They only look.
+    esac
 
     # Threads inherit it: a park takes 4 microseconds in place of 55.
     { echo 1 >/proc/$$/timerslack_ns; } 2>/dev/null || :
 
     # The flags of the user are meant to be split, and come last, so they win.
     # shellcheck disable=SC2086
-    exec "$JAVA" $UNSAFE_MEMORY \
-        -XX:+UseSerialGC -Xms256m -Xmx1g -Xmn8m -XX:+CrashOnOutOfMemoryError -XX:-CreateCoredumpOnCrash -XX:-UsePerfData \
+    exec $NICE "$JAVA" $UNSAFE_MEMORY \
+        -XX:+UseSerialGC $HEAP -Xmx1g -Xmn8m -XX:+CrashOnOutOfMemoryError -XX:-CreateCoredumpOnCrash -XX:-UsePerfData \
         $COMPILERS -Dchronicle.analytics.disable=true -Dfile.encoding=UTF-8 \
         ${JVM_OPTS:-} ${JAVA_OPTS:-} -jar "$LAUNCHED" "$@"
 }

@@ -99,7 +99,8 @@ class OperationsPageTest
     {
         // They are left out of the list that 'belay' shows, which fills a screen.
         final Set<String> expected =
-            new TreeSet<>(Set.of("crash", "completion", "coordinator", "cluster", "link", "files", "rebuild", "kv"));
+            new TreeSet<>(Set.of("crash", "completion", "coordinator", "cluster", "link", "files", "rebuild", "kv", "metrics",
+                "dashboard", "events", "tail"));
         Belay.commandLine().getSubcommands().forEach((name, command) ->
         {
             if (!command.getCommandSpec().usageMessage().hidden())

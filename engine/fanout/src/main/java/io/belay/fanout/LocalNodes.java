@@ -86,7 +86,7 @@ record LocalNodes(Path driverDirectory, String nodeName, List<String> markets, P
         return best;
     }
 
-    private List<LiveLog> logs()
+    List<LiveLog> logs()
     {
         final List<LiveLog> logs = new ArrayList<>();
         try (Stream<Path> files = Files.list(driverDirectory))

@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 import io.belay.transport.SharedFile;
 import org.agrona.BitUtil;
 import org.agrona.IoUtil;
+import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -187,6 +188,25 @@ final class MarketTable
         {
             IoUtil.unmap(mapping);
         }
+    }
+
+    /** Answers its length. */
+    int copyTo(final MutableDirectBuffer target, final int offset)
+    {
+        target.putBytes(offset, buffer, 0, buffer.capacity());
+        return buffer.capacity();
+    }
+
+    /** @throws IllegalArgumentException or IndexOutOfBoundsException when the bytes are no copy of one. */
+    static Contents decode(final byte[] bytes)
+    {
+        final UnsafeBuffer buffer = new UnsafeBuffer(bytes);
+        if (VERSION != buffer.getInt(0, LITTLE_ENDIAN) || buffer.getInt(ROW_LENGTH_OFFSET, LITTLE_ENDIAN) < HEADER_LENGTH)
+        {
+            throw new IllegalArgumentException("no table of markets");
+        }
+
+        return contents(buffer);
     }
 
     private static Contents contents(final UnsafeBuffer buffer)

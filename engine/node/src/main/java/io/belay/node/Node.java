@@ -47,6 +47,7 @@ public final class Node implements AutoCloseable
     private final NodeConfig config;
     private final PrintStream err;
     private final Consumer<NodeFailure> onFailure;
+    private final NodeHistory history;
     private final NodeCoordinator coordinator;
     private final boolean isCoordinatorOwn;
     private final EpochClock epochClock = SystemEpochClock.INSTANCE;
@@ -55,6 +56,7 @@ public final class Node implements AutoCloseable
     private String aeronDirectory;
     private NodeFailures failures;
     private NodeWiring wiring;
+    private boolean isInHistory;
     private boolean hasLeft;
     private long journalId;
 
@@ -67,7 +69,12 @@ public final class Node implements AutoCloseable
     {
         this.config = config;
         this.err = err;
-        this.onFailure = onFailure;
+        history = new NodeHistory(config, err);
+        this.onFailure = (failure) ->
+        {
+            history.onFailure(failure.message());
+            onFailure.accept(failure);
+        };
         this.coordinator = coordinator;
         this.isCoordinatorOwn = isCoordinatorOwn;
     }
@@ -143,7 +150,14 @@ public final class Node implements AutoCloseable
         catch (final RuntimeException ex)
         {
             final boolean isOfTheLoss = null != node.failures && node.failures.isOfTheLoss(ex);
+            node.history.onFailure(String.valueOf(ex.getMessage()));
+            final boolean isRefused = !node.isInHistory;
             node.close();
+            if (isRefused)
+            {
+                NodeHistory.refuse(node.config.directory(), ex.getMessage());
+            }
+
             throw isOfTheLoss ? new NodeRefusedException(NodeFailure.Kind.DRIVER_LOST, "the media driver in " +
                 node.aeronDirectory + " stopped answering while the node was starting; start it, then start the " +
                 "node again", ex) : node.explained(ex);
@@ -186,6 +200,7 @@ public final class Node implements AutoCloseable
         final ForceTimes forces = new ForceTimes();
         final ChronicleJournal journal = ChronicleJournal.open(config.journal(), epochClock, forces);
         closeables.push(() -> close(journal));
+        closeables.push(this::endHistory); // While the journal keeps the next node out.
         journalId = journal.journalId();
         keepNames();
         roles = MarketRoles.of(config.markets(), journal.markets());
@@ -194,6 +209,7 @@ public final class Node implements AutoCloseable
         aeronDirectory = driver.directory();
         // The lock of the journal is held here, so the node that ran in this directory before is dead.
         final long predecessor = NodeMarkFile.instanceIn(config.directory());
+        final long lastActivityMs = NodeHistory.lastActivityMs(config.directory());
         final long instance = new SecureRandom().nextLong();
         final NodeMarkFile mark = opened(NodeMarkFile.create(
             config.directory(), config.self().id(), config.self().name(), instance, aeronDirectory, epochClock.time()));
@@ -221,8 +237,18 @@ public final class Node implements AutoCloseable
         failures.watch(pulse);
         final NodeWiring agents =
             opened(new NodeWiring(config, roles, instance, streams, journal, forces, errors, failures));
-        agents.run(gauges, pulse, link, driver.lent());
+        history.onStart(lastActivityMs);
+        isInHistory = true;
+        agents.run(gauges, pulse, link, driver.lent(), mark, history);
         wiring = agents;
+    }
+
+    private void endHistory()
+    {
+        if (isInHistory)
+        {
+            history.onStop();
+        }
     }
 
     /** The same by whichever link it was named, once the directory is there. */

@@ -68,6 +68,7 @@ public final class NodeCounters
         LINK_REPEATED(31, "link-refused-repeated", "link.refusedRepeated", Unit.TOTAL, "datagrams refused that had come before"),
         LINK_STALE(32, "link-refused-stale", "link.refusedStale", Unit.TOTAL,
             "datagrams refused of a new sender whose time was more than 5 minutes off"),
+        LINK_SEALED(35, "link-sealed", "link.sealedDatagrams", Unit.TOTAL, "datagrams that the media driver has sealed"),
         /** Of the secret that seals; -1 while all is sent plain. */
         LINK_SEALING_ID(33, "link-sealing-id"),
         /** The code of a {@link SeenLink.Network}. */

@@ -2,7 +2,9 @@ package io.belay.node;
 
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.ObjLongConsumer;
+import java.util.stream.Stream;
 
 import io.aeron.Counter;
 import io.belay.clock.TimeBuckets;
@@ -11,6 +13,7 @@ import io.belay.node.NodeCounters.NodeField;
 import io.belay.replication.JournalAgent;
 import io.belay.replication.JournalFrameSink;
 import io.belay.replication.OwnerAgent;
+import io.belay.sbe.client.RefusalCode;
 import org.agrona.CloseHelper;
 
 /**
@@ -18,10 +21,16 @@ import org.agrona.CloseHelper;
  */
 final class NodeGauges implements AutoCloseable
 {
+    private static final RefusalCode[] CODES = Stream.of(RefusalCode.values()).filter((code) -> RefusalCode.NULL_VAL != code)
+        .toArray(RefusalCode[]::new);
+
     private final Map<NodeField, Counter> counters = new EnumMap<>(NodeField.class);
     private final ThreadAllocation ownerAllocation = new ThreadAllocation();
     private final ThreadAllocation journalAllocation = new ThreadAllocation();
     private final ObjLongConsumer<NodeField> setter = this::set;
+    /** The same again, since the driver's memory may go while another thread reads. */
+    private final AtomicLongArray shown = new AtomicLongArray(NodeField.values().length);
+    private NodeTotals nodeTotals;
     private volatile long replicaDefects;
 
     NodeGauges(final NodeCounters nodeCounters)
@@ -30,6 +39,12 @@ final class NodeGauges implements AutoCloseable
         {
             counters.put(field, nodeCounters.node(field));
         }
+    }
+
+    /** Before the agents start. */
+    void addTo(final NodeTotals totals)
+    {
+        nodeTotals = totals;
     }
 
     /** When the driver was asked for the first of them: the later of two nodes has the higher number. */
@@ -57,6 +72,12 @@ final class NodeGauges implements AutoCloseable
             set(NodeField.ACK_P99_NS, times.percentileNs(99));
             set(NodeField.ACK_P999_NS, times.percentileNs(99.9));
             set(NodeField.ACK_MAX_NS, times.maxNs());
+            nodeTotals.add(NodeTotals.ACKS, times);
+            for (final RefusalCode code : CODES)
+            {
+                nodeTotals.set(NodeTotals.REFUSALS + code.value(), agent.refusedCount(code));
+            }
+
             times.reset();
         }
 
@@ -84,6 +105,7 @@ final class NodeGauges implements AutoCloseable
             set(NodeField.FORCE_P50_NS, times.percentileNs(50));
             set(NodeField.FORCE_P99_NS, times.percentileNs(99));
             set(NodeField.FORCE_MAX_NS, times.maxNs());
+            nodeTotals.add(NodeTotals.SYNCS, times);
             times.reset();
         }
 
@@ -106,9 +128,16 @@ final class NodeGauges implements AutoCloseable
         set(NodeField.COORDINATORS_AWAY, away);
     }
 
+    /** By any thread. */
+    long get(final NodeField field)
+    {
+        return shown.get(field.code);
+    }
+
     private void set(final NodeField field, final long value)
     {
         final Counter counter = counters.get(field);
+        shown.setRelease(field.code, value);
         if (!counter.isClosed())
         {
             counter.setRelease(value);

@@ -100,6 +100,7 @@ final class NodeLink implements RefusalWatch.Listener
         gauges.accept(NodeField.LINK_SECRETS, counters.get(LinkCounters.Kind.SECRETS));
         gauges.accept(NodeField.LINK_TAKES_PLAIN, counters.get(LinkCounters.Kind.TAKES_PLAIN));
         gauges.accept(NodeField.LINK_FILE_REFUSED, counters.get(LinkCounters.Kind.FILE_REFUSED));
+        gauges.accept(NodeField.LINK_SEALED, counters.get(LinkCounters.Kind.SEALED));
         gauges.accept(NodeField.LINK_PLAIN, counters.refused(Refusal.PLAIN));
         gauges.accept(NodeField.LINK_FOREIGN, counters.refused(Refusal.FOREIGN));
         gauges.accept(NodeField.LINK_REPEATED, counters.refused(Refusal.REPEATED));

@@ -69,7 +69,7 @@ public record NodeStatus(
     private static final int NEITHER = 3;
 
     /** Ten times as long as agents take between two beats, and longer than a disk may be busy. */
-    private static final long STALLED_MS = 2_000;
+    static final long STALLED_MS = 2_000;
 
     /**
      * @return whether the process is there, but an agent of it is not run: it was stopped, it hangs, or its disk does.
@@ -537,6 +537,22 @@ public record NodeStatus(
      */
     public static NodeStatus read(final Path directory)
     {
+        return read(directory, true);
+    }
+
+    /**
+     * As {@link #read}, for who looks often: a dead node has no markets here, since its journal is not read.
+     *
+     * @param directory of the node.
+     * @return what was seen.
+     */
+    public static NodeStatus readShown(final Path directory)
+    {
+        return read(directory, false);
+    }
+
+    private static NodeStatus read(final Path directory, final boolean mayReadJournal)
+    {
         try (NodeMarkFile mark = NodeMarkFile.open(directory))
         {
             final SeenCounters counters = SeenCounters.of(mark);
@@ -560,7 +576,7 @@ public record NodeStatus(
 
             final MarketTable.Contents table = counters.isEmpty() ?
                 MarketTable.Contents.NOTHING : MarketTable.read(mark.aeronDirectory(), mark.nodeId(), mark.instance());
-            final boolean isStored = !isProcessAlive && table.markets().isEmpty();
+            final boolean isStored = mayReadJournal && !isProcessAlive && table.markets().isEmpty();
 
             return new NodeStatus(
                 mark.nodeName(),

@@ -188,6 +188,12 @@ final class NodeStreams implements ReplicationStreams, AutoCloseable
         return fromPeers(ownerStreams, ACK_STREAM_ID, SourceListener.NONE);
     }
 
+    /** Of those who ask how the node is. */
+    InboundStream reportRequests()
+    {
+        return fromPeers(streams, NodeReport.REQUEST_STREAM_ID, SourceListener.NONE);
+    }
+
     private InboundStream fromPeers(final Streams thread, final int streamId, final SourceListener listener)
     {
         return listen(config.self().forPeers(), thread, streamId, listener);

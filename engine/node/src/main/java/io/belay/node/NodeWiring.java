@@ -182,7 +182,13 @@ final class NodeWiring implements AutoCloseable
     }
 
     /** Opens the streams, starts the threads, and shows the node to clients when all listen. */
-    void run(final NodeGauges gauges, final NodePulse pulse, final NodeLink link, final LentDriver driver)
+    void run(
+        final NodeGauges gauges,
+        final NodePulse pulse,
+        final NodeLink link,
+        final LentDriver driver,
+        final NodeMarkFile mark,
+        final NodeHistory history)
     {
         connect();
         ownerGauges.add(() ->
@@ -193,7 +199,13 @@ final class NodeWiring implements AutoCloseable
         journalGauges.add(journalSecond::look);
         journalGauges.add(silentOwners::look);
         wireArbiter(gauges);
-        wireMarkets();
+        final NodeTotals totals =
+            new NodeTotals(aeronStreams.aeron().context().aeronDirectoryName(), config.self().id(), instance);
+        totals.set(NodeTotals.FIRST_SEQUENCE, journal.appendedSequence());
+        gauges.addTo(totals);
+        final MarketEvents events = new MarketEvents(history, totals, others(), nanoClock);
+        replication.owner().events(events);
+        final MarketTable table = wireMarkets(events);
         replication.open();
         if (null != files)
         {
@@ -218,7 +230,8 @@ final class NodeWiring implements AutoCloseable
             }
         });
         live.open(journal.appendedSequence());
-        startAll(driver);
+        startAll(driver, new ReportDesk(config.self().name(), aeronStreams, streams.reportRequests(),
+            (target) -> NodeReport.encode(target, mark, gauges, table), history));
         showOthers();
         closeables.push(NodeCounter.publish(
             aeronStreams.aeron(), config.self().id(), streams.appendStreamId(), config.self().name()));
@@ -282,7 +295,7 @@ final class NodeWiring implements AutoCloseable
         }
     }
 
-    private void wireMarkets()
+    private MarketTable wireMarkets(final MarketEvents events)
     {
         final MarketTable table = MarketTable.create(
             aeronStreams.aeron().context().aeronDirectoryName(),
@@ -304,9 +317,12 @@ final class NodeWiring implements AutoCloseable
                 table, role, roles.size(), config.self().id(), views.owner(), views.replica(), ownerSecond);
             replication.marks(market.marketId()).mirror(live.mirror(row++, onNearMark, onOwnerMark, onReplicaMark));
             shownMarkets.put(market.marketId(), shown);
+            events.add(role.configured(), views.owner());
             ownerGauges.add(() -> shown.refreshOwner(ownerTotals));
             journalGauges.add(() -> shown.refreshReplica(silentOwners));
         }
+
+        return table;
     }
 
     /** Names for those who see the status: coordinators are numbered below 0. */
@@ -332,7 +348,7 @@ final class NodeWiring implements AutoCloseable
         }
     }
 
-    private void startAll(final LentDriver driver)
+    private void startAll(final LentDriver driver, final ReportDesk reports)
     {
         final Agent gaugedJournal = new GaugedAgent(replication.journal(), nanoClock, journalGauges);
         final Agent gaugedOwner = new GaugedAgent(gatheringOwner(), nanoClock, ownerGauges);
@@ -340,6 +356,7 @@ final class NodeWiring implements AutoCloseable
         final AgentThreads threads = new AgentThreads(failures::onAgentError);
         failures.watch(threads);
         closeables.push(threads);
+        threads.start(reports, reports.idleStrategy());
         threads.start(journal.housekeeping(), new HousekeepingIdleStrategy());
         threads.start(snapshots, new BackoffIdleStrategy(0, 0, SNAPSHOT_PARK_MIN_NS, SNAPSHOT_PARK_MAX_NS));
         if (null != arbiter)

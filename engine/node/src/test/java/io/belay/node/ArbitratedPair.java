@@ -42,8 +42,8 @@ abstract class ArbitratedPair
         beta = cluster.start(BETA);
         awaitPair(alpha, beta);
         append(ALPHA, 2);
-        Await.until("both have told the group", () -> group("status").out().endsWith("alpha        beta\n"),
-            () -> group("status").out());
+        Await.until("both have told the group", () -> group("keepers").out().endsWith("alpha        beta\n"),
+            () -> group("keepers").out());
     }
 
     @AfterEach

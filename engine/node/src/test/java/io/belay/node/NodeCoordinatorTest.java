@@ -191,8 +191,8 @@ class NodeCoordinatorTest
         final RunningNode alpha = cluster.with(MEMBER, "c1").start(ALPHA);
         final RunningNode beta = cluster.with(MEMBER, "c2").start(BETA);
         alpha.awaitOwner(BTC, 2);
-        Await.until("both have told the group", () -> show(cluster, "status").out().endsWith("alpha        beta\n"),
-            () -> show(cluster, "status"));
+        Await.until("both have told the group", () -> show(cluster, "keepers").out().endsWith("alpha        beta\n"),
+            () -> show(cluster, "keepers"));
 
         alpha.crash();
         beta.awaitOwner(BTC, 1);
@@ -202,11 +202,11 @@ class NodeCoordinatorTest
 
         again.crash();
         beta.awaitOwner(BTC, 1);
-        Await.until("it is known", () -> show(cluster, "status").out().endsWith("beta         none: alpha is away\n"),
-            () -> show(cluster, "status"));
+        Await.until("it is known", () -> show(cluster, "keepers").out().endsWith("beta         none: alpha is away\n"),
+            () -> show(cluster, "keepers"));
 
         beta.crash();
-        final CommandRun last = show(cluster, "status");
+        final CommandRun last = show(cluster, "keepers");
         assertEquals(4, last.code(), last::toString);
         assertTrue(last.out().endsWith("""
             beta         none: alpha is away

@@ -55,13 +55,13 @@ class ReplacedNodeTest extends ArbitratedPair
         final CommandRun refused = group("remove", "2");
         assertEquals(1, refused.code(), refused::toString);
         assertTrue(refused.out().startsWith("beta keeps BTC-USD, so nothing was done"), refused::out);
-        assertTrue(group("status").out().endsWith("alpha        none: beta is away\n"), () -> group("status").out());
+        assertTrue(group("keepers").out().endsWith("alpha        none: beta is away\n"), () -> group("keepers").out());
 
         cluster.start(GAMMA);
         Await.until("another one has its place", () -> 0 == CommandRun.of("assign", "--aeron-dir", cluster.aeronDirectory(),
             "--node", ALPHA, "--all-of", BETA, "--standby", GAMMA).code());
-        Await.until("the group knows", () -> group("status").out().endsWith("alpha        gamma\n"),
-            () -> group("status").out());
+        Await.until("the group knows", () -> group("keepers").out().endsWith("alpha        gamma\n"),
+            () -> group("keepers").out());
         assertTrue(files().out().contains("beta"), () -> files().out());
         assertEquals("the coordinators have forgotten beta, until it tells them of a snapshot again\n",
             group("remove", BETA).out());
@@ -81,8 +81,8 @@ class ReplacedNodeTest extends ArbitratedPair
         final RunningNode gamma = cluster.start(GAMMA);
         Await.until("another one has its place", () -> 0 == change("assign", BETA, "--standby", GAMMA).code());
         append(BETA, 2);
-        Await.until("the group knows", () -> group("status").out().endsWith("beta         gamma\n"),
-            () -> group("status").out());
+        Await.until("the group knows", () -> group("keepers").out().endsWith("beta         gamma\n"),
+            () -> group("keepers").out());
         beta.crash();
         gamma.crash();
 

@@ -24,6 +24,7 @@ import picocli.CommandLine.Option;
  */
 @Command(
     name = "tail",
+    hidden = true, // The list of commands fills a screen: its last line names this one.
     header = "Prints the last entries of a journal, and with -f those to come.",
     mixinStandardHelpOptions = true,
     description = {

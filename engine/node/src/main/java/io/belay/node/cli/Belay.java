@@ -65,7 +65,8 @@ import picocli.CommandLine.UnmatchedArgumentException;
     mixinStandardHelpOptions = true,
     version = "belay 0.2.0",
     footer = {
-        "Also: coordinator, cluster, link, files, rebuild, kv, crash; 'help exit-codes'."})
+        "To watch: cluster, dashboard, metrics, events, readers, doctor, config, drill.",
+        "Also: tail, coordinator, link, files, rebuild, kv, crash; 'help exit-codes'."})
 public final class Belay implements Callable<Integer>
 {
     private static final List<Class<?>> COMMANDS = List.of(
@@ -87,6 +88,9 @@ public final class Belay implements Callable<Integer>
         FilesCommand.class,
         RebuildCommand.class,
         KvCommand.class,
+        MetricsCommand.class,
+        DashboardCommand.class,
+        EventsCommand.class,
         DumpCommand.class,
         TailCommand.class,
         ReplayCommand.class,
@@ -98,10 +102,11 @@ public final class Belay implements Callable<Integer>
 
     /** What these do is what they write: without a reader they end. The others go on, for they change something. */
     private static final Set<String> STREAMS = Set.of(
-        "append", "read", "status", "dump", "tail", "replay", "diff", "export", "verify", "demo", "bench", "crash");
+        "append", "read", "status", "dump", "tail", "replay", "diff", "export", "verify", "demo", "bench", "crash",
+        "events");
 
     /** What these say is read later, and maybe in a file. */
-    private static final Set<String> SERVICES = Set.of("node", "driver", "coordinator", "serve");
+    private static final Set<String> SERVICES = Set.of("node", "driver", "coordinator", "serve", "metrics", "dashboard");
     /** Set by systemd for whoever writes to its journal, which keeps the time of each line. */
     private static final String SYSTEMD_JOURNAL = "JOURNAL_STREAM";
 

@@ -4,19 +4,19 @@ import java.io.PrintWriter;
 import java.util.concurrent.Callable;
 
 import io.belay.coordination.cluster.GroupInquiry;
-import io.belay.coordination.cluster.GroupMembers;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** Asks the group of coordinators. Needs no media driver: it has one of its own for that moment. */
+/** Asks nodes and coordinators. Needs no media driver: it has one of its own for that moment. */
 @Command(
     name = "cluster",
-    header = "Shows the group that decides which node goes on alone.",
+    header = "Shows the whole cluster, and asks its coordinators.",
     hidden = true, // As CoordinatorCommand.
-    description = "Asks the coordinators that decide which of a market's two nodes goes on alone.",
-    subcommands = {ClusterCommand.Status.class, ClusterCommand.Members.class, ClusterCommand.Files.class,
-        ClusterRemoveCommand.class, ClusterCommand.Snapshot.class},
+    description = "'status' shows all nodes, coordinators and markets. The others ask the coordinators, which decide which of " +
+        "a market's two nodes goes on alone.",
+    subcommands = {ClusterStatusCommand.class, ClusterCommand.Members.class, ClusterCommand.Keepers.class,
+        ClusterCommand.Files.class, ClusterRemoveCommand.class, ClusterCommand.Snapshot.class},
     mixinStandardHelpOptions = true)
 public final class ClusterCommand implements Callable<Integer>
 {
@@ -35,7 +35,7 @@ public final class ClusterCommand implements Callable<Integer>
     }
 
     /** Of what was shown, unless it is what the leader knows. */
-    private static void printSource(final GroupInquiry.Findings findings, final PrintWriter out)
+    static void printSource(final GroupInquiry.Findings findings, final PrintWriter out)
     {
         if (null == findings.leader())
         {
@@ -63,42 +63,17 @@ public final class ClusterCommand implements Callable<Integer>
 
         void print(final GroupInquiry.Findings findings, final PrintWriter out)
         {
-            out.printf("%-12s %-28s %s%n", "MEMBER", "ADDRESS", "STATE");
-            for (final GroupMembers.Member member : members().all())
-            {
-                out.printf("%-12s %-28s %s%n", member.name(), member.host() + ":" + member.port(),
-                    !findings.reached().contains(member.name()) ? "AWAY" : !findings.takesPart(member) ? "BEHIND: it runs, " +
-                        "and does not follow the others. It still catches up, or their files have another address for it; " +
-                        "start it again when it stays so" :
-                    member.equals(findings.leader()) ? "LEADS" : "THERE");
-            }
-
-            if (null == findings.leader())
-            {
-                out.println(2 * findings.reached().size() > members().all().size() ?
-                    "no leader answers: they are about to choose one, so look again in some seconds" :
-                    "no leader answers: nothing is decided until more than half of the members are there");
-                if (findings.reached().isEmpty())
-                {
-                    out.println("coordinators that seal their links answer only who has their secret (--secret-file)");
-                }
-            }
-            else if (!members().all().stream().allMatch(findings::takesPart))
-            {
-                out.println("the others decide" + SpareCoordinators.afterLossOf(members().all().stream()
-                    .filter((member) -> !findings.takesPart(member)).map(GroupMembers.Member::name).toList(),
-                    members().all().size()));
-            }
+            MemberTable.print(members(), findings, out);
         }
     }
 
     /** Shows members and markets. */
     @Command(
-        name = "status",
-        description = "Shows the members, and which nodes keep the markets.",
+        name = "keepers",
+        description = "Shows the members, and which nodes keep the markets as these know it, also nodes that are away.",
         footer = {EXIT_CODES, MORE_EXIT_CODES},
         mixinStandardHelpOptions = true)
-    static final class Status extends Members
+    static final class Keepers extends Members
     {
         @Override
         void print(final GroupInquiry.Findings findings, final PrintWriter out)

@@ -1,7 +1,9 @@
 package io.belay.node.cli;
 
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 import io.belay.node.Settings;
 import picocli.CommandLine.Mixin;
@@ -18,9 +20,23 @@ final class ConfigOptions
     @Mixin
     private Defines defines = new Defines();
 
+    boolean isFileNamed()
+    {
+        return null != files;
+    }
+
     Settings settings()
     {
-        return Settings.load(null == files ? SavedDefaults.of(System.getenv()).file() : files, System.getenv(),
-            System.getProperties(), defines.values());
+        return settings(true, Map.of());
+    }
+
+    /** @param more of other options, which win. */
+    Settings settings(final boolean mayUseSaved, final Map<String, String> more)
+    {
+        final Map<String, String> all = new HashMap<>(defines.values());
+        all.putAll(more);
+
+        return Settings.load(null != files ? files : mayUseSaved ? SavedDefaults.of(System.getenv()).file() : List.of(),
+            System.getenv(), System.getProperties(), all);
     }
 }

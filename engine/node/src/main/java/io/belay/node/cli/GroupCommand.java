@@ -93,6 +93,11 @@ abstract class GroupCommand implements Callable<Integer>
     /** By their ids, as far as they are configured there. */
     Map<Integer, String> nodeNames()
     {
+        return nodeNames(settings);
+    }
+
+    static Map<Integer, String> nodeNames(final Settings settings)
+    {
         final Map<Integer, String> names = new TreeMap<>();
         for (final String name : settings.between("belay.node.", ".id"))
         {
@@ -105,13 +110,18 @@ abstract class GroupCommand implements Callable<Integer>
     GroupInquiry.Findings look()
     {
         final GroupInquiry.Findings findings = ask((inquiry) -> inquiry.look(TIMEOUT_NS));
-        if (null != findings.missing())
-        {
-            throw usageError("coordinator " + findings.missing() + " leads, and is not among the members named: name all of " +
-                "them, as their own files do");
-        }
+        requireLeaderNamed(findings, spec);
 
         return findings;
+    }
+
+    static void requireLeaderNamed(final GroupInquiry.Findings findings, final CommandSpec spec)
+    {
+        if (null != findings.missing())
+        {
+            throw new ParameterException(spec.commandLine(), "coordinator " + findings.missing() + " leads, and is not among " +
+                "the members named: name all of them, as their own files do");
+        }
     }
 
     /** By a media driver that lives as long as the question. */

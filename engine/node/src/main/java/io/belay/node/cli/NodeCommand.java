@@ -11,10 +11,12 @@ import java.util.function.LongPredicate;
 import io.belay.driver.ServiceManager;
 import io.belay.driver.StopSignal;
 import io.belay.driver.TimerSlack;
+import io.belay.node.ConfigException;
 import io.belay.node.Node;
 import io.belay.node.NodeConfig;
 import io.belay.node.NodeCoordinator;
 import io.belay.node.NodeFailure;
+import io.belay.node.NodeHistory;
 import io.belay.node.NodeRefusedException;
 import io.belay.node.Settings;
 import picocli.CommandLine.Command;
@@ -62,7 +64,7 @@ public final class NodeCommand implements Callable<Integer>
     public Integer call() throws Exception
     {
         final Settings settings = Settings.load(files, System.getenv(), System.getProperties(), defines.values());
-        final NodeConfig config = NodeConfig.from(settings);
+        final NodeConfig config = configOf(settings);
         settings.warnings()
             .forEach((sentence) -> spec.commandLine().getErr().println("belay: WARNING " + sentence));
         if (printConfig)
@@ -87,6 +89,23 @@ public final class NodeCommand implements Callable<Integer>
             }
 
             return null == failure ? ExitCodes.OK : failure.kind().exitCode();
+        }
+    }
+
+    private NodeConfig configOf(final Settings settings)
+    {
+        try
+        {
+            return NodeConfig.from(settings);
+        }
+        catch (final ConfigException ex)
+        {
+            if (!printConfig && settings.has("belay.dir"))
+            {
+                NodeHistory.refuse(settings.path("belay.dir"), ex.getMessage());
+            }
+
+            throw ex;
         }
     }
 

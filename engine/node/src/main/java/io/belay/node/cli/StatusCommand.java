@@ -185,7 +185,7 @@ public final class StatusCommand implements Callable<Integer>
             Format.JSON == format,
             rows,
             spec.commandLine().getOut());
-        final NodeStatus last = watch.run(intervalNs(), count);
+        final NodeStatus last = watch.run(intervalNs(spec, interval), count);
         if (watch.isOutClosed())
         {
             return ExitCodes.OUTPUT_CLOSED;
@@ -194,7 +194,7 @@ public final class StatusCommand implements Callable<Integer>
         return null == last ? ExitCodes.UNREACHABLE : codeOf(last, selection.of(last, StatusRates.UNKNOWN));
     }
 
-    private long intervalNs()
+    static long intervalNs(final CommandSpec spec, final String interval)
     {
         final long intervalNs;
         try
@@ -215,7 +215,7 @@ public final class StatusCommand implements Callable<Integer>
         return intervalNs;
     }
 
-    private static int codeOf(final NodeStatus status, final List<NodeStatus.Market> markets)
+    static int codeOf(final NodeStatus status, final List<NodeStatus.Market> markets)
     {
         if (status.starting())
         {

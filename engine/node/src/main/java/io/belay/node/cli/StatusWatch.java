@@ -15,11 +15,6 @@ import io.belay.node.NodeStatus;
  */
 final class StatusWatch
 {
-    private static final String HOME = "\033[H";
-    private static final String CLEAR_LINE_END = "\033[K";
-    private static final String CLEAR_BELOW = "\033[J";
-    private static final String CLEAR = "\033[2J";
-
     private final Supplier<NodeStatus> source;
     private final MarketSelection selection;
     private final Supplier<Terminal> terminal;
@@ -66,7 +61,7 @@ final class StatusWatch
         final Terminal first = terminal.get();
         if (first.isScreen())
         {
-            out.print(CLEAR);
+            first.clear(out);
             show(first);
         }
         else
@@ -83,7 +78,7 @@ final class StatusWatch
     }
 
     /** From one look to the next, however long that took: rates over a shorter time would be chance. */
-    private static boolean pause(final long intervalNs)
+    static boolean pause(final long intervalNs)
     {
         try
         {
@@ -140,27 +135,11 @@ final class StatusWatch
         else
         {
             final int rows = rowsMax > 0 ? rowsMax : screen.rows();
-            print(screen, null == why ?
+            screen.draw(out, null == why ?
                 StatusScreen.of(last, selection.of(last, rates), rates, selection.order(), screen.columns(), rows) :
                 List.of("waiting for the node: " + why));
         }
 
         out.flush();
-    }
-
-    private void print(final Terminal screen, final List<String> lines)
-    {
-        if (screen.isScreen())
-        {
-            // Drawn over the picture before, for a cleared screen flickers.
-            out.print(HOME);
-            lines.forEach((line) -> out.print(line + CLEAR_LINE_END + "\r\n"));
-            out.print(CLEAR_BELOW);
-        }
-        else
-        {
-            lines.forEach(out::println);
-            out.println();
-        }
     }
 }

@@ -2,9 +2,11 @@ package io.belay.node.cli;
 
 import java.io.File;
 import java.io.IOException;
+import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -19,6 +21,10 @@ record Terminal(boolean isScreen, int columns, int rows)
     /** A file or a pipe: all is shown. */
     static final Terminal NONE = new Terminal(false, Integer.MAX_VALUE, Integer.MAX_VALUE);
 
+    private static final String HOME = "\033[H";
+    private static final String CLEAR_LINE_END = "\033[K";
+    private static final String CLEAR_BELOW = "\033[J";
+    private static final String CLEAR = "\033[2J";
     private static final File CONTROLLING = new File("/dev/tty");
     private static final long STTY_TIMEOUT_MS = 500;
     private static final int COLUMNS = 80;
@@ -43,6 +49,28 @@ record Terminal(boolean isScreen, int columns, int rows)
         catch (final NumberFormatException | ArrayIndexOutOfBoundsException ex)
         {
             return new Terminal(true, COLUMNS, ROWS);
+        }
+    }
+
+    void clear(final PrintWriter out)
+    {
+        out.print(isScreen ? CLEAR : "");
+    }
+
+    /** One picture of several. */
+    void draw(final PrintWriter out, final List<String> lines)
+    {
+        if (isScreen)
+        {
+            // Drawn over the picture before, for a cleared screen flickers.
+            out.print(HOME);
+            lines.forEach((line) -> out.print(line + CLEAR_LINE_END + "\r\n"));
+            out.print(CLEAR_BELOW);
+        }
+        else
+        {
+            lines.forEach(out::println);
+            out.println();
         }
     }
 

@@ -1,0 +1,136 @@
+package io.belay.node.cli;
+
+import java.io.PrintWriter;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+
+import io.belay.journal.tools.base.Format;
+import io.belay.journal.tools.base.OutputReader;
+import io.belay.journal.tools.base.Stop;
+import io.belay.node.CoordinatorConfig;
+import io.belay.node.Settings;
+import io.belay.node.watch.ClusterLook;
+import io.belay.node.watch.ClusterView;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** Shows a whole cluster. */
+@Command(
+    name = "status",
+    description = {
+        "Asks each node and coordinator of a configuration, and shows them and the markets. Who does not answer is a row, too. " +
+            "It needs no coordinators, and runs on any machine that reaches the nodes' endpoints.",
+        "LAG is in entries that the standby lacks. ONE MORE LOSS says what the death of another node would do: the market goes " +
+            "on, stops, stops if it is that node, or loses data with its only disk."},
+    footer = {"Exit codes: 0 well, 1 at risk: all markets take appends, but something is away,",
+        "2 wrong command line or configuration, 4 down: a market takes no appends, or no", "coordinator leads."},
+    sortOptions = false,
+    mixinStandardHelpOptions = true)
+final class ClusterStatusCommand implements Callable<Integer>
+{
+    @Mixin
+    private ConfigOptions options;
+
+    @Option(names = "--members", paramLabel = "MEMBERS",
+        description = "In place of a file, for coordinators alone: c1@HOST:PORT,c2@HOST:PORT,c3@HOST:PORT.")
+    private String members;
+
+    @Option(names = "--format", defaultValue = "text", description = "text or json (default: ${DEFAULT-VALUE}).")
+    private Format format;
+
+    @Option(names = "--all", description = "A row for each market (default: of more than 12, one for all that are alike).")
+    private boolean isAll;
+
+    @Option(names = "--watch", description = "Goes on until it is interrupted. With --format json, one object a line.")
+    private boolean isToWatch;
+
+    @Option(names = "--interval", paramLabel = "DURATION", defaultValue = "250ms",
+        description = "With --watch: between two looks (default: ${DEFAULT-VALUE}). Into a file or pipe, text is written only " +
+            "when a state has changed.")
+    private String interval;
+
+    @Option(names = "--count", paramLabel = "N", description = "With --watch: ends after so many looks.")
+    private long count;
+
+    @Mixin
+    private LinkOptions linkOptions;
+
+    @Spec
+    private CommandSpec spec;
+
+    private List<Object> shownStates = List.of();
+
+    @Override
+    public Integer call()
+    {
+        final long intervalNs = StatusCommand.intervalNs(spec, interval);
+        final Map<String, String> defines = linkOptions.defines(!options.isFileNamed());
+        if (null != members)
+        {
+            defines.put(CoordinatorConfig.MEMBERS, members);
+        }
+
+        final Settings settings = options.settings(null == members, defines);
+        final PrintWriter out = spec.commandLine().getOut();
+        try (Stop stop = new Stop(); ClusterLook look = new ClusterLook(settings))
+        {
+            ClusterView view = look.look();
+            if (null != look.findings())
+            {
+                GroupCommand.requireLeaderNamed(look.findings(), spec);
+            }
+
+            final Terminal terminal = isToWatch ? Terminal.ofStandardOutput() : Terminal.NONE;
+            terminal.clear(out);
+            show(view, look, settings, terminal);
+            for (long looks = 1; isToWatch && looks != count && StatusWatch.pause(intervalNs) && !stop.isAsked(); looks++)
+            {
+                if (OutputReader.isGone(out))
+                {
+                    return ExitCodes.OUTPUT_CLOSED;
+                }
+
+                view = look.look();
+                show(view, look, settings, terminal);
+            }
+
+            return switch (view.verdict())
+            {
+                case WELL -> ExitCodes.OK;
+                case AT_RISK -> ExitCodes.NEGATIVE;
+                case DOWN -> ExitCodes.UNREACHABLE;
+            };
+        }
+    }
+
+    private void show(final ClusterView view, final ClusterLook look, final Settings settings, final Terminal terminal)
+    {
+        final PrintWriter out = spec.commandLine().getOut();
+        if (Format.JSON == format)
+        {
+            out.println(view.json());
+        }
+        else
+        {
+            final List<String> lines = new ClusterText(view, look, GroupCommand.nodeNames(settings), isAll).lines();
+            final List<Object> states = List.of(view.reasons(), view.coordinators(),
+                view.markets().stream().map((market) -> List.of(market.owner(), market.standby(), market.loss())).toList());
+            if (!isToWatch)
+            {
+                lines.forEach(out::println);
+            }
+            else if (terminal.isScreen() || !states.equals(shownStates))
+            {
+                terminal.draw(out, lines.subList(0, Math.min(lines.size(), Math.max(1, terminal.rows() - 1))));
+            }
+
+            shownStates = states;
+        }
+
+        out.flush();
+    }
+}

@@ -1,0 +1,92 @@
+package io.belay.node.cli;
+
+import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+import io.belay.node.NodeStatus;
+import io.belay.node.watch.MachineNodes;
+import io.belay.node.watch.Metrics;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** Serves the metrics of this machine's nodes. */
+@Command(
+    name = "metrics",
+    header = "Serves the figures of this machine's nodes to Prometheus.",
+    hidden = true, // The list of commands fills a screen: its last line names this one.
+    description = {
+        "Reads shared memory when it is asked, so no node notices it. It goes on while nodes and driver come and go.",
+        "  /metrics  as Prometheus' text, or OpenMetrics where that is accepted",
+        "  /healthz  200 while each node runs, else 503",
+        "  /readyz   200 while each is well as for 'belay status', else 503"},
+    footer = {"Exit codes: 0 with --once, 2 wrong command line or configuration, 6 cannot", "listen there, 143 terminated."},
+    mixinStandardHelpOptions = true)
+final class MetricsCommand implements Callable<Integer>
+{
+    private static final String OPEN_METRICS = "application/openmetrics-text";
+
+    @Option(names = "--listen", paramLabel = "HOST:PORT", defaultValue = "127.0.0.1:9464",
+        description = "Whoever reaches it can read all figures and names (default: ${DEFAULT-VALUE}).")
+    private String listen;
+
+    @Option(names = "--once", description = "Prints the metrics, and ends.")
+    private boolean isOnce;
+
+    @Mixin
+    private MachineOptions options;
+
+    @Spec
+    private CommandSpec spec;
+
+    @Override
+    public Integer call() throws IOException
+    {
+        final MachineNodes nodes = options.nodes(options.settings());
+        if (nodes.directories().isEmpty())
+        {
+            FilesAction.warn(spec.commandLine().getErr(), "so far " + nodes.whyNone());
+        }
+
+        if (isOnce)
+        {
+            Metrics.write(nodes.look(), spec.commandLine().getOut(), false);
+            return ExitCodes.OK;
+        }
+
+        new WebServer(spec, listen)
+            .with("/metrics", (accepted) -> metrics(nodes.look(), accepted.contains(OPEN_METRICS)))
+            .with("/healthz", (accepted) -> probe(nodes, (status) -> status.alive() && !status.isStalled()))
+            .with("/readyz", (accepted) -> probe(nodes, (status) -> ExitCodes.OK == StatusCommand.codeOf(status,
+                status.markets().stream().filter((market) -> !market.isSpare()).toList())))
+            .run("/metrics");
+
+        return ExitCodes.OK;
+    }
+
+    private static WebServer.Answer metrics(final List<MachineNodes.Seen> seen, final boolean isOpenMetrics)
+    {
+        return new WebServer.Answer(HttpURLConnection.HTTP_OK,
+            (isOpenMetrics ? OPEN_METRICS + "; version=1.0.0" : "text/plain; version=0.0.4") + "; charset=utf-8",
+            (out) -> Metrics.write(seen, out, isOpenMetrics));
+    }
+
+    private static WebServer.Answer probe(final MachineNodes nodes, final Predicate<NodeStatus> isWell)
+    {
+        final List<MachineNodes.Seen> all = nodes.look();
+        final String troubles = all.isEmpty() ? nodes.whyNone() : all.stream()
+            .filter((node) -> null == node.status() || !isWell.test(node.status()))
+            .map((node) -> null == node.status() ? node.trouble() : "node " + node.name() +
+                (node.status().alive() ? " is not well" : " does not run") + ": belay status " + node.directory())
+            .collect(Collectors.joining("\n"));
+
+        return troubles.isEmpty() ? WebServer.Answer.text(HttpURLConnection.HTTP_OK, "ok") :
+            WebServer.Answer.text(HttpURLConnection.HTTP_UNAVAILABLE, troubles);
+    }
+}

@@ -1,0 +1,164 @@
+package io.belay.node.history;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.io.RandomAccessFile;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * The history in a node's directory: a JSON object a line. A full file becomes {@code events.jsonl.1}, and so on, and the oldest
+ * goes. Nothing is synced, for that would delay the journal when it matters most: a power cut may take the last lines.
+ */
+public final class EventFile
+{
+    /** Of the newest file. */
+    public static final String NAME = "events.jsonl";
+
+    private static final long BYTES_MAX = 4 << 20;
+    private static final int OLD_FILES = 4;
+    /** A line with the names of thousands of markets is shorter. */
+    private static final int TAIL_BYTES = 1 << 20;
+
+    private final Path directory;
+    private final long bytesMax;
+
+    public EventFile(final Path directory)
+    {
+        this(directory, BYTES_MAX);
+    }
+
+    EventFile(final Path directory, final long bytesMax)
+    {
+        this.directory = directory;
+        this.bytesMax = bytesMax;
+    }
+
+    private Path file(final int age)
+    {
+        return directory.resolve(0 == age ? NAME : NAME + '.' + age);
+    }
+
+    /** Those of single markets that say the same become one line. All are written, or none. */
+    public void append(final List<Event> events) throws IOException
+    {
+        if (file(0).toFile().length() >= bytesMax)
+        {
+            roll();
+        }
+
+        final StringBuilder lines = new StringBuilder();
+        joined(events).forEach((event) -> lines.append(event.json()).append('\n'));
+        try (RandomAccessFile file = new RandomAccessFile(file(0).toFile(), "rw"))
+        {
+            final long length = file.length();
+            file.seek(Math.max(0, length - 1));
+            final boolean isTorn = length > 0 && '\n' != file.read();
+            try
+            {
+                Files.writeString(file(0), (isTorn ? "\n" : "") + lines, StandardOpenOption.APPEND);
+            }
+            catch (final IOException ex)
+            {
+                file.setLength(length);
+                throw ex;
+            }
+        }
+    }
+
+    private static List<Event> joined(final List<Event> events)
+    {
+        final Map<Object, List<Event>> groups = new LinkedHashMap<>();
+        final Map<String, Integer> turns = new HashMap<>();
+        for (final Event event : events)
+        {
+            // The second event of a market never joins a first one, so each market's stay in their order.
+            final Object key = 1 != event.markets().size() ? new Object() :
+                List.of(turns.merge(event.markets().get(0), 1, Integer::sum), event.kind(), event.what(), event.cause());
+            groups.computeIfAbsent(key, (same) -> new ArrayList<>()).add(event);
+        }
+
+        return groups.values().stream().map((like) -> new Event(
+            like.get(0).timeMs(), like.get(0).node(), like.get(0).kind(),
+            like.stream().flatMap((event) -> event.markets().stream()).toList(), like.get(0).what(), like.get(0).cause(),
+            like.stream().mapToLong(Event::durationNs).max().orElse(0))).toList();
+    }
+
+    private void roll() throws IOException
+    {
+        for (int age = OLD_FILES; age > 0; age--)
+        {
+            if (Files.exists(file(age - 1)))
+            {
+                Files.move(file(age - 1), file(age), StandardCopyOption.REPLACE_EXISTING);
+            }
+        }
+    }
+
+    /** Unless it is the last line already: a supervisor tries a start each second. */
+    public void appendOnce(final Event event) throws IOException
+    {
+        final List<Event> last = newest();
+        if (last.isEmpty() || !event.isLike(last.get(last.size() - 1)))
+        {
+            append(List.of(event));
+        }
+    }
+
+    /** The last ones, oldest first, at a cost that does not grow with the history. */
+    public List<Event> newest() throws IOException
+    {
+        final List<Event> events = new ArrayList<>();
+        read(file(0), Math.max(0, file(0).toFile().length() - TAIL_BYTES), events::add);
+
+        return events;
+    }
+
+    /** All that are kept, oldest first. Answers how many lines were none. */
+    public int readAll(final Consumer<Event> consumer) throws IOException
+    {
+        int badCount = 0;
+        for (int age = OLD_FILES; age >= 0; age--)
+        {
+            badCount += read(file(age), 0, consumer);
+        }
+
+        return badCount;
+    }
+
+    private static int read(final Path file, final long offset, final Consumer<Event> consumer) throws IOException
+    {
+        try (InputStream in = Files.newInputStream(file))
+        {
+            in.skipNBytes(Math.min(offset, Files.size(file)));
+            final BufferedReader lines = new BufferedReader(new InputStreamReader(in, UTF_8));
+            int badCount = 0;
+            for (String line = lines.readLine(); null != line; line = lines.readLine())
+            {
+                final Event event = Event.parse(line);
+                badCount += null == event && !line.isBlank() ? 1 : 0;
+                Stream.ofNullable(event).forEach(consumer);
+            }
+
+            return badCount;
+        }
+        catch (final NoSuchFileException ex)
+        {
+            return 0;
+        }
+    }
+}

@@ -1,0 +1,144 @@
+package io.belay.node.watch;
+
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+import io.belay.coordination.cluster.GroupInquiry;
+import io.belay.coordination.cluster.GroupMembers;
+import io.belay.driver.BelayDriver;
+import io.belay.driver.DriverConfig;
+import io.belay.driver.LinkConfig;
+import io.belay.node.ConfigException;
+import io.belay.node.CoordinatorConfig;
+import io.belay.node.LinkSettings;
+import io.belay.node.NodeReport;
+import io.belay.node.Settings;
+import io.belay.transport.HostAddress;
+import org.agrona.CloseHelper;
+
+/** Looks at all nodes and coordinators of a configuration, as often as wanted, by a media driver of its own. Of one thread. */
+public final class ClusterLook implements AutoCloseable
+{
+    /** A first look opens streams at both ends. */
+    private static final long FIRST_NS = TimeUnit.SECONDS.toNanos(3);
+    /** Nodes answer within a tenth of a second. */
+    private static final long LATER_NS = TimeUnit.MILLISECONDS.toNanos(600);
+
+    private final Map<String, String> endpoints = new TreeMap<>();
+    private final List<String> markets;
+    private final GroupMembers members;
+    private final BelayDriver driver;
+    private final ExecutorService asker = Executors.newSingleThreadExecutor((task) ->
+    {
+        final Thread thread = new Thread(task, "belay-group-look");
+        thread.setDaemon(true);
+
+        return thread;
+    });
+    private NodeInquiry nodes;
+    private GroupInquiry group;
+    private CompletableFuture<GroupInquiry.Findings> asking;
+    private GroupInquiry.Findings findings;
+    private boolean hasLooked;
+
+    /** @throws ConfigException when the settings name neither nodes nor coordinators, or are wrong. */
+    public ClusterLook(final Settings settings)
+    {
+        final LinkConfig link = LinkSettings.from(settings);
+        for (final String name : settings.between("belay.node.", ".endpoint"))
+        {
+            final String key = "belay.node." + name + ".endpoint";
+            if (!HostAddress.isEndpoint(settings.text(key, null)))
+            {
+                throw settings.wrong(key, settings.text(key, null), "is not host:port");
+            }
+
+            endpoints.put(name, settings.text(key, null));
+        }
+
+        markets = endpoints.isEmpty() ? List.of() :
+            Stream.of(settings.text("belay.markets", "").split(",", -1)).map(String::strip).filter((name) -> !name.isEmpty())
+            .toList();
+        if (endpoints.isEmpty() && !settings.has(CoordinatorConfig.MEMBERS))
+        {
+            throw new ConfigException("no node and no coordinator is configured: name a node's file by --config, or --members");
+        }
+
+        members = settings.has(CoordinatorConfig.MEMBERS) ? CoordinatorConfig.requireMembersIn(settings) : null;
+        driver = BelayDriver.launch(DriverConfig.embedded().withLink(link));
+        try
+        {
+            nodes = new NodeInquiry(endpoints, driver.aeronDirectoryName());
+            group = null == members ? null : new GroupInquiry(members, driver.aeronDirectoryName());
+        }
+        catch (final RuntimeException ex)
+        {
+            close();
+            throw ex;
+        }
+    }
+
+    /** Coordinators that are slow to answer hold up the first look only: later ones show what those have said last. */
+    public ClusterView look()
+    {
+        if (null != group && null == asking)
+        {
+            asking = CompletableFuture.supplyAsync(() -> group.look(FIRST_NS), asker);
+        }
+
+        final Map<String, NodeReport> reports = nodes.look(hasLooked ? LATER_NS : FIRST_NS);
+        if (null != asking && (!hasLooked || asking.isDone()))
+        {
+            findings = asking.join();
+            asking = null;
+        }
+
+        hasLooked = true;
+
+        return ClusterView.of(
+            Instant.now().truncatedTo(ChronoUnit.MILLIS),
+            endpoints.entrySet().stream().map((node) -> new NodeView(node.getKey(), node.getValue(), reports.get(node.getKey())))
+                .toList(),
+            null == members ? List.of() : members.all().stream().map(this::coordinator).toList(),
+            markets);
+    }
+
+    private ClusterView.Coordinator coordinator(final GroupMembers.Member member)
+    {
+        return new ClusterView.Coordinator(member.name(), member.host() + ":" + member.port(),
+            !findings.reached().contains(member.name()) ? "AWAY" : !findings.takesPart(member) ? "BEHIND" :
+            member.equals(findings.leader()) ? "LEADS" : "THERE");
+    }
+
+    /** Null where none is configured. */
+    public GroupMembers members()
+    {
+        return members;
+    }
+
+    /** Of the coordinators, at the last look. */
+    public GroupInquiry.Findings findings()
+    {
+        return findings;
+    }
+
+    @Override
+    public void close()
+    {
+        if (null != asking)
+        {
+            asking.exceptionally((failure) -> null).join();
+        }
+
+        asker.shutdown();
+        CloseHelper.quietCloseAll(nodes, group, driver);
+    }
+}

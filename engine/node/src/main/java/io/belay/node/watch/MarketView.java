@@ -1,0 +1,116 @@
+package io.belay.node.watch;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+
+import io.belay.node.MayGoAlone;
+import io.belay.node.NodeStatus;
+
+/**
+ * A market as its nodes tell it together.
+ *
+ * @param name    of it.
+ * @param owner   empty when nobody tells.
+ * @param standby empty for none.
+ * @param state   the owner's, or what is known in its place.
+ * @param row     of the owner; null when no owner has answered.
+ * @param loss    what the loss of one more node would mean; empty while it takes no appends.
+ * @param verdict of it.
+ * @param advice  what is wrong and what to do, in words that fit all markets in that case; empty when it is well.
+ */
+public record MarketView(
+    String name, String owner, String standby, String state, NodeStatus.Market row, String loss, Verdict verdict, String advice)
+{
+    /**
+     * @param rows      by the name of each node that has answered, and keeps the market.
+     * @param isDecided whether coordinators would let a node go on alone.
+     */
+    static MarketView of(final String name, final Map<String, NodeStatus.Market> rows, final boolean isDecided)
+    {
+        final List<Map.Entry<String, NodeStatus.Market>> owners = rows.entrySet().stream()
+            .filter((node) -> node.getValue().isOwner())
+            .sorted(Comparator.comparing((Map.Entry<String, NodeStatus.Market> node) -> takesAppends(node.getValue()))
+                .thenComparingLong((node) -> node.getValue().epoch()).reversed()).toList();
+        if (owners.isEmpty())
+        {
+            return withoutOwner(name, rows);
+        }
+
+        final String owner = owners.get(0).getKey();
+        final NodeStatus.Market row = owners.get(0).getValue();
+        final String standby = owner.equals(row.standby()) ? "" : row.standby();
+        final String other = standby.isEmpty() ? "its standby" : standby;
+        if (!takesAppends(row))
+        {
+            return new MarketView(name, owner, standby, row.state().replaceFirst("(OPENING)_.*|ESTABLISHING", "OPENING"), row, "",
+                Verdict.DOWN, "no appends until " + other + " holds all: start it, or look at 'belay status' of " + owner);
+        }
+
+        if (owners.size() > 1 && takesAppends(owners.get(1).getValue()) && 1 == row.w() && 1 == owners.get(1).getValue().w())
+        {
+            return new MarketView(name, owner, standby, "2 OWNERS", row, "loses data", Verdict.AT_RISK,
+                owners.get(1).getKey() + " takes appends, too: see 'Two histories' in the manual");
+        }
+
+        final String loss = lossOf(row, rows.get(standby), owner, other, isDecided);
+
+        return row.isShortOfDisks() ?
+            new MarketView(name, owner, standby, row.state(), row, loss, Verdict.AT_RISK, "on one disk, that of " + owner +
+                (standby.isEmpty() ? ": name a standby by 'belay assign'" : ", until " + standby + " holds all")) :
+            new MarketView(name, owner, standby, row.state(), row, loss, Verdict.WELL, "");
+    }
+
+    /** A hand-over is a pause of milliseconds. */
+    private static boolean takesAppends(final NodeStatus.Market row)
+    {
+        return row.isWell() || "PASSING".equals(row.state());
+    }
+
+    private static String lossOf(
+        final NodeStatus.Market row,
+        final NodeStatus.Market standbys,
+        final String owner,
+        final String standby,
+        final boolean isDecided)
+    {
+        if (1 == row.w())
+        {
+            return "loses data";
+        }
+
+        return switch (row.mayGoAlone())
+        {
+            case COORDINATORS -> isDecided ? "goes on" : "stops";
+            case OWNER -> "stops if " + owner;
+            // It is the heir's own file that counts.
+            case STANDBY -> (null == standbys ? row : standbys).failoverAfterNs() > 0 ? "stops if " + standby : "stops";
+            default -> "stops";
+        };
+    }
+
+    private static MarketView withoutOwner(final String name, final Map<String, NodeStatus.Market> rows)
+    {
+        final Map.Entry<String, NodeStatus.Market> teller = rows.entrySet().stream()
+            .max(Comparator.comparing((Map.Entry<String, NodeStatus.Market> node) -> !node.getValue().isSpare())
+                .thenComparingLong((node) -> node.getValue().epoch())).orElse(null);
+        if (null == teller)
+        {
+            return new MarketView(name, "", "", "UNKNOWN", null, "", Verdict.DOWN, "no node that answers keeps it");
+        }
+
+        final NodeStatus.Market row = teller.getValue();
+        final String owner = row.owner().isEmpty() ? row.configuredOwner() : row.owner();
+        if ("FOLLOWING".equals(row.state()))
+        {
+            return new MarketView(name, owner, teller.getKey(), "UNSURE", null, "", Verdict.AT_RISK,
+                "owner " + owner + " does not answer here, but " + teller.getKey() + " still hears it");
+        }
+
+        final String next = row.isSpare() ? "" : !row.heir().isEmpty() ? "; " + row.heir() + " takes over if it may" :
+            MayGoAlone.STANDBY == row.mayGoAlone() ? ", or 'belay promote' " + teller.getKey() : "";
+
+        return new MarketView(name, owner, row.standby(), "NO OWNER", null, "", Verdict.DOWN,
+            "no appends: start " + owner + next);
+    }
+}

@@ -1,0 +1,84 @@
+package io.belay.node.watch;
+
+import java.io.IOException;
+import java.io.Writer;
+import java.math.BigDecimal;
+import java.util.StringJoiner;
+
+import io.belay.node.NodeTotals;
+
+/** Writes the text that Prometheus reads, or OpenMetrics. All samples of a family follow its head. */
+final class MetricWriter
+{
+    private static final int NANO_DIGITS = 9;
+
+    private final Writer out;
+    private final boolean isOpenMetrics;
+    private String name;
+
+    MetricWriter(final Writer out, final boolean isOpenMetrics)
+    {
+        this.out = out;
+        this.isOpenMetrics = isOpenMetrics;
+    }
+
+    /** Name and value by turns. */
+    static String labels(final String... pairs)
+    {
+        final StringJoiner labels = new StringJoiner(",");
+        for (int i = 0; i < pairs.length; i += 2)
+        {
+            labels.add(pairs[i] + "=\"" + pairs[i + 1].replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n") + '"');
+        }
+
+        return labels.toString();
+    }
+
+    /** @param family a counter's ends with _total. */
+    void begin(final String family, final String type, final String help) throws IOException
+    {
+        name = family;
+        final String headed = isOpenMetrics && "counter".equals(type) ? family.replaceFirst("_total$", "") : family;
+        out.write("# HELP " + headed + ' ' + help + "\n# TYPE " + headed + ' ' + type + '\n');
+    }
+
+    void sample(final String labels, final long value) throws IOException
+    {
+        write("", labels, Long.toString(value));
+    }
+
+    void seconds(final String labels, final long ns) throws IOException
+    {
+        write("", labels, secondsOf(ns));
+    }
+
+    private static String secondsOf(final long ns)
+    {
+        return 0 == ns ? "0" : BigDecimal.valueOf(ns, NANO_DIGITS).stripTrailingZeros().toPlainString();
+    }
+
+    /** @param first place of the histogram among the totals. */
+    void histogram(final String labels, final long[] totals, final int first) throws IOException
+    {
+        for (int i = 0; i < NodeTotals.BUCKETS; i++)
+        {
+            write("_bucket", labels + ",le=\"" + secondsOf(NodeTotals.FIRST_BOUND_NS << i) + '"',
+                Long.toString(totals[first + NodeTotals.FIRST_BUCKET + i]));
+        }
+
+        write("_bucket", labels + ",le=\"+Inf\"", Long.toString(totals[first + NodeTotals.COUNT]));
+        write("_sum", labels, secondsOf(totals[first + NodeTotals.SUM_NS]));
+        write("_count", labels, Long.toString(totals[first + NodeTotals.COUNT]));
+    }
+
+    private void write(final String suffix, final String labels, final String value) throws IOException
+    {
+        out.append(name).append(suffix).append('{').append(labels).append("} ").append(value).append('\n');
+    }
+
+    void end() throws IOException
+    {
+        out.write(isOpenMetrics ? "# EOF\n" : "");
+        out.flush();
+    }
+}

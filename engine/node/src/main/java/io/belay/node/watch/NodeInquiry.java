@@ -1,0 +1,168 @@
+package io.belay.node.watch;
+
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+
+import io.aeron.exceptions.AeronException;
+import io.belay.node.NodeReport;
+import io.belay.sbe.group.MessageHeaderDecoder;
+import io.belay.sbe.group.MessageHeaderEncoder;
+import io.belay.sbe.group.StatePartDecoder;
+import io.belay.sbe.group.StateRequestEncoder;
+import io.belay.transport.AeronStreams;
+import io.belay.transport.Channels;
+import io.belay.transport.HostAddress;
+import io.belay.transport.InboundStream;
+import io.belay.transport.OutboundStream;
+import io.belay.transport.SourceListener;
+import io.belay.wire.Defect;
+import io.belay.wire.Entry;
+import io.belay.wire.MessageGuard;
+import org.agrona.DirectBuffer;
+import org.agrona.ExpandableArrayBuffer;
+
+/** Asks nodes at their endpoints how they are, as often as wanted. Of one thread. */
+public final class NodeInquiry implements AutoCloseable
+{
+    /** That firewalls know from the coordinators' answers. */
+    private static final String ANSWER_PORT = ":20126";
+    private static final long LOOK_NS = TimeUnit.MILLISECONDS.toNanos(2);
+    private static final long CONNECT_NS = TimeUnit.SECONDS.toNanos(5);
+    private static final int MTU_BYTES = 1408;
+    private static final int TERM_BYTES = 1 << 16;
+    private static final int REPORT_BYTES_MAX = 64 << 20;
+    private static final int PARTS_MAX = 64;
+
+    private final AeronStreams streams;
+    private final Map<String, Question> questions = new TreeMap<>();
+    /** By the own address that they come to. */
+    private final Map<String, InboundStream> answers = new HashMap<>();
+    private final ExpandableArrayBuffer request = new ExpandableArrayBuffer();
+
+    private static final class Question
+    {
+        private final String endpoint;
+        private final ExpandableArrayBuffer parts = new ExpandableArrayBuffer();
+        private OutboundStream stream;
+        private String answerEndpoint;
+        private int length;
+        private boolean isSent;
+        private NodeReport report;
+
+        Question(final String endpoint)
+        {
+            this.endpoint = endpoint;
+        }
+    }
+
+    /**
+     * @param endpoints      by the names of the nodes.
+     * @param aeronDirectory of a media driver that seals as theirs do.
+     */
+    public NodeInquiry(final Map<String, String> endpoints, final String aeronDirectory)
+    {
+        streams = AeronStreams.connect(aeronDirectory, "belay-node-look", CONNECT_NS, (error) -> { });
+        endpoints.forEach((name, endpoint) -> questions.put(name, new Question(endpoint)));
+    }
+
+    /**
+     * @param timeoutNs to wait for those that do not answer.
+     * @return of those that have, by name.
+     */
+    public Map<String, NodeReport> look(final long timeoutNs)
+    {
+        poll(); // What has come too late is of another time.
+        questions.values().forEach(this::begin);
+        final long startNs = System.nanoTime();
+        while (System.nanoTime() - startNs < timeoutNs &&
+            questions.values().stream().anyMatch((question) -> null != question.stream && null == question.report))
+        {
+            questions.values().forEach(this::send);
+            LockSupport.parkNanos(LOOK_NS);
+            poll();
+        }
+
+        final Map<String, NodeReport> reports = new TreeMap<>();
+        questions.forEach((name, question) -> reports.compute(name, (same, none) -> question.report));
+
+        return reports;
+    }
+
+    private void begin(final Question question)
+    {
+        question.report = null;
+        question.isSent = false;
+        try
+        {
+            if (null == question.stream)
+            {
+                question.answerEndpoint =
+                    streams.endpointOf(answers.computeIfAbsent(HostAddress.ownTowards(question.endpoint), this::listen));
+                question.stream =
+                    streams.outbound(Channels.udp(question.endpoint, MTU_BYTES, TERM_BYTES), NodeReport.REQUEST_STREAM_ID);
+            }
+        }
+        catch (final IOException | AeronException | IllegalArgumentException ignore)
+        {
+            // There is no way to it now.
+        }
+    }
+
+    private InboundStream listen(final String address)
+    {
+        try
+        {
+            return streams.inbound(Channels.udp(address + ANSWER_PORT), NodeReport.ANSWER_STREAM_ID, SourceListener.NONE);
+        }
+        catch (final AeronException ex)
+        {
+            return streams.inbound(Channels.udp(address + ":0"), NodeReport.ANSWER_STREAM_ID, SourceListener.NONE);
+        }
+    }
+
+    private void send(final Question question)
+    {
+        if (null != question.stream && !question.isSent)
+        {
+            final int length = new StateRequestEncoder().wrapAndApplyHeader(request, 0, new MessageHeaderEncoder())
+                .endpoint(question.answerEndpoint).limit();
+            question.isSent = question.stream.offer(request, 0, length);
+        }
+    }
+
+    private void poll()
+    {
+        answers.values().forEach((stream) -> stream.poll(this::onPart, PARTS_MAX));
+    }
+
+    private boolean onPart(final DirectBuffer buffer, final int offset, final int length, final int sourceId)
+    {
+        if (Defect.NONE != MessageGuard.check(buffer, offset, length) ||
+            StatePartDecoder.TEMPLATE_ID != Entry.templateId(buffer, offset))
+        {
+            return true;
+        }
+
+        final StatePartDecoder part = new StatePartDecoder().wrapAndApplyHeader(buffer, offset, new MessageHeaderDecoder());
+        final Question question = questions.get(part.leaderName());
+        if (null != question && (0 == part.partOffset() || question.length == part.partOffset()) &&
+            part.partOffset() + part.bytesLength() <= Math.min(part.wholeLength(), REPORT_BYTES_MAX))
+        {
+            question.length = (int)part.partOffset() + part.getBytes(question.parts, (int)part.partOffset(), part.bytesLength());
+            question.report = question.length == part.wholeLength() ?
+                NodeReport.decode(question.parts.byteArray(), question.length) : question.report;
+        }
+
+        return true;
+    }
+
+    @Override
+    public void close()
+    {
+        streams.close();
+    }
+}
