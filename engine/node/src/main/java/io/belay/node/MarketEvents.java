@@ -54,6 +54,10 @@ final class MarketEvents implements OwnerEvents
     void add(final MarketDefinition configured, final OwnerView view)
     {
         markets.put(configured.marketId(), new Course(configured, view));
+        if (view.isOwner())
+        {
+            onState(configured.marketId(), view.state(), "");
+        }
     }
 
     @Override
@@ -66,6 +70,11 @@ final class MarketEvents implements OwnerEvents
     public void onState(final long marketId, final OwnerState state, final String why)
     {
         final Course market = markets.get(marketId);
+        if (null == market)
+        {
+            return; // Its first term begins while it is added.
+        }
+
         final long nowNs = clock.nanoTime();
         if (OwnerState.LIVE == market.state || OwnerState.FOLLOWING == market.state)
         {
