@@ -1,5 +1,7 @@
 package io.belay.node;
 
+import java.util.concurrent.TimeUnit;
+
 import io.belay.coordination.cluster.GroupLog;
 import io.belay.coordination.cluster.GroupMembers;
 import io.belay.coordination.cluster.GroupUnreachableException;
@@ -9,8 +11,14 @@ import io.belay.coordination.cluster.GroupUnreachableException;
  */
 final class GroupLosses implements GroupLog.Listener
 {
+    /** Coordinators that start with the node need so long for a leader, and nobody has to act on that. */
+    private static final long ELECTION_NS = TimeUnit.SECONDS.toNanos(5);
+
     private final NodeErrors errors;
+    private final long startNs = System.nanoTime();
     private boolean isLost;
+    private boolean wasFound;
+    private GroupUnreachableException untold;
 
     GroupLosses(final NodeErrors errors)
     {
@@ -21,19 +29,37 @@ final class GroupLosses implements GroupLog.Listener
     public void onLost(final GroupUnreachableException loss)
     {
         isLost = true;
-        errors.onError(loss);
+        untold = loss;
+        tell();
     }
 
     @Override
     public void onFound(final GroupUnreachableException loss)
     {
         isLost = false;
-        errors.onEnd(loss, "the coordinators answer again");
+        if (null == untold)
+        {
+            errors.onEnd(loss, "the coordinators answer again");
+        }
+
+        untold = null;
+    }
+
+    private void tell()
+    {
+        if (null != untold && (wasFound || System.nanoTime() - startNs >= ELECTION_NS))
+        {
+            errors.onError(untold);
+            untold = null;
+        }
     }
 
     /** As a counter shows it, see {@link NodeCounters.NodeField#COORDINATOR}. */
     int number(final GroupMembers.Member leader)
     {
+        wasFound |= null != leader;
+        tell();
+
         return null != leader ? leader.id() + 1 : isLost ? SeenCoordinators.SILENT : 0;
     }
 }

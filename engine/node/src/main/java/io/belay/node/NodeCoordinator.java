@@ -1,5 +1,6 @@
 package io.belay.node;
 
+import java.io.IOException;
 import java.io.PrintStream;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -172,7 +173,30 @@ public final class NodeCoordinator implements AutoCloseable
      */
     public static boolean isRoutine(final Throwable error)
     {
-        return error instanceof final AeronException event && AeronException.Category.WARN == event.category();
+        // The second comes when a command asks again while the stream to the one before still ends; it is answered all the same.
+        return error instanceof final AeronException event && (AeronException.Category.WARN == event.category() ||
+            String.valueOf(event.getMessage()).contains("clashing sessionId"));
+    }
+
+    /**
+     * @param name  of a coordinator.
+     * @param error that it has reported, and that is not routine.
+     * @return what it means and what to do, for people; Aeron's own words only stand behind that.
+     */
+    public static String inWords(final String name, final Throwable error)
+    {
+        final String text = null == error.getMessage() ? error.toString() : error.getMessage();
+        if (!error.getClass().getName().startsWith("io.aeron.") && !(error instanceof IOException))
+        {
+            return "coordinator " + name + ": " + text;
+        }
+
+        final String meaning = text.matches("(?is).*(storage|no space).*") ? "has no room on its disk or in /dev/shm: make some" :
+            text.matches("(?is).*(unknown ?host|unresolved).*") ? "knows no address of a host: check the name service" :
+            text.matches("(?is).*(timeout|heartbeat).*") ? "has waited too long: see whether its machine or disk is overloaded" :
+            "has met a fault: start it again if 'belay cluster status' shows it away or behind";
+
+        return "coordinator " + name + " " + meaning + " (" + text.replaceFirst("^(ERROR|FATAL) - ", "") + ")";
     }
 
     /** Of Aeron, which does not say whose it is. */
@@ -180,8 +204,7 @@ public final class NodeCoordinator implements AutoCloseable
     {
         if (!isRoutine(error))
         {
-            onError(new IllegalStateException("coordinator " + config.name() + ": " +
-                (null == error.getMessage() ? error : error.getMessage()), error));
+            onError(new IllegalStateException(inWords(config.name(), error), error));
         }
     }
 

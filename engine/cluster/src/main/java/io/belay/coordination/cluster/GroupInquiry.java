@@ -26,7 +26,7 @@ import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Looks once at the group and each of its members, for a command. Waits for what it asks. */
+/** Looks at the group and each of its members, for a command. Waits for what it asks. */
 public final class GroupInquiry implements AutoCloseable
 {
     private static final long LOOK_NS = TimeUnit.MILLISECONDS.toNanos(1);
@@ -37,6 +37,7 @@ public final class GroupInquiry implements AutoCloseable
     private final GroupMembers members;
     private final GroupLog log;
     private final AeronStreams streams;
+    private final List<StateQuestion> questions = new ArrayList<>();
     private NodeRemovedDecoder removed;
 
     /**
@@ -96,11 +97,12 @@ public final class GroupInquiry implements AutoCloseable
      */
     public Findings look(final long timeoutNs, final long patienceNs)
     {
-        final List<StateQuestion> questions = new ArrayList<>();
-        members.all().forEach((member) -> open(member, questions));
+        questions.forEach(StateQuestion::begin);
+        members.all().stream().filter((member) -> questions.stream().noneMatch((known) -> known.member().equals(member)))
+            .toList().forEach(this::open);
         StateQuestion leader = null;
         long endNs = System.nanoTime() + timeoutNs;
-        while (System.nanoTime() - endNs < 0 && !(null != leader && doAllFollow(questions, leader.state())))
+        while (System.nanoTime() - endNs < 0 && !(null != leader && doAllFollow(leader.state())))
         {
             LockSupport.parkNanos(LOOK_NS);
             questions.forEach(StateQuestion::work);
@@ -120,7 +122,7 @@ public final class GroupInquiry implements AutoCloseable
             questions.stream().map(StateQuestion::leaderName).filter(this::isMissing).findFirst().orElse(null));
     }
 
-    private void open(final GroupMembers.Member member, final List<StateQuestion> questions)
+    private void open(final GroupMembers.Member member)
     {
         try
         {
@@ -133,7 +135,7 @@ public final class GroupInquiry implements AutoCloseable
         }
     }
 
-    private boolean doAllFollow(final List<StateQuestion> questions, final CoordinationState state)
+    private boolean doAllFollow(final CoordinationState state)
     {
         return questions.size() == members.all().size() && questions.stream().allMatch(StateQuestion::isReached) &&
             members.all().stream().noneMatch((member) -> state.isWaitedFor(member.id()));

@@ -90,6 +90,16 @@ final class StateQuestion implements AutoCloseable
         questions = streams.outbound(channel, StateDesk.REQUEST_STREAM_ID);
     }
 
+    /** For another look, by the same streams: what was answered before counts no more. */
+    void begin()
+    {
+        places.forEach(Answers::poll);
+        isAnswered = false;
+        isCurrent = false;
+        leaderName = "";
+        askNs = System.nanoTime();
+    }
+
     void work()
     {
         final long nowNs = System.nanoTime();

@@ -85,7 +85,7 @@ public final class CoordinatorCommand implements Callable<Integer>
         try (StopSignal stop = new StopSignal();
             Link link = Link.open(linkConfig);
             GroupMember member = GroupMember.prepare(config.members(), config.name(), config.directory(),
-                (context) -> DriverLaunch.of(context, link), this::say, () -> end(hasEnded, stop)))
+                (context) -> DriverLaunch.of(context, link), (error) -> say(config.name(), error), () -> end(hasEnded, stop)))
         {
             member.start(new Others());
             out.println("READY coordinator member=" + member + " pid=" + ProcessHandle.current().pid() +
@@ -126,11 +126,11 @@ public final class CoordinatorCommand implements Callable<Integer>
         stop.raise();
     }
 
-    private void say(final Throwable error)
+    private void say(final String name, final Throwable error)
     {
         if (!NodeCoordinator.isRoutine(error))
         {
-            print(null == error.getMessage() ? error.toString() : error.getMessage());
+            print(NodeCoordinator.inWords(name, error));
         }
     }
 }

@@ -68,9 +68,8 @@ final class DashboardData implements AutoCloseable
     private String files(final MachineNodes.Seen node)
     {
         final JsonLine line = new JsonLine();
-        final File[] journal = node.directory().resolve("journal").toFile().listFiles();
         line.text("node", node.name());
-        line.number("journalBytes", Stream.ofNullable(journal).flatMap(Stream::of).mapToLong(File::length).sum());
+        line.number("journalBytes", bytesOf(node.directory().resolve("journal").toFile()));
         line.number("freeBytes", node.directory().toFile().getUsableSpace());
         line.number("diskBytes", node.directory().toFile().getTotalSpace());
         if (settings.has(FilesSettings.MARKET))
@@ -80,6 +79,13 @@ final class DashboardData implements AutoCloseable
         }
 
         return line.take();
+    }
+
+    private static long bytesOf(final File file)
+    {
+        final File[] parts = file.listFiles();
+
+        return null == parts ? file.length() : Stream.of(parts).mapToLong(DashboardData::bytesOf).sum();
     }
 
     private static String announced(final FilesFolder folder)

@@ -31,6 +31,10 @@ public final class ClusterLook implements AutoCloseable
     private static final long FIRST_NS = TimeUnit.SECONDS.toNanos(3);
     /** Nodes answer within a tenth of a second. */
     private static final long LATER_NS = TimeUnit.MILLISECONDS.toNanos(600);
+    /** Each look costs the coordinators a sync. */
+    private static final long GROUP_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
+    /** After a longer pause their last answer is not shown. */
+    private static final long STALE_NS = TimeUnit.SECONDS.toNanos(10);
 
     private final Map<String, String> endpoints = new TreeMap<>();
     private final List<String> markets;
@@ -47,6 +51,8 @@ public final class ClusterLook implements AutoCloseable
     private GroupInquiry group;
     private CompletableFuture<GroupInquiry.Findings> asking;
     private GroupInquiry.Findings findings;
+    private long askedNs = System.nanoTime() - GROUP_INTERVAL_NS;
+    private long lookedNs;
     private boolean hasLooked;
 
     /** @throws ConfigException when the settings name neither nodes nor coordinators, or are wrong. */
@@ -89,8 +95,15 @@ public final class ClusterLook implements AutoCloseable
     /** Coordinators that are slow to answer hold up the first look only: later ones show what those have said last. */
     public ClusterView look()
     {
-        if (null != group && null == asking)
+        if (hasLooked && System.nanoTime() - lookedNs >= STALE_NS)
         {
+            awaitGroup();
+            hasLooked = false;
+        }
+
+        if (null != group && null == asking && System.nanoTime() - askedNs >= GROUP_INTERVAL_NS)
+        {
+            askedNs = System.nanoTime();
             asking = CompletableFuture.supplyAsync(() -> group.look(FIRST_NS), asker);
         }
 
@@ -102,6 +115,7 @@ public final class ClusterLook implements AutoCloseable
         }
 
         hasLooked = true;
+        lookedNs = System.nanoTime();
 
         return ClusterView.of(
             Instant.now().truncatedTo(ChronoUnit.MILLIS),
@@ -130,14 +144,19 @@ public final class ClusterLook implements AutoCloseable
         return findings;
     }
 
-    @Override
-    public void close()
+    private void awaitGroup()
     {
         if (null != asking)
         {
             asking.exceptionally((failure) -> null).join();
+            asking = null;
         }
+    }
 
+    @Override
+    public void close()
+    {
+        awaitGroup();
         asker.shutdown();
         CloseHelper.quietCloseAll(nodes, group, driver);
     }

@@ -55,10 +55,13 @@ public record ClusterView(Instant time, List<NodeView> nodes, List<Coordinator> 
         marketNames.forEach((name) -> rows.put(name, new TreeMap<>()));
         nodes.forEach((node) ->
             node.markets().forEach((row) -> rows.computeIfAbsent(row.name(), (name) -> new TreeMap<>()).put(node.name(), row)));
-        final boolean isDecided = isDecided(coordinators);
+        // A node may take a coordinator with it, and that may be the last one that can be spared.
+        final long awayCount = coordinators.stream().filter((each) -> !each.takesPart()).count();
+        final String arbitrated = !isDecided(coordinators) ? "stops" :
+            awayCount > 0 && awayCount >= (coordinators.size() - 1) / 2 ? "may stop" : "goes on";
 
         return new ClusterView(time, nodes, coordinators,
-            rows.entrySet().stream().map((market) -> MarketView.of(market.getKey(), market.getValue(), isDecided)).toList());
+            rows.entrySet().stream().map((market) -> MarketView.of(market.getKey(), market.getValue(), arbitrated)).toList());
     }
 
     private static boolean isDecided(final List<Coordinator> coordinators)

@@ -23,10 +23,10 @@ public record MarketView(
     String name, String owner, String standby, String state, NodeStatus.Market row, String loss, Verdict verdict, String advice)
 {
     /**
-     * @param rows      by the name of each node that has answered, and keeps the market.
-     * @param isDecided whether coordinators would let a node go on alone.
+     * @param rows       by the name of each node that has answered, and keeps the market.
+     * @param arbitrated what one more loss means where coordinators decide.
      */
-    static MarketView of(final String name, final Map<String, NodeStatus.Market> rows, final boolean isDecided)
+    static MarketView of(final String name, final Map<String, NodeStatus.Market> rows, final String arbitrated)
     {
         final List<Map.Entry<String, NodeStatus.Market>> owners = rows.entrySet().stream()
             .filter((node) -> node.getValue().isOwner())
@@ -53,7 +53,7 @@ public record MarketView(
                 owners.get(1).getKey() + " takes appends, too: see 'Two histories' in the manual");
         }
 
-        final String loss = lossOf(row, rows.get(standby), owner, other, isDecided);
+        final String loss = lossOf(row, rows.get(standby), owner, other, arbitrated);
 
         return row.isShortOfDisks() ?
             new MarketView(name, owner, standby, row.state(), row, loss, Verdict.AT_RISK, "on one disk, that of " + owner +
@@ -72,7 +72,7 @@ public record MarketView(
         final NodeStatus.Market standbys,
         final String owner,
         final String standby,
-        final boolean isDecided)
+        final String arbitrated)
     {
         if (1 == row.w())
         {
@@ -81,7 +81,7 @@ public record MarketView(
 
         return switch (row.mayGoAlone())
         {
-            case COORDINATORS -> isDecided ? "goes on" : "stops";
+            case COORDINATORS -> arbitrated;
             case OWNER -> "stops if " + owner;
             // It is the heir's own file that counts.
             case STANDBY -> (null == standbys ? row : standbys).failoverAfterNs() > 0 ? "stops if " + standby : "stops";

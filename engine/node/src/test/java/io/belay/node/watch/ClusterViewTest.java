@@ -94,7 +94,7 @@ class ClusterViewTest
         assertEquals("AT_RISK LIVE loses data", summary(view(live(1, Alone.OWNER), null, List.of())));
         assertEquals("AT_RISK UNSURE ", summary(view(null, following, List.of())));
         assertEquals("AT_RISK 2 OWNERS loses data", summary(view(live(1, Alone.OWNER), live(1, Alone.OWNER), List.of())));
-        assertEquals("AT_RISK LIVE goes on", summary(view(live(2, Alone.ARBITER), following,
+        assertEquals("AT_RISK LIVE may stop", summary(view(live(2, Alone.ARBITER), following,
             List.of(DECIDING.get(0), new ClusterView.Coordinator("c2", "h:2", "AWAY")))));
     }
 
