@@ -92,7 +92,7 @@ public final class AeronKeys
     }
 
     /** The published default of a key; empty when Aeron publishes none. */
-    static String defaultOf(final String key)
+    public static String defaultOf(final String key)
     {
         return Table.DEFAULT_BY_KEY.getOrDefault(key, "");
     }

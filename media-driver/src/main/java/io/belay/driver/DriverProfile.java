@@ -24,7 +24,8 @@ public enum DriverProfile
         return of(Runtime.getRuntime().availableProcessors());
     }
 
-    static DriverProfile of(final int cores)
+    /** The same for a machine with so many cores. */
+    public static DriverProfile of(final int cores)
     {
         return cores < POLLING_CORES ? FRUGAL : DEV;
     }

@@ -9,21 +9,6 @@ package io.belay.driver;
  */
 public record Finding(boolean refused, String what, String mend)
 {
-    static Finding warning(final String what, final String mend)
-    {
-        return new Finding(false, what, mend);
-    }
-
-    static Finding refusal(final String what, final String mend)
-    {
-        return new Finding(true, what, mend);
-    }
-
-    Finding asWarning()
-    {
-        return new Finding(false, what, mend);
-    }
-
     @Override
     public String toString()
     {

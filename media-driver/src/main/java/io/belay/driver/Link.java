@@ -68,12 +68,7 @@ public final class Link implements AutoCloseable
      */
     public static Link open(final LinkConfig config)
     {
-        if (null == config.secretFile() && LinkConfig.Mode.SEALED == config.mode())
-        {
-            throw new DriverRefusedException(LinkConfig.MODE_KEY + "=sealed, but there is nothing to seal with: set " +
-                LinkConfig.FILE_KEY + " to a file that 'belay link new' has written");
-        }
-
+        config.requireFileWhereSealed();
         if (null == config.secretFile())
         {
             return null;

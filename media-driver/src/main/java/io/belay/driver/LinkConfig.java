@@ -64,6 +64,18 @@ public record LinkConfig(Mode mode, Path secretFile, String cluster)
     }
 
     /**
+     * @throws DriverRefusedException if the links must be sealed, and no secret file is named.
+     */
+    public void requireFileWhereSealed()
+    {
+        if (null == secretFile && Mode.SEALED == mode)
+        {
+            throw new DriverRefusedException(MODE_KEY + "=sealed, but there is nothing to seal with: set " + FILE_KEY +
+                " to a file that 'belay link new' has written");
+        }
+    }
+
+    /**
      * Reads the keys.
      *
      * @param values by key; empty for what is not set.

@@ -78,7 +78,8 @@ public record Machine(
         }
     }
 
-    private static Path nearestExisting(final Path directory)
+    /** An absolute directory itself, or where it is not there yet the nearest one above it. */
+    public static Path nearestExisting(final Path directory)
     {
         Path path = directory;
         while (!Files.exists(path) && path.getParent() != null)

@@ -13,7 +13,7 @@ import java.util.Map;
  * fills up dies of a bus error in the middle of a write, and one that spins on too few cores is slow by a factor of
  * hundreds without a word.
  */
-final class Preflight
+public final class Preflight
 {
     /** The least that an owner's driver holds: appends, outcomes, WAL, acks. */
     private static final long LOGS_REQUIRED = 4;
@@ -21,6 +21,8 @@ final class Preflight
     /** One for the agents of the node and one for the trading process, which must not wait for a spinning driver. */
     private static final int CORES_BESIDE_SPINNERS = 2;
     private static final long MIB = 1 << 20;
+    private static final String KEYS = "driver settings";
+    private static final String KEYS_WANTED = "fit, and in effect";
     /** How Belay's driver treats its directory, whatever is set. */
     private static final Map<String, String> HELD_BY_KEY = Map.of(
         Configuration.DIR_DELETE_ON_START_PROP_NAME, "true",
@@ -31,7 +33,7 @@ final class Preflight
     private final DriverConfig config;
     private final DriverNeeds needs;
     private final Machine machine;
-    private final List<Finding> findings = new ArrayList<>();
+    private final List<Check> checks = new ArrayList<>();
     private DriverConfig fitted;
 
     private Preflight(final DriverConfig config, final DriverNeeds needs, final Machine machine)
@@ -42,15 +44,30 @@ final class Preflight
         fitted = config;
     }
 
+    /**
+     * What a driver checks at its start, also what passes. Starts nothing.
+     *
+     * @throws DriverRefusedException if Aeron cannot read the configuration.
+     */
+    public static List<Check> checks(final DriverConfig config, final Machine machine)
+    {
+        return List.copyOf(BelayDriver.preflight(config, machine).checks);
+    }
+
     static Preflight check(final DriverConfig config, final DriverNeeds needs, final Machine machine)
     {
         final Preflight preflight = new Preflight(config, needs, machine);
         preflight.checkThreads();
         preflight.checkCores();
         preflight.checkSpace();
+        preflight.checkFileSystem();
         preflight.checkSockets();
         preflight.checkTerms();
         preflight.checkKeys();
+        if (preflight.checks.stream().noneMatch((check) -> KEYS.equals(check.name())))
+        {
+            preflight.checks.add(Check.of(KEYS, "fit", KEYS_WANTED));
+        }
 
         return preflight;
     }
@@ -58,7 +75,9 @@ final class Preflight
     /** Everything found. When the configuration is forced, refusals are warnings. */
     List<Finding> findings()
     {
-        return config.isForced() ? findings.stream().map(Finding::asWarning).toList() : List.copyOf(findings);
+        return checks.stream().filter(Check::isTrouble)
+            .map((check) -> new Finding(Check.Result.FAILURE == check.result() && !config.isForced(), check.why(), check.mend()))
+            .toList();
     }
 
     /** The configuration with the values of a lenient profile lowered to what the machine allows. */
@@ -69,59 +88,74 @@ final class Preflight
 
     private void checkThreads()
     {
-        if (needs.mode() == ThreadingMode.INVOKER)
-        {
-            findings.add(Finding.refusal(
-                "aeron.threading.mode=INVOKER gives the driver no thread, so nothing would move",
-                "choose SHARED, SHARED_NETWORK or DEDICATED"));
-        }
+        final Check check = Check.of("driver threads", needs.mode().name(), "any but INVOKER");
+        checks.add(needs.mode() != ThreadingMode.INVOKER ? check : check.failure(
+            "aeron.threading.mode=INVOKER gives the driver no thread, so nothing would move",
+            "choose SHARED, SHARED_NETWORK or DEDICATED"));
     }
 
     private void checkCores()
     {
         final int spinning = needs.spinningThreads().size();
-        final int required = spinning + CORES_BESIDE_SPINNERS;
-        if (spinning > 0 && machine.cores() < required)
-        {
-            findings.add(Finding.refusal(
-                "the driver's " + String.join(" and ", needs.spinningThreads()) + " would spin and so keep " +
-                    spinning + " of " + machine.cores() + " cores; with the processes that use it " + required +
-                    " are needed, and " +
-                    "with fewer a round trip of 10 µs becomes 2 ms",
-                "--profile dev, or an idle strategy that yields (io.belay.driver.YieldThenPark), or --force"));
-        }
+        final int required = 0 == spinning ? 1 : spinning + CORES_BESIDE_SPINNERS;
+        final Check check = Check.of("cores", Integer.toString(machine.cores()), required + " or more");
+        checks.add(machine.cores() >= required ? check : check.failure(
+            "the driver's " + String.join(" and ", needs.spinningThreads()) + " would spin and so keep " +
+                spinning + " of " + machine.cores() + " cores; with the processes that use it " + required +
+                " are needed, and with fewer a round trip of 10 µs becomes 2 ms",
+            "--profile dev, or an idle strategy that yields (io.belay.driver.YieldThenPark), or --force"));
     }
 
     private void checkSpace()
     {
         final long requiredBytes = needs.fixedBytes() + LOGS_REQUIRED * needs.logBytes();
         final long advisedBytes = needs.fixedBytes() + LOGS_ADVISED * needs.logBytes();
+        Check check = Check.of("shared memory", Check.size(machine.freeBytes()) + " free", Check.size(advisedBytes));
         if (machine.freeBytes() < advisedBytes)
         {
             final boolean refused = machine.freeBytes() < requiredBytes;
-            findings.add(new Finding(
-                refused,
+            check = check.ending(
+                refused ? Check.Result.FAILURE : Check.Result.WARNING,
                 mib(machine.freeBytes()) + " MiB are free on " + machine.mountPoint() + ", but " +
                     (refused ? "four streams take " + mib(requiredBytes) :
                         "sixteen streams take " + mib(advisedBytes)) +
                     " MiB; a driver that runs out dies of a bus error",
-                spaceMend(advisedBytes)));
+                spaceMend(advisedBytes));
+            if ("tmpfs".equals(machine.fileSystem()))
+            {
+                check = check.mendedBy("mount", "-o", remount(advisedBytes), machine.mountPoint().toString());
+            }
         }
 
-        if (machine.isFileSystemKnown() && !MEMORY_FILE_SYSTEMS.contains(machine.fileSystem()))
+        checks.add(check);
+    }
+
+    private void checkFileSystem()
+    {
+        final Check check = Check.of("aeron.dir", "on " + machine.fileSystem(), "on tmpfs");
+        if (!machine.isFileSystemKnown())
         {
-            findings.add(Finding.warning(
+            checks.add(Check.unknown(check.name(), check.wanted(), "Java cannot tell the file system of " + config.directory()));
+        }
+        else
+        {
+            checks.add(MEMORY_FILE_SYSTEMS.contains(machine.fileSystem()) ? check : check.warning(
                 config.directory() + " is on " + machine.fileSystem() +
                     ", so the kernel writes messages to a disk and stalls on it now and then",
                 "aeron.dir (--dir) below /dev/shm, or mount -t tmpfs -o size=1g tmpfs " + config.directory()));
         }
     }
 
+    private String remount(final long bytes)
+    {
+        return "remount,size=" + mib(machine.usedBytes() + bytes) + "m";
+    }
+
     private String spaceMend(final long bytes)
     {
         if ("tmpfs".equals(machine.fileSystem()))
         {
-            return "mount -o remount,size=" + mib(machine.usedBytes() + bytes) + "m " + machine.mountPoint() +
+            return "mount -o " + remount(bytes) + " " + machine.mountPoint() +
                 " (a container: --shm-size), or smaller terms: aeron.term.buffer.length, aeron.ipc.term.buffer.length";
         }
 
@@ -154,22 +188,26 @@ final class Preflight
 
     private int fit(final String key, final int wantedBytes, final int allowedBytes, final String sysctl)
     {
+        final Check check = Check.of(sysctl, Check.size(allowedBytes), Check.size(wantedBytes) + " or more");
         if (wantedBytes <= allowedBytes)
         {
+            checks.add(check);
+
             return wantedBytes;
         }
 
         final String what = key + " wants " + wantedBytes + " bytes, but the kernel gives a socket " + allowedBytes;
         final String mend = "sysctl -w " + sysctl + "=" + wantedBytes;
+        final Check lacking = check.mendedBy("sysctl", "-w", sysctl + "=" + wantedBytes);
         if (isFromLenientProfile(key))
         {
-            findings.add(Finding.warning(what + "; going on with that, which costs throughput", mend));
+            checks.add(lacking.warning(what + "; going on with that, which costs throughput", mend));
             lower(key, allowedBytes);
 
             return allowedBytes;
         }
 
-        findings.add(Finding.refusal(what + ", and drops what does not fit", mend));
+        checks.add(lacking.failure(what + ", and drops what does not fit", mend));
 
         return wantedBytes;
     }
@@ -178,7 +216,7 @@ final class Preflight
     {
         if (limitBytes > 0 && bytes > limitBytes)
         {
-            findings.add(Finding.refusal(
+            checks.add(ofKey(key).failure(
                 key + "=" + bytes + " does not fit " + limitKey + "=" + limitBytes,
                 "a smaller " + key + ", or more of the other"));
         }
@@ -202,13 +240,13 @@ final class Preflight
             final String nearest = AeronKeys.nearest(key);
             if (key.startsWith("aeron."))
             {
-                findings.add(Finding.warning(
+                checks.add(ofKey(key).warning(
                     config.setting(key) + " is not a key of this Aeron and changes nothing",
                     null == nearest ? "remove it" : "did you mean " + nearest + "?"));
             }
             else if (Spelling.isTypo(key, nearest))
             {
-                findings.add(Finding.refusal(
+                checks.add(ofKey(key).failure(
                     config.setting(key) + " is nobody's key", "did you mean " + nearest + "? Or --force"));
             }
         }
@@ -222,33 +260,38 @@ final class Preflight
         final String key = setting.key();
         if (AeronKeys.isKnown(key) && setting.value().matches("(?i)yes|on"))
         {
-            findings.add(Finding.warning(setting + " is read as false", "write true or false"));
+            checks.add(ofKey(key).warning(setting + " is read as false", "write true or false"));
         }
         else if (!setting.value().equals(HELD_BY_KEY.getOrDefault(key, setting.value())))
         {
-            findings.add(Finding.warning(
+            checks.add(ofKey(key).warning(
                 setting + " changes nothing: a driver takes no directory from a living one, replaces what a dead one " +
                     "left there, and removes its own",
                 "remove it"));
         }
         else if (key.equals(CommonContext.DRIVER_TIMEOUT_PROP_NAME) && !"10000".equals(setting.value()))
         {
-            findings.add(Finding.warning(
+            checks.add(ofKey(key).warning(
                 setting + " changes nothing in a driver: its clients wait so long",
                 "set it there; for a node it is belay.driver.timeout"));
         }
         else if (AeronKeys.isTooLate(key, setting.value()))
         {
-            findings.add(Finding.warning(
+            checks.add(ofKey(key).warning(
                 setting + " changes nothing: Aeron reads it once in a process, and has",
                 "a process of its own for this driver, or -D" + key + "=" + setting.value() + " for java itself"));
         }
         else if (isOfAbsentThread(setting))
         {
-            findings.add(Finding.warning(
+            checks.add(ofKey(key).warning(
                 setting + " changes nothing: with aeron.threading.mode=" + needs.mode() + " there is no such thread",
                 "another mode, or the idle strategy of " + String.join(", ", DriverNeeds.threads(needs.mode()))));
         }
+    }
+
+    private static Check ofKey(final String key)
+    {
+        return Check.of(KEYS, key, KEYS_WANTED);
     }
 
     private boolean isOfAbsentThread(final DriverSetting setting)

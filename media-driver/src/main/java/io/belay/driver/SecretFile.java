@@ -74,6 +74,25 @@ public final class SecretFile
         return parse(text());
     }
 
+    /** Whether it is an ordinary file that is refused for its permissions. */
+    public boolean isOpenToAll()
+    {
+        try
+        {
+            return isOpenToAll(Files.readAttributes(file, PosixFileAttributes.class));
+        }
+        catch (final IOException ex)
+        {
+            return false;
+        }
+    }
+
+    private static boolean isOpenToAll(final PosixFileAttributes attributes)
+    {
+        return attributes.isRegularFile() && (attributes.permissions().contains(PosixFilePermission.OTHERS_READ) ||
+            attributes.permissions().contains(PosixFilePermission.OTHERS_WRITE));
+    }
+
     String text()
     {
         try
@@ -84,8 +103,7 @@ public final class SecretFile
                 throw refusal("is no ordinary file of some lines: name one that 'belay link new' has written", null);
             }
 
-            if (attributes.permissions().contains(PosixFilePermission.OTHERS_READ) ||
-                attributes.permissions().contains(PosixFilePermission.OTHERS_WRITE))
+            if (isOpenToAll(attributes))
             {
                 throw refusal("is open to all users of this machine: run 'chmod o= " + file + "'", null);
             }

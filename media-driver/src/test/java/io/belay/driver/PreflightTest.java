@@ -228,6 +228,23 @@ class PreflightTest
         }
     }
 
+    @Test
+    void shouldListWhatPassesBesideWhatADriverSaysAtItsStart()
+    {
+        final DriverConfig config = DriverConfig.of(DriverProfile.DEV);
+        final Machine machine = Machines.withSockets(16 * MIB, DEBIAN_SOCKET_MAX);
+        final List<Check> checks = Preflight.checks(config, machine);
+
+        assertEquals(
+            List.of("driver threads ok", "cores ok", "shared memory ok", "aeron.dir ok", "net.core.wmem_max ok",
+                "net.core.rmem_max warning", "driver settings ok"),
+            checks.stream().map((check) -> check.name() + " " + check.result()).toList());
+        final Check small = checks.get(5);
+        assertEquals(List.of("208 KiB", "2 MiB or more"), List.of(small.is(), small.wanted()));
+        assertEquals(List.of(List.of("sysctl", "-w", "net.core.rmem_max=2097152")), small.commands());
+        assertEquals(new Finding(false, small.why(), small.mend()), only(check(config, machine)));
+    }
+
     private static List<Finding> check(final DriverConfig config, final Machine machine)
     {
         return BelayDriver.preflight(config, machine).findings();
