@@ -1,0 +1,145 @@
+package io.belay.journal.probe;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.MappedByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.SplittableRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.LongStream;
+
+import io.belay.journal.WriteMode;
+import io.belay.journal.disk.Disk;
+import io.belay.journal.disk.KernelDisk;
+import io.belay.journal.disk.ThroughFile;
+import org.agrona.BufferUtil;
+import org.agrona.concurrent.NanoClock;
+import org.agrona.concurrent.SystemNanoClock;
+
+/**
+ * Times syncs as a journal makes them: of one short entry after the other, into a file whose blocks were written before. The file
+ * loses its name before it takes room, so a probe that is killed leaves nothing.
+ */
+public final class SyncProbe
+{
+    /** Of the room that it takes while it runs. */
+    public static final int FILE_BYTES = 8 << 20;
+
+    private static final int ENTRY_BYTES = 256;
+    /** Between the beginnings of two syncs, so that a disk that takes no time gives no more figures than memory holds. */
+    private static final long INTERVAL_NS = TimeUnit.MICROSECONDS.toNanos(200);
+
+    private final Disk disk;
+    private final NanoClock clock;
+    private final SplittableRandom random = new SplittableRandom();
+    private final byte[] entry = new byte[ENTRY_BYTES];
+
+    private interface Sync
+    {
+        void writeEntryAt(int offset) throws IOException;
+    }
+
+    /** Of this machine. */
+    public SyncProbe()
+    {
+        this(new KernelDisk(), SystemNanoClock.INSTANCE);
+    }
+
+    SyncProbe(final Disk disk, final NanoClock clock)
+    {
+        this.disk = disk;
+        this.clock = clock;
+    }
+
+    /**
+     * @param directory  that is there.
+     * @param mode       of the journal.
+     * @param durationNs after which no further sync begins.
+     * @return the times of at least one sync.
+     * @throws IOException when the file cannot be made, or the disk refuses.
+     */
+    public SyncTimes run(final Path directory, final WriteMode mode, final long durationNs) throws IOException
+    {
+        final Path path = Files.createTempFile(directory, ".belay-probe-", "");
+        try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE))
+        {
+            disk.write(path, channel, ByteBuffer.allocate(1), FILE_BYTES - 1);
+
+            return WriteMode.DIRECT == mode ? through(path, durationNs) : mapped(path, channel, durationNs);
+        }
+        finally
+        {
+            Files.deleteIfExists(path);
+        }
+    }
+
+    private SyncTimes through(final Path path, final long durationNs) throws IOException
+    {
+        final int directBytes = disk.directBytes(path);
+        final int blockBytes = Math.max(ThroughFile.BLOCK_MIN, directBytes);
+        try (ThroughFile file = ThroughFile.open(path, directBytes > 0))
+        {
+            Files.delete(path);
+            final ByteBuffer bytes = ThroughFile.alignedBuffer(FILE_BYTES, blockBytes);
+            disk.writeThrough(file, bytes, 0);
+
+            return time(durationNs, directBytes, (offset) ->
+            {
+                final int begin = offset & -blockBytes;
+                disk.writeThrough(file, bytes.clear().put(offset, entry).limit(begin + blockBytes).position(begin), begin);
+            });
+        }
+    }
+
+    private SyncTimes mapped(final Path path, final FileChannel channel, final long durationNs) throws IOException
+    {
+        Files.delete(path);
+        final ByteBuffer page = ByteBuffer.allocate(ThroughFile.BLOCK_MIN);
+        for (int offset = 0; offset < FILE_BYTES; offset += page.capacity())
+        {
+            disk.write(path, channel, page.clear(), offset); // Longer writes make longer pages, each synced as a whole.
+        }
+
+        disk.forceFile(path, channel);
+        final MappedByteBuffer map = channel.map(FileChannel.MapMode.READ_WRITE, 0, FILE_BYTES);
+        try
+        {
+            return time(durationNs, 0, (offset) ->
+            {
+                map.put(offset, entry);
+                disk.forceRange(path, map, offset, ENTRY_BYTES);
+            });
+        }
+        finally
+        {
+            BufferUtil.free(map);
+        }
+    }
+
+    private SyncTimes time(final long durationNs, final int directBytes, final Sync sync) throws IOException
+    {
+        final LongStream.Builder times = LongStream.builder();
+        final long startNs = clock.nanoTime();
+        int offset = 0;
+        do
+        {
+            random.nextBytes(entry); // Some disks store zeros without writing.
+            final long beginNs = clock.nanoTime();
+            sync.writeEntryAt(offset);
+            final long tookNs = clock.nanoTime() - beginNs;
+            times.add(tookNs);
+            offset = (offset + ENTRY_BYTES) % FILE_BYTES;
+            LockSupport.parkNanos(INTERVAL_NS - tookNs);
+        }
+        while (clock.nanoTime() - startNs < durationNs);
+
+        final long[] sorted = times.build().sorted().toArray();
+        final int last = sorted.length - 1;
+
+        return new SyncTimes(sorted.length, sorted[last / 2], sorted[last - sorted.length / 100], sorted[last], directBytes);
+    }
+}

@@ -1,0 +1,2 @@
+/** Tries a disk the way a journal would use it. */
+package io.belay.journal.probe;
