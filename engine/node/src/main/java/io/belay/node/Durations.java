@@ -45,6 +45,21 @@ public final class Durations
         };
     }
 
+    /**
+     * @param ns of a duration.
+     * @return what {@link #parseNs} reads as that, in the longest unit that leaves nothing over.
+     */
+    public static String text(final long ns)
+    {
+        if (0 == ns)
+        {
+            return "0s";
+        }
+
+        return 0 == ns % TimeUnit.HOURS.toNanos(1) ? TimeUnit.NANOSECONDS.toHours(ns) + "h" :
+            0 == ns % TimeUnit.MINUTES.toNanos(1) ? TimeUnit.NANOSECONDS.toMinutes(ns) + "m" : SystemUtil.formatDuration(ns);
+    }
+
     /** Units that Agrona does not know. */
     private static long longer(final String text, final TimeUnit unit)
     {

@@ -6,14 +6,14 @@ package io.belay.node;
  * @param key   of the configuration that says so.
  * @param value host and UDP port.
  */
-record Endpoint(String key, String value)
+public record Endpoint(String key, String value)
 {
-    String host()
+    public String host()
     {
         return value.substring(0, value.lastIndexOf(':'));
     }
 
-    int port()
+    public int port()
     {
         return Integer.parseInt(value.substring(value.lastIndexOf(':') + 1));
     }

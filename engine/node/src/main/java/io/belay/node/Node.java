@@ -337,8 +337,7 @@ public final class Node implements AutoCloseable
         {
             if (1 == role.effective().w())
             {
-                err.println("belay: WARNING market " + role.effective().name() +
-                    " has W=1: an acknowledged append is on one disk only, and is lost with it");
+                err.println("belay: WARNING " + ConfiguredNode.oneDiskInWords(role.effective()));
             }
 
             if (role.differs())

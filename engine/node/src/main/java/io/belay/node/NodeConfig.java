@@ -88,10 +88,11 @@ public record NodeConfig(
     /** In place of a standby's name. */
     private static final String NOBODY = "none";
     private static final String CLIENTS = "clients";
-    private static final String LOST = "standby.lost";
-    private static final String AFTER = "degrade.after";
-    private static final String FAILOVER = "failover.after";
-    private static final String REPLACE = "replace.after";
+    static final String LOST = "standby.lost";
+    static final String AFTER = "degrade.after";
+    static final String FAILOVER = "failover.after";
+    static final String REPLACE = "replace.after";
+    static final List<String> MARKET_KEYS = List.of("owner", "standby", "w", LOST, AFTER, FAILOVER, REPLACE);
     private static final long MS = 1_000_000L;
     private static final long HOUR_NS = 3_600_000L * MS;
     private static final long REPLACE_NS_MAX = 1_000 * HOUR_NS;
@@ -195,10 +196,8 @@ public record NodeConfig(
         final NodeAddress self = nodes.get(name);
 
         final int termBytes = (int)settings.sizeBytes("belay.wal.term.length", "16m", 1 << 16, 1 << 30);
-        if (!BitUtil.isPowerOfTwo(termBytes))
-        {
-            throw settings.wrong("belay.wal.term.length", SystemUtil.formatSize(termBytes), "is not a power of two");
-        }
+        settings.require(
+            "belay.wal.term.length", SystemUtil.formatSize(termBytes), BitUtil.isPowerOfTwo(termBytes), "a power of two");
 
         final int frameLengthMax = (int)settings.sizeBytes("belay.frame.length.max", "1m", 1, MIB);
         if (frameLengthMax > termBytes / 8 - 4096)
@@ -208,7 +207,7 @@ public record NodeConfig(
                 SystemUtil.formatSize(termBytes));
         }
 
-        final DriverProfile profile = settings.choice("belay.driver.profile", DriverProfile.class, DriverProfile.ofMachine());
+        final DriverProfile profile = driverProfile(settings);
         if (DriverProfile.FRUGAL == profile)
         {
             settings.setDefault("belay.threading", Threading.SHARED.name(), "profile " + profile);
@@ -253,6 +252,11 @@ public record NodeConfig(
         return config;
     }
 
+    static DriverProfile driverProfile(final Settings settings)
+    {
+        return settings.choice("belay.driver.profile", DriverProfile.class, DriverProfile.ofMachine());
+    }
+
     static int walMtuBytes(final Settings settings)
     {
         return settings.count("belay.wal.mtu", "8192", 1408, 65504);
@@ -293,24 +297,16 @@ public record NodeConfig(
                 "it from here when it is given this file, or else has --profile");
         }
 
-        if (0 != walMtuBytes % FrameDescriptor.FRAME_ALIGNMENT)
-        {
-            throw settings.wrong("belay.wal.mtu", Integer.toString(walMtuBytes),
-                "is not a multiple of " + FrameDescriptor.FRAME_ALIGNMENT);
-        }
-
+        settings.require("belay.wal.mtu", Integer.toString(walMtuBytes), 0 == walMtuBytes % FrameDescriptor.FRAME_ALIGNMENT,
+            "a multiple of " + FrameDescriptor.FRAME_ALIGNMENT);
         if (walMtuBytes > FrameDescriptor.computeMaxMessageLength(walTermBytes))
         {
             throw settings.wrong("belay.wal.mtu", Integer.toString(walMtuBytes),
                 "is more than an eighth of belay.wal.term.length=" + SystemUtil.formatSize(walTermBytes));
         }
 
-        if (0 != cycleBytes % PAGE)
-        {
-            throw settings.wrong("belay.journal.cycle.length", SystemUtil.formatSize(cycleBytes),
-                "is not a multiple of " + PAGE);
-        }
-
+        settings.require(
+            "belay.journal.cycle.length", SystemUtil.formatSize(cycleBytes), 0 == cycleBytes % PAGE, "a multiple of " + PAGE);
         if (retentionBytes > 0 && retentionBytes < cycleBytes)
         {
             throw settings.wrong("belay.journal.retention.bytes", SystemUtil.formatSize(retentionBytes),
@@ -440,10 +436,7 @@ public record NodeConfig(
         final Settings settings, final String key, final String fallback, final int min, final int max)
     {
         final int value = settings.count(key, fallback, min, max);
-        if (!BitUtil.isPowerOfTwo(value))
-        {
-            throw settings.wrong(key, Integer.toString(value), "is not a power of two");
-        }
+        settings.require(key, Integer.toString(value), BitUtil.isPowerOfTwo(value), "a power of two");
 
         return value;
     }
@@ -569,7 +562,7 @@ public record NodeConfig(
             markets.add(market(settings, nodes, name, id));
         }
 
-        for (final String key : List.of("owner", "standby", "w", LOST, AFTER, FAILOVER, REPLACE))
+        for (final String key : MARKET_KEYS)
         {
             for (final String name : settings.between("belay.market.", "." + key))
             {

@@ -11,7 +11,9 @@ import io.aeron.CommonContext;
 import io.aeron.exceptions.DriverTimeoutException;
 import io.belay.driver.BelayDriver;
 import io.belay.driver.DriverConfig;
+import io.belay.driver.DriverProfile;
 import io.belay.driver.LentDriver;
+import io.belay.driver.LinkConfig;
 import io.belay.transport.AeronStreams;
 import io.belay.transport.DriverListener;
 import io.belay.transport.PropertyLoan;
@@ -57,10 +59,15 @@ final class NodeDriver implements AutoCloseable
         return new NodeDriver(config, driver, driver.aeronDirectoryName());
     }
 
-    private static DriverConfig embeddedConfig(final NodeConfig config)
+    static DriverConfig embeddedConfig(final NodeConfig config)
     {
-        DriverConfig driver = DriverConfig.of(config.driverProfile()).withLink(config.link()).withDirectory(directoryOf(config));
-        for (final Map.Entry<String, String> setting : config.aeron().entrySet())
+        return configOf(config.driverProfile(), config.link(), config.aeron()).withDirectory(directoryOf(config));
+    }
+
+    static DriverConfig configOf(final DriverProfile profile, final LinkConfig link, final Map<String, String> aeron)
+    {
+        DriverConfig driver = DriverConfig.of(profile).withLink(link);
+        for (final Map.Entry<String, String> setting : aeron.entrySet())
         {
             driver = driver.with(setting.getKey(), setting.getValue(), "configuration of the node");
         }

@@ -41,8 +41,7 @@ final class NodeLink implements RefusalWatch.Listener
         this.counters = counters;
         this.errors = errors;
         refusals = new RefusalWatch(counters.hasSecretFile(), counters::refused, this);
-        network = LinkConfig.Mode.NETWORK == config.mode() ? SeenLink.Network.TRUSTED :
-            hosts(node).allMatch(LOOPBACK.asMatchPredicate()) ? SeenLink.Network.LOOPBACK : SeenLink.Network.OPEN;
+        network = networkOf(node);
         if (isWronglyPlain())
         {
             throw new NodeRefusedException(NodeFailure.Kind.NOT_USABLE, plainInWords(), null);
@@ -53,6 +52,19 @@ final class NodeLink implements RefusalWatch.Listener
             throw new NodeRefusedException(NodeFailure.Kind.NOT_USABLE, "belay.wal.mtu=" + node.walMtuBytes() + " leaves no " +
                 "room for the seal of " + driver + ": set " + Datagram.MTU_MAX + " at most", null);
         }
+    }
+
+    static SeenLink.Network networkOf(final NodeConfig node)
+    {
+        return LinkConfig.Mode.NETWORK == node.link().mode() ? SeenLink.Network.TRUSTED :
+            hosts(node).allMatch(LOOPBACK.asMatchPredicate()) ? SeenLink.Network.LOOPBACK : SeenLink.Network.OPEN;
+    }
+
+    static String openInWords(final boolean hasSecretFile)
+    {
+        return "links to other machines are not sealed: whoever reaches the ports can read and write all. " +
+            (hasSecretFile ? "Remove 'plain' from the secret file once all drivers seal" : "Set " + LinkConfig.FILE_KEY +
+            " (see 'belay link'), or " + LinkConfig.MODE_KEY + "=network where the network keeps strangers out");
     }
 
     /** By their text, for no start waits for a name service here. */
@@ -85,10 +97,7 @@ final class NodeLink implements RefusalWatch.Listener
         }
         else if (SeenLink.Network.OPEN == network && 0 != counters.get(LinkCounters.Kind.TAKES_PLAIN))
         {
-            err.println("belay: WARNING links to other machines are not sealed: whoever reaches the ports can read and write " +
-                "all. " + (counters.hasSecretFile() ? "Remove 'plain' from the secret file once all drivers seal" :
-                "Set " + LinkConfig.FILE_KEY + " (see 'belay link'), or " + LinkConfig.MODE_KEY + "=network where the network " +
-                "keeps strangers out"));
+            err.println("belay: WARNING " + openInWords(counters.hasSecretFile()));
         }
     }
 

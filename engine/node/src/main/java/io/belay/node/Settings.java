@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.LongFunction;
+import java.util.stream.Collectors;
 
 import io.belay.driver.AeronKeys;
 import io.belay.driver.DriverSetting;
@@ -39,6 +40,9 @@ public final class Settings
     private final List<String> notes = new ArrayList<>();
     private final Map<String, DriverSetting> used = new TreeMap<>();
     private final Map<String, DriverSetting> defaults = new TreeMap<>();
+    private final Map<String, SettingForm> forms = new TreeMap<>();
+    /** Each in one spelling of all that mean the same. */
+    private final Map<String, String> plainValues = new TreeMap<>();
 
     /**
      * Reads files, then the environment, then the system properties.
@@ -109,6 +113,18 @@ public final class Settings
     {
         final Settings settings = new Settings();
         settings.addOwn(properties, "properties");
+
+        return settings;
+    }
+
+    /** What was given here and one key more, of which nothing was asked yet. */
+    Settings with(final String key, final String value, final String origin)
+    {
+        final Settings settings = new Settings();
+        settings.values.putAll(values);
+        settings.aeron.putAll(aeron);
+        settings.notes.addAll(notes);
+        settings.add(key, value, origin);
 
         return settings;
     }
@@ -280,7 +296,10 @@ public final class Settings
      */
     public Path path(final String key)
     {
-        return checkPath(key, given(key, null));
+        final Path path = checkPath(key, given(key, null));
+        read(key, SettingForm.Kind.PATH, "", path.toString());
+
+        return path;
     }
 
     private Path checkPath(final String key, final String text)
@@ -297,6 +316,8 @@ public final class Settings
 
     private String given(final String key, final String fallback)
     {
+        forms.putIfAbsent(key, new SettingForm(
+            SettingForm.Kind.TEXT, "", defaults.containsKey(key) ? defaults.get(key).value() : fallback));
         if (has(key))
         {
             used.put(key, values.get(key));
@@ -313,6 +334,23 @@ public final class Settings
         used.put(key, values.getOrDefault(key, setting));
 
         return setting.value();
+    }
+
+    private void read(final String key, final SettingForm.Kind kind, final String range, final String plainValue)
+    {
+        forms.put(key, new SettingForm(kind, range, forms.get(key).fallback()));
+        plainValues.put(key, plainValue);
+    }
+
+    /** Refuses a value that was read unless it is what the words say. They become a part of the key's range. */
+    void require(final String key, final String text, final boolean isSo, final String words)
+    {
+        final SettingForm form = forms.get(key);
+        forms.put(key, new SettingForm(form.kind(), form.range() + ", " + words, form.fallback()));
+        if (!isSo)
+        {
+            throw wrong(key, text, "is not " + words);
+        }
     }
 
     /** From now on this is the default of a key, and the listing says whose. */
@@ -333,7 +371,7 @@ public final class Settings
         final String text = text(key, fallback);
         try
         {
-            return inRange(key, text, SystemUtil.parseSize(key, text), min, max, SystemUtil::formatSize);
+            return inRange(key, text, SystemUtil.parseSize(key, text), min, max, SettingForm.Kind.SIZE);
         }
         catch (final NumberFormatException ex)
         {
@@ -353,7 +391,7 @@ public final class Settings
         final String text = text(key, fallback);
         try
         {
-            return inRange(key, text, Durations.parseNs(text), min, max, SystemUtil::formatDuration);
+            return inRange(key, text, Durations.parseNs(text), min, max, SettingForm.Kind.DURATION);
         }
         catch (final NumberFormatException ex)
         {
@@ -373,7 +411,7 @@ public final class Settings
         final String text = text(key, fallback);
         try
         {
-            return (int)inRange(key, text, Long.parseLong(text), min, max, Long::toString);
+            return (int)inRange(key, text, Long.parseLong(text), min, max, SettingForm.Kind.COUNT);
         }
         catch (final NumberFormatException ex)
         {
@@ -389,6 +427,7 @@ public final class Settings
     public boolean flag(final String key, final boolean fallback)
     {
         final String text = text(key, Boolean.toString(fallback));
+        read(key, SettingForm.Kind.CHOICE, "true, false", text.toLowerCase(Locale.ROOT));
 
         return switch (text.toLowerCase(Locale.ROOT))
         {
@@ -412,6 +451,10 @@ public final class Settings
         {
             if (constant.name().equalsIgnoreCase(text.replace('-', '_')))
             {
+                read(key, SettingForm.Kind.CHOICE,
+                    Arrays.stream(type.getEnumConstants()).map(E::toString).collect(Collectors.joining(", ")),
+                    constant.toString());
+
                 return constant;
             }
         }
@@ -529,18 +572,46 @@ public final class Settings
         return PropertyFile.lines(all.values());
     }
 
+    /**
+     * @return how each key that was asked for is read; as a text where it was only looked for.
+     */
+    public Map<String, SettingForm> forms()
+    {
+        final Map<String, SettingForm> all = new TreeMap<>(forms);
+        known.forEach((key) -> all.putIfAbsent(key, new SettingForm(SettingForm.Kind.TEXT, "", "")));
+
+        return all;
+    }
+
+    /**
+     * @return each key that was given or read, with one spelling for all values that were read as the same.
+     */
+    public Map<String, DriverSetting> inEffect()
+    {
+        final Map<String, DriverSetting> all = new TreeMap<>(aeron);
+        all.putAll(values);
+        used.forEach((key, setting) ->
+            all.put(key, new DriverSetting(key, plainValues.getOrDefault(key, setting.value()), setting.origin())));
+
+        return all;
+    }
+
     private long inRange(
         final String key,
         final String text,
         final long value,
         final long min,
         final long max,
-        final LongFunction<String> show)
+        final SettingForm.Kind kind)
     {
         if (value < min || value > max)
         {
+            final LongFunction<String> show = SettingForm.Kind.DURATION == kind ? SystemUtil::formatDuration : kind::text;
             throw wrong(key, text, "is not between " + show.apply(min) + " and " + show.apply(max));
         }
+
+        final boolean isOpen = Long.MAX_VALUE == max || Integer.MAX_VALUE == max;
+        read(key, kind, kind.text(min) + (isOpen ? " or more" : " to " + kind.text(max)), kind.text(value));
 
         return value;
     }
