@@ -5,29 +5,26 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Properties;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 import io.belay.driver.DriverConfig;
 import io.belay.driver.DriverProfile;
 import io.belay.driver.DriverSetting;
-import io.belay.node.NodeConfig;
-import io.belay.node.Settings;
 import io.belay.node.cli.Belay;
+import io.belay.node.config.KnownKeys;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
 /** Operators believe the tables of OPERATIONS.md, so each must say what the code says. */
 class OperationsPageTest
 {
-    private static final Pattern LISTED = Pattern.compile("^([\\w.]+)=(\\S*) +# (.*)$");
     private static final Pattern STATES = Pattern.compile("^  ([A-Z_]{4,}(?:, [A-Z_]{4,})*)\\s", Pattern.MULTILINE);
     private static final Pattern NAME = Pattern.compile("`([^`]+)`");
     private static final String OWN_PACKAGE = "io.belay.driver.";
@@ -39,32 +36,32 @@ class OperationsPageTest
         page = Files.readString(Repository.root().resolve("engine/OPERATIONS.md"));
     }
 
+    /** With {@code -Dbelay.golden.write=true} it writes them. */
     @Test
-    void shouldListEachSettingOfANodeWithItsDefault()
+    void shouldListEachSettingAsConfigDocsDoes() throws IOException
     {
-        final Properties properties = new Properties();
-        properties.putAll(Map.of(
-            "belay.node", "a", "belay.dir", "/none", "belay.markets", "M", "belay.market.owner", "a",
-            "belay.market.standby", "b", "belay.node.a.id", "1", "belay.node.a.endpoint", "localhost:1",
-            "belay.node.b.id", "2", "belay.node.b.endpoint", "localhost:2"));
-        properties.setProperty("belay.driver.profile", "dev"); // Else it depends on the machine.
-        final Settings settings = Settings.of(properties);
-        NodeConfig.from(settings);
+        final KnownKeys keys = new KnownKeys();
 
-        final Map<String, List<String>> expected = new TreeMap<>();
-        for (final String line : settings.listing())
+        assertEquals(List.of(), keys.withoutMeaning(), "each needs its lines in meanings.txt");
+        assertTable("engine/OPERATIONS.md", keys.nodeTable());
+        assertTable("engine/STORE.md", keys.storeTable());
+    }
+
+    private static void assertTable(final String name, final String made) throws IOException
+    {
+        final Path file = Repository.root().resolve(name);
+        final String text = Files.readString(file);
+        final int begin = text.indexOf("\n" + made.substring(0, made.indexOf(" | default |") + 2)) + 1;
+        assertTrue(begin > 0, name + " has no table of settings");
+        final int end = text.indexOf("\n\n", begin) + 1;
+        if (Boolean.getBoolean("belay.golden.write"))
         {
-            final Matcher listed = LISTED.matcher(line);
-            assertTrue(listed.matches(), line);
-            expected.put(
-                listed.group(1).replaceFirst("^belay\\.node\\.\\w\\.", "belay.node.NAME."),
-                List.of("default".equals(listed.group(3)) ? listed.group(2) : ""));
+            Files.writeString(file, text.substring(0, begin) + made + text.substring(end));
         }
-
-        final Map<String, List<String>> written = new TreeMap<>();
-        table("| key |").forEach((row) -> written.put(nameIn(row), row.subList(1, 2)));
-
-        assertEquals(expected, written);
+        else
+        {
+            assertEquals(made, text.substring(begin, end), name + ": edit meanings.txt, then -Dbelay.golden.write=true");
+        }
     }
 
     @Test
@@ -100,7 +97,7 @@ class OperationsPageTest
         // They are left out of the list that 'belay' shows, which fills a screen.
         final Set<String> expected =
             new TreeSet<>(Set.of("crash", "completion", "coordinator", "cluster", "link", "files", "rebuild", "kv", "metrics",
-                "dashboard", "events", "tail"));
+                "dashboard", "events", "tail", "doctor", "config"));
         Belay.commandLine().getSubcommands().forEach((name, command) ->
         {
             if (!command.getCommandSpec().usageMessage().hidden())

@@ -91,6 +91,8 @@ public final class Belay implements Callable<Integer>
         MetricsCommand.class,
         DashboardCommand.class,
         EventsCommand.class,
+        DoctorCommand.class,
+        ConfigCommand.class,
         DumpCommand.class,
         TailCommand.class,
         ReplayCommand.class,

@@ -1,8 +1,11 @@
 package io.belay.node.cli;
 
+import java.nio.file.Path;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 
+import io.belay.node.Settings;
 import picocli.CommandLine.Option;
 
 /**
@@ -17,5 +20,12 @@ final class Defines
     Map<String, String> values()
     {
         return values;
+    }
+
+    /** Over the environment, and that over these files; for null over the saved configuration. */
+    Settings over(final List<Path> files)
+    {
+        return Settings.load(
+            null == files ? SavedDefaults.of(System.getenv()).file() : files, System.getenv(), System.getProperties(), values);
     }
 }

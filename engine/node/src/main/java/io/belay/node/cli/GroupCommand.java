@@ -124,8 +124,13 @@ abstract class GroupCommand implements Callable<Integer>
         }
     }
 
-    /** By a media driver that lives as long as the question. */
     <T> T ask(final Function<GroupInquiry, T> question)
+    {
+        return ask(members, link, question);
+    }
+
+    /** By a media driver that lives as long as the question. */
+    static <T> T ask(final GroupMembers members, final LinkConfig link, final Function<GroupInquiry, T> question)
     {
         try (BelayDriver driver = BelayDriver.launch(DriverConfig.embedded().withLink(link));
             GroupInquiry inquiry = new GroupInquiry(members, driver.aeronDirectoryName()))
