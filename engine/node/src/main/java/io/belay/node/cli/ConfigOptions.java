@@ -1,7 +1,6 @@
 package io.belay.node.cli;
 
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -33,10 +32,8 @@ final class ConfigOptions
     /** @param more of other options, which win. */
     Settings settings(final boolean mayUseSaved, final Map<String, String> more)
     {
-        final Map<String, String> all = new HashMap<>(defines.values());
-        all.putAll(more);
+        defines.values().putAll(more);
 
-        return Settings.load(null != files ? files : mayUseSaved ? SavedDefaults.of(System.getenv()).file() : List.of(),
-            System.getenv(), System.getProperties(), all);
+        return defines.over(null != files || mayUseSaved ? files : List.of());
     }
 }

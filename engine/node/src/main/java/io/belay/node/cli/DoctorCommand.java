@@ -9,13 +9,18 @@ import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 
 import io.belay.coordination.cluster.GroupInquiry;
 import io.belay.coordination.cluster.GroupMembers;
+import io.belay.driver.BelayDriver;
 import io.belay.driver.Check;
+import io.belay.driver.DriverConfig;
 import io.belay.driver.LinkConfig;
 import io.belay.journal.OutputFile;
 import io.belay.journal.tools.base.Format;
@@ -24,6 +29,7 @@ import io.belay.node.NodeConfig;
 import io.belay.node.doctor.Doctor;
 import io.belay.node.doctor.FixScript;
 import io.belay.node.doctor.Network;
+import io.belay.node.watch.NodeInquiry;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -87,9 +93,17 @@ public final class DoctorCommand implements Callable<Integer>
         }
 
         @Override
-        public Map<String, OptionalLong> roundTripsNs(final NodeConfig config)
+        public Map<String, Boolean> answers(final NodeConfig config)
         {
-            return Map.of();
+            final Map<String, String> endpoints = new TreeMap<>();
+            config.nodes().forEach((name, node) -> endpoints.put(name, node.endpoint()));
+            try (BelayDriver driver = BelayDriver.launch(DriverConfig.embedded().withLink(config.link()));
+                NodeInquiry inquiry = new NodeInquiry(endpoints, driver.aeronDirectoryName()))
+            {
+                final Set<String> answered = inquiry.look(GroupCommand.TIMEOUT_NS).keySet();
+
+                return endpoints.keySet().stream().collect(Collectors.toMap(Function.identity(), answered::contains));
+            }
         }
 
         @Override

@@ -5,7 +5,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -136,19 +135,19 @@ public final class Doctor
             checks.add(hosts.check(hostNames));
         }
 
-        final Map<String, OptionalLong> roundTripsNs = named.isEmpty() ? Map.of() : roundTripsNs();
+        final Map<String, Boolean> answers = named.isEmpty() ? Map.of() : answers();
         boolean isAnyRunning = false;
         for (final ConfiguredNode node : here)
         {
             final boolean isRunning =
-                pidOf(node) >= 0 || roundTripsNs.getOrDefault(node.name(), OptionalLong.empty()).isPresent();
+                pidOf(node) >= 0 || answers.getOrDefault(node.name(), false);
             add(node, new PortChecks(hosts, node, isRunning).all());
             isAnyRunning |= isRunning;
         }
 
         named.stream().limit(1).flatMap((node) -> node.config().nodes().values().stream())
             .filter((peer) -> here.stream().noneMatch((node) -> node.name().equals(peer.name())))
-            .forEach((peer) -> checks.add(LinkChecks.peer(peer, roundTripsNs.get(peer.name()))));
+            .forEach((peer) -> checks.add(LinkChecks.peer(peer, answers.get(peer.name()))));
         if (null != members)
         {
             checks.add(LinkChecks.coordinators(network, members, driver.link(), isAnyRunning));
@@ -164,11 +163,11 @@ public final class Doctor
             Stream.ofNullable(members).flatMap((group) -> group.all().stream()).map(GroupMembers.Member::host)).toList();
     }
 
-    private Map<String, OptionalLong> roundTripsNs()
+    private Map<String, Boolean> answers()
     {
         try
         {
-            return network.roundTripsNs((here.isEmpty() ? named : here).get(0).config());
+            return network.answers((here.isEmpty() ? named : here).get(0).config());
         }
         catch (final DriverRefusedException ex)
         {

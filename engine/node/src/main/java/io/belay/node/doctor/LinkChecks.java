@@ -1,7 +1,6 @@
 package io.belay.node.doctor;
 
 import java.util.List;
-import java.util.OptionalLong;
 
 import io.belay.coordination.cluster.GroupInquiry;
 import io.belay.coordination.cluster.GroupMembers;
@@ -48,17 +47,17 @@ final class LinkChecks
     }
 
     /**
-     * @param roundTripNs null when it was not asked.
+     * @param hasAnswered null when it was not asked.
      */
-    static Check peer(final NodeConfig.NodeAddress peer, final OptionalLong roundTripNs)
+    static Check peer(final NodeConfig.NodeAddress peer, final Boolean hasAnswered)
     {
         final String wanted = "answers";
-        if (null == roundTripNs)
+        if (null == hasAnswered)
         {
             return Check.unknown("link", wanted, "it was not asked").about(peer.name());
         }
 
-        return (roundTripNs.isPresent() ? Check.of("link", SyncChecks.time(roundTripNs.getAsLong()), wanted) :
+        return (hasAnswered ? Check.of("link", wanted, wanted) :
             Check.of("link", "no answer", wanted).warning(
                 "node " + peer.name() + " does not answer at " + peer.endpoint(), "start it, " + SILENCE)).about(peer.name());
     }

@@ -3,7 +3,6 @@ package io.belay.node.doctor;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.Map;
-import java.util.OptionalLong;
 
 import io.belay.coordination.cluster.GroupInquiry;
 import io.belay.coordination.cluster.GroupMembers;
@@ -25,10 +24,10 @@ public interface Network
      * Asks each node at its endpoint whether it lives.
      *
      * @param config of a node of this machine.
-     * @return by the name of each node that was asked the round trip in nanoseconds, or nothing when it did not answer.
+     * @return by the name of each node that was asked whether it has answered.
      * @throws DriverRefusedException when there is no driver to ask by.
      */
-    Map<String, OptionalLong> roundTripsNs(NodeConfig config);
+    Map<String, Boolean> answers(NodeConfig config);
 
     /**
      * @param members of the group.

@@ -13,7 +13,6 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
 import java.util.Properties;
 import java.util.Set;
 
@@ -95,10 +94,10 @@ class DoctorTest
         {
             assertRow("endpoint port alpha", socket.getLocalPort() + " in use: failure");
 
-            machine.roundTripsNs.put("alpha", OptionalLong.of(1));
+            machine.answers.put("alpha", true);
             assertRow("endpoint port alpha", port + " of the node: ok");
 
-            machine.roundTripsNs.clear();
+            machine.answers.clear();
             final ChronicleJournal journal = ChronicleJournal.open(
                 JournalConfig.of(directory.resolve("disk/alpha/journal")).withCycleBytes(4 << 20), () -> 0);
             try (journal)
@@ -130,11 +129,11 @@ class DoctorTest
         assertTrue(assertRow("host names", "1 not known: failure").why().endsWith("does not know there"));
         assertRow("link beta", "-: unknown");
 
-        machine.roundTripsNs.put("beta", OptionalLong.empty());
+        machine.answers.put("beta", false);
         assertRow("link beta", "no answer: warning");
 
-        machine.roundTripsNs.put("beta", OptionalLong.of(250_000));
-        assertRow("link beta", "0.25 ms: ok");
+        machine.answers.put("beta", true);
+        assertRow("link beta", "answers: ok");
         assertEquals(List.of("link"), examine().stream().filter((row) -> "beta".equals(row.subject())).map(Check::name).toList());
 
         properties.put("belay.node.alpha.endpoint", "elsewhere:" + port);
@@ -172,7 +171,7 @@ class DoctorTest
         machine.findings = new GroupInquiry.Findings(Set.of("c1"), null, null, null, null);
         assertRow("coordinators", "1 of 3, no leader: warning");
 
-        machine.roundTripsNs.put("alpha", OptionalLong.of(1));
+        machine.answers.put("alpha", true);
         assertRow("coordinators", "1 of 3, no leader: failure");
 
         machine.findings = new GroupInquiry.Findings(Set.of("c1", "c2"), leader, new CoordinationState(3), leader, null);

@@ -8,7 +8,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.OptionalLong;
 
 import io.belay.coordination.cluster.GroupInquiry;
 import io.belay.coordination.cluster.GroupMembers;
@@ -19,7 +18,7 @@ import io.belay.node.NodeConfig;
 /** The kernel's files and the network of a machine that shows nothing until a test says so. Only the host "here" is known. */
 public final class FakeMachine implements Network
 {
-    final Map<String, OptionalLong> roundTripsNs = new HashMap<>();
+    final Map<String, Boolean> answers = new HashMap<>();
     GroupInquiry.Findings findings;
     private final Path root;
 
@@ -67,9 +66,9 @@ public final class FakeMachine implements Network
     }
 
     @Override
-    public Map<String, OptionalLong> roundTripsNs(final NodeConfig config)
+    public Map<String, Boolean> answers(final NodeConfig config)
     {
-        return roundTripsNs;
+        return answers;
     }
 
     @Override
