@@ -25,11 +25,10 @@ import io.belay.node.watch.NodeView;
 /** A cluster for people, in 80 columns: the verdict and its reasons, then nodes, coordinators and markets. */
 final class ClusterText
 {
-    private static final int COLUMNS = 80;
     private static final int ROWS_MAX = 12;
     private static final int NODE_LENGTH_MAX = 10;
-    /** That the other columns of markets take at the most, beside those with names of nodes. */
-    private static final int MARKET_COLUMNS_FIXED = 39;
+    /** What the other columns leave, before three of them take the name of a node. */
+    private static final int MARKET_LENGTH_MAX = 44;
     private static final int ENDPOINT_LENGTH_MAX = 22;
 
     private final ClusterView view;
@@ -67,24 +66,18 @@ final class ClusterText
         keepers();
 
         // A script of before may read the coordinators' lines, which stand alone where no node is configured.
-        return text.toString().lines().flatMap((line) -> view.nodes().isEmpty() ? Stream.of(line) : wrapped(line, COLUMNS, "  "))
+        return text.toString().lines()
+            .flatMap((line) -> view.nodes().isEmpty() || line.length() <= Paragraph.COLUMNS ? Stream.of(line) : wrapped(line))
             .toList();
     }
 
-    /** At blanks, where it has some. */
-    static Stream<String> wrapped(final String line, final int columns, final String indent)
+    private static Stream<String> wrapped(final String line)
     {
-        final Stream.Builder<String> lines = Stream.builder();
-        String rest = line;
-        while (rest.length() > columns)
-        {
-            final int blank = rest.lastIndexOf(' ', columns);
-            final int end = blank > indent.length() ? blank : columns;
-            lines.add(rest.substring(0, end).stripTrailing());
-            rest = indent + rest.substring(end).strip();
-        }
+        final StringWriter lines = new StringWriter();
+        final String lead = line.startsWith("- ") ? "- " : "";
+        Paragraph.print(new PrintWriter(lines), lead, line.substring(lead.length()));
 
-        return lines.add(rest).build();
+        return lines.toString().lines();
     }
 
     /** Its end stays: names differ there. */
@@ -123,7 +116,7 @@ final class ClusterText
             view.nodes().stream().mapToInt((node) -> node.name().length()).max().orElse(0)));
         final TextTable<List<MarketView>> table = new TextTable<>(rows);
         table.left("MARKET", (like) -> like.size() > 1 ? like.size() + " markets" :
-            cut(like.get(0).name(), COLUMNS - MARKET_COLUMNS_FIXED - 3 * nodeLength + 3));
+            cut(like.get(0).name(), MARKET_LENGTH_MAX - 3 * nodeLength));
         table.left("OWNER", (like) -> cut(like.get(0).owner(), nodeLength));
         table.left("STANDBY", (like) -> cut(like.get(0).standby(), nodeLength));
         table.left("W", (like) -> wOf(like.get(0)));
@@ -131,7 +124,8 @@ final class ClusterText
         table.right("LAG", (like) -> null == like.get(0).row() || !like.get(0).row().isLagKnown() ? "-" :
             ShortFigure.count(like.stream().mapToLong((market) -> market.row().standbyLag()).max().orElse(0)));
         table.left("ONE MORE LOSS", (like) -> like.get(0).loss().startsWith("stops if ") ?
-            "stops if " + cut(like.get(0).loss().substring("stops if ".length()), nodeLength) : cut(like.get(0).loss(), COLUMNS));
+            "stops if " + cut(like.get(0).loss().substring("stops if ".length()), nodeLength) :
+            like.get(0).loss().isEmpty() ? "-" : like.get(0).loss());
         out.print(rows.isEmpty() ? "" : System.lineSeparator());
         table.print(out);
     }
