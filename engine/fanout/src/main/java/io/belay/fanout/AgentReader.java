@@ -22,9 +22,9 @@ public final class AgentReader implements AutoCloseable
     public AgentReader(final BelayReader.Context context, final Sleeper sleeper)
     {
         final BelayReader.Context copy = new BelayReader.Context(context);
-        if (null != copy.server || null != copy.journal || null != copy.archive)
+        if (null != copy.server || null != copy.journal || null != copy.archive || WhenGone.STOP != copy.whenGone)
         {
-            throw new IllegalArgumentException("a server, a journal of its own and an archive need a BelayReader");
+            throw new IllegalArgumentException("a server, a journal of its own, an archive and jumps need a BelayReader");
         }
 
         copy.sleeper = Objects.requireNonNull(sleeper, "sleeper");

@@ -26,10 +26,7 @@ final class ArchivedFrames implements FrameSource
     private ArchiveLog log;
     /** Where each market stood when it was last looked for in the archive. */
     private final Map<String, ReadPosition> tried = new TreeMap<>();
-    private final FrameHandler counter = this::count;
-    private FrameHandler counted;
-    /** Of this poll of the node, whose refusal may come behind frames. */
-    private int handedCount;
+    private final HandedFrames handed = new HandedFrames();
     private boolean isBegun;
     private long reconnectCount;
 
@@ -58,6 +55,7 @@ final class ArchivedFrames implements FrameSource
 
         final Map<String, ReadPosition> fresh = new TreeMap<>(node.positions());
         fresh.values().removeIf((place) -> isBegun || context.isLiveOnly || !ReadPosition.BEGINNING.equals(place));
+        fresh.keySet().removeAll(context.jumped); // The archive would lead them to the same gap again.
         isBegun = true;
         if (!fresh.isEmpty())
         {
@@ -96,8 +94,7 @@ final class ArchivedFrames implements FrameSource
             return pollArchive(handler, limit);
         }
 
-        counted = handler;
-        handedCount = 0;
+        handed.begin(handler);
         try
         {
             if (null == node)
@@ -107,7 +104,7 @@ final class ArchivedFrames implements FrameSource
                 return 0;
             }
 
-            return node.poll(counter, limit);
+            return node.poll(handed, limit);
         }
         catch (final ReaderException ex)
         {
@@ -116,14 +113,8 @@ final class ArchivedFrames implements FrameSource
                 onRefusal(ex);
             }
 
-            return handedCount;
+            return handed.count();
         }
-    }
-
-    private void count(final CommittedFrame frame)
-    {
-        counted.onFrame(frame);
-        handedCount += frame.isRefused() ? 0 : 1;
     }
 
     private int pollArchive(final FrameHandler handler, final int limit)

@@ -1,10 +1,15 @@
 package io.belay.fanout;
 
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 
 import io.belay.driver.BelayDriver;
 import io.belay.driver.DriverRefusedException;
@@ -24,14 +29,19 @@ import org.agrona.CloseHelper;
  */
 public final class BelayReader implements AutoCloseable
 {
+    private static final int HLC_COUNTER_BITS = 16;
+
     private final FrameSource source;
+    private final AtomicLong jumpCount;
     private final ReaderDirectory directory;
     private final BelayDriver driver;
     private boolean isClosed;
 
-    private BelayReader(final FrameSource source, final ReaderDirectory directory, final BelayDriver driver)
+    private BelayReader(
+        final FrameSource source, final AtomicLong jumpCount, final ReaderDirectory directory, final BelayDriver driver)
     {
         this.source = source;
+        this.jumpCount = jumpCount;
         this.directory = directory;
         this.driver = driver;
     }
@@ -45,7 +55,14 @@ public final class BelayReader implements AutoCloseable
      */
     public static BelayReader connect(final Context context)
     {
-        final Context copy = new Context(context);
+        if (null != context.journal && WhenGone.STOP != context.whenGone)
+        {
+            throw new IllegalArgumentException("a reader's own journal has no gap and one history, so that reader cannot jump: " +
+                "leave out journal or whenGone");
+        }
+
+        final AtomicLong jumpCount = new AtomicLong();
+        final Context copy = new Context(context).jumpHandler(context.jumpHandler.andThen((jump) -> jumpCount.incrementAndGet()));
         final BelayDriver driver = null == copy.server ? null : driverOf(copy);
         ReaderDirectory directory = null;
         try
@@ -53,13 +70,34 @@ public final class BelayReader implements AutoCloseable
             directory = null == copy.journal ? null : ReaderDirectory.open(copy.journal);
 
             return new BelayReader(
-                null == directory ? open(copy) : directory.follow(copy, BelayReader::open), directory, driver);
+                null == directory ? open(copy) : directory.follow(copy, BelayReader::open), jumpCount, directory, driver);
         }
         catch (final RuntimeException ex)
         {
             CloseHelper.quietCloseAll(directory, driver);
             throw ex;
         }
+    }
+
+    /**
+     * Looks where readers can begin, for who keeps their positions and wants to move them. Of the journal's sealed files it reads
+     * only those in which a market passes the time.
+     *
+     * @param context of which driver, node and markets count: a node of this machine.
+     * @param time    that is looked for, to the millisecond; null for none.
+     * @return what the node keeps of each market.
+     * @throws ReaderException when there is no such node, or no such market.
+     */
+    public static Map<String, MarketExtent> extents(final Context context, final Instant time)
+    {
+        if (null != context.server)
+        {
+            throw new IllegalArgumentException("a server does not say what its node keeps: ask on the machine of a node");
+        }
+
+        final long ms = null == time ? 0 : Math.max(0, Math.min(time.toEpochMilli(), Long.MAX_VALUE >> HLC_COUNTER_BITS));
+
+        return ExtentSearch.of(context, ms << HLC_COUNTER_BITS);
     }
 
     /** One of its own where none runs. */
@@ -79,6 +117,11 @@ public final class BelayReader implements AutoCloseable
     }
 
     private static FrameSource open(final Context context)
+    {
+        return WhenGone.STOP == context.whenGone ? openKept(context) : new JumpingFrames(context, BelayReader::openKept);
+    }
+
+    private static FrameSource openKept(final Context context)
     {
         return null == context.archive ? openNode(context) : new ArchivedFrames(context, BelayReader::openNode);
     }
@@ -184,6 +227,14 @@ public final class BelayReader implements AutoCloseable
         return source.reconnectCount();
     }
 
+    /**
+     * @return how often a market has jumped, as {@link Context#whenGone} allows; also while the reader connected.
+     */
+    public long jumpCount()
+    {
+        return jumpCount.get();
+    }
+
     @Override
     public void close()
     {
@@ -207,6 +258,10 @@ public final class BelayReader implements AutoCloseable
         Sleeper sleeper;
         Archive archive;
         Path journal;
+        WhenGone whenGone = WhenGone.STOP;
+        Consumer<Jump> jumpHandler = (jump) -> { };
+        /** Markets that have jumped. */
+        final Set<String> jumped = new HashSet<>();
         List<String> markets = List.of();
         Map<String, ReadPosition> positions = Map.of();
 
@@ -227,6 +282,9 @@ public final class BelayReader implements AutoCloseable
             isPolled = other.isPolled;
             archive = other.archive;
             journal = other.journal;
+            whenGone = other.whenGone;
+            jumpHandler = other.jumpHandler;
+            jumped.addAll(other.jumped);
             markets = other.markets;
             positions = other.positions;
         }
@@ -350,6 +408,29 @@ public final class BelayReader implements AutoCloseable
         public Context archive(final Archive coldTier)
         {
             archive = coldTier;
+            return this;
+        }
+
+        /**
+         * Says what the reader does when its place in a market is gone, also from the {@link #archive}. For a jump it connects
+         * anew, which that {@link BelayReader#poll} waits for. {@link #jumpHandler} and {@link BelayReader#jumpCount} tell of it.
+         *
+         * @param value STOP by default, and the only one for a reader with a {@link #journal}.
+         * @return this.
+         */
+        public Context whenGone(final WhenGone value)
+        {
+            whenGone = Objects.requireNonNull(value, "value");
+            return this;
+        }
+
+        /**
+         * @param handler that hears of each jump before the first frame behind it, within {@link BelayReader#connect} or a poll.
+         * @return this.
+         */
+        public Context jumpHandler(final Consumer<Jump> handler)
+        {
+            jumpHandler = Objects.requireNonNull(handler, "handler");
             return this;
         }
 

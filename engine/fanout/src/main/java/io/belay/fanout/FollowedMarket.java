@@ -155,7 +155,7 @@ final class FollowedMarket
         held.cutFrom(first);
         if (first <= handledPosition)
         {
-            throw new ReaderException(ReaderException.Code.ANOTHER_HISTORY, "market '" + name + "' goes on from position " +
+            throw ReaderException.of(ReaderException.Code.ANOTHER_HISTORY, name, "goes on from position " +
                 first + " in another way, though position " + handledPosition + " was read: an operator has accepted the loss " +
                 "of what came between. Undo that, and read again from there");
         }
@@ -186,7 +186,7 @@ final class FollowedMarket
         shortPulse = !isShort ? NEVER : NEVER == shortPulse ? markedPulse : shortPulse;
         if (isShort && markedPulse - shortPulse >= PATIENCE)
         {
-            throw new ReaderException(ReaderException.Code.ANOTHER_HISTORY, "market '" + name + "' has come to position " +
+            throw ReaderException.of(ReaderException.Code.ANOTHER_HISTORY, name, "has come to position " +
                 markedPosition + " only, though position " + position + " was read: it has begun anew on empty disks, or an " +
                 "operator has accepted a loss. Undo what was read, and begin anew");
         }
@@ -282,13 +282,13 @@ final class FollowedMarket
         }
         else if (isMatched && 0 != position && txidBefore < txid)
         {
-            throw new ReaderException(ReaderException.Code.ANOTHER_HISTORY, "market '" + name + "' has txid " + txidBefore +
+            throw ReaderException.of(ReaderException.Code.ANOTHER_HISTORY, name, "has txid " + txidBefore +
                 " at position " + passed + ", not " + txid + " as the place says behind which to read. Mend it, or begin anew");
         }
 
         if (!isMatched && !isWhatWasRead(buffer, offset))
         {
-            throw new ReaderException(ReaderException.Code.ANOTHER_HISTORY, "market '" + name + "' has another entry at " +
+            throw ReaderException.of(ReaderException.Code.ANOTHER_HISTORY, name, "has another entry at " +
                 "position " + next + " than the one that was read: " +
                 words(nextEpoch, Entry.txid(buffer, offset), Entry.hlc(buffer, offset)) + ", not " + words(epoch, txid, hlc) +
                 ". It has begun anew on empty disks, or an operator has accepted the loss of the other one. Undo what was " +
@@ -303,9 +303,9 @@ final class FollowedMarket
 
     private ReaderException retired(final String missing, final long next)
     {
-        return new ReaderException(ReaderException.Code.RETIRED, name, "market '" + name + "' has no " + missing +
+        return ReaderException.of(ReaderException.Code.RETIRED, name, "has no " + missing +
             " here any more, the next one is " + next + ": retention has deleted what comes between. Begin with the " +
-            "newest snapshot, or at a node that has kept it", null);
+            "newest snapshot, or at a node that has kept it");
     }
 
     /** A market was quiet until retention had deleted the last frame that was read: no frame lies between, of any history. */

@@ -185,7 +185,7 @@ final class LocalFrames implements FrameSource
         final long committed = live.committedPosition(row);
         if (0 < committed && committed < from.position())
         {
-            throw new ReaderException(ReaderException.Code.ANOTHER_HISTORY, "market '" + market + "' ends at position " +
+            throw ReaderException.of(ReaderException.Code.ANOTHER_HISTORY, market, "ends at position " +
                 committed + " here, though position " + from.position() + " was read: an operator has accepted the loss of " +
                 "what lies between, or it was read in another cluster. Undo what was read, and begin anew");
         }

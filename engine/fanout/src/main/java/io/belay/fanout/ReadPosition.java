@@ -33,6 +33,20 @@ public record ReadPosition(long epoch, long position, long txid, long hlc)
     }
 
     /**
+     * @param txid of the frame that a reader shall get first, from 1 on.
+     * @return the place before it.
+     */
+    public static ReadPosition before(final long txid)
+    {
+        if (txid < 1)
+        {
+            throw new IllegalArgumentException("txids begin with 1, so there is no place before " + txid);
+        }
+
+        return new ReadPosition(0, 0, txid - 1);
+    }
+
+    /**
      * @param text of a position, as {@link #toString} made it, in this version or an earlier one.
      * @return the position.
      * @throws IllegalArgumentException when it is something else.

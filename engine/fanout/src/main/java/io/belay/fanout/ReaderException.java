@@ -1,5 +1,8 @@
 package io.belay.fanout;
 
+import java.util.Collection;
+import java.util.Comparator;
+
 /** What a reader could not do. The message says what to do about it. */
 public final class ReaderException extends RuntimeException
 {
@@ -48,10 +51,34 @@ public final class ReaderException extends RuntimeException
         this.market = market;
     }
 
+    /** About one market, with whose name the text begins. */
+    static ReaderException of(final Code code, final String market, final String words)
+    {
+        return new ReaderException(code, market, beginning(market) + words, null);
+    }
+
+    /** As a server of any version tells it: only the beginning of its text says which of the markets is meant. */
+    static ReaderException told(final Code code, final String text, final Collection<String> markets)
+    {
+        return new ReaderException(code, markets.stream().filter((market) -> text.startsWith(beginning(market)))
+            .max(Comparator.comparingInt(String::length)).orElse(""), text, null);
+    }
+
+    private static String beginning(final String market)
+    {
+        return "market '" + market + "' ";
+    }
+
     /**
-     * @return name of the market whose next entry a node of this machine has retired; else empty.
+     * @return name of the market whose next entry a node has retired; else empty.
      */
     public String market()
+    {
+        return Code.RETIRED == code ? market : "";
+    }
+
+    /** In which the reader's place is gone, by retention or by another history; empty when that is not known. */
+    String goneMarket()
     {
         return market;
     }

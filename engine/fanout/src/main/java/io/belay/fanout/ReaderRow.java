@@ -164,7 +164,7 @@ final class ReaderRow implements AutoCloseable
         {
             if (ReaderFile.isNameless(file.getFileName().toString()))
             {
-                removeDead(file);
+                removeDead(file, 0);
             }
             else
             {
@@ -180,14 +180,20 @@ final class ReaderRow implements AutoCloseable
             int surplus = named.size() - NAMES_MAX;
             for (int i = 0; i < named.size() && surplus > 0; i++)
             {
-                surplus -= removeDead(named.get(i)) ? 1 : 0;
+                surplus -= removeDead(named.get(i), 0) ? 1 : 0;
             }
         }
     }
 
-    private static boolean removeDead(final Path file) throws IOException
+    /** False when its reader lives. */
+    static boolean forget(final Path directory, final String name) throws IOException
     {
-        try (LifeLocks.Held lock = ReaderFile.LOCKS.tryHold(lockOf(file)))
+        return removeDead(directory.resolve(ReaderFile.nameOf(name)), LOOK_NS_MAX);
+    }
+
+    private static boolean removeDead(final Path file, final long patienceNs) throws IOException
+    {
+        try (LifeLocks.Held lock = ReaderFile.LOCKS.tryHold(lockOf(file), patienceNs))
         {
             if (null != lock)
             {

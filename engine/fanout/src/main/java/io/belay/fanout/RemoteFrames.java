@@ -400,7 +400,7 @@ public final class RemoteFrames
         }
         else
         {
-            end = new ReaderException(ReadCodes.of(code), decoder.text());
+            end = ReaderException.told(ReadCodes.of(code), decoder.text(), known().keySet());
         }
     }
 

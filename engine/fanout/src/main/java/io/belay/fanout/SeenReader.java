@@ -89,6 +89,19 @@ public record SeenReader(
         return readers;
     }
 
+    /**
+     * Removes what a reader that is gone has left, so that it is not shown, and nodes keep no files for it.
+     *
+     * @param driverDirectory of the media driver that its node uses.
+     * @param name            of the reader.
+     * @return false when it lives, and was left as it is.
+     * @throws IOException when this user may not remove it.
+     */
+    public static boolean forget(final Path driverDirectory, final String name) throws IOException
+    {
+        return ReaderRow.forget(driverDirectory, name);
+    }
+
     static List<Path> files(final Path directory) throws IOException
     {
         try (Stream<Path> files = Files.list(directory))

@@ -3,7 +3,8 @@
  * <p>
  * Where to begin: {@link io.belay.fanout.BelayReader} reads, {@link io.belay.fanout.LiveLogWriter} is the node's side. A reader
  * gets the entries of the node's journal without a hole ({@code LocalLog}), sorts them by markets ({@code CommittedFrames}), and
- * holds each until it is known to be committed ({@code FollowedMarket}).
+ * holds each until it is known to be committed ({@code FollowedMarket}). {@code JumpingFrames} opens all of that anew for a
+ * reader that goes on when its place is gone.
  * <p>
  * <b>The node writes each entry once, into a ring that forgets</b>, and each commit into a table. So any number of readers costs
  * it the same, and none can hold it up: who is overtaken reads the journal's files until the ring has the next entry again.

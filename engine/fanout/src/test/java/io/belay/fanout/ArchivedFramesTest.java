@@ -36,7 +36,7 @@ class ArchivedFramesTest
     private int openCount;
     private long damagedTxid = -1;
     private boolean isNodeGone;
-    private ArchivedFrames frames;
+    private FrameSource frames;
 
     private static List<DirectBuffer> history(final WalEntries entries)
     {
@@ -130,6 +130,38 @@ class ArchivedFramesTest
     private void assertRead(final long firstTxid, final long lastTxid)
     {
         assertEquals(LongStream.rangeClosed(firstTxid, lastTxid).boxed().toList(), read);
+    }
+
+    private List<Jump> connectToJump(final ReadPosition from)
+    {
+        final List<Jump> jumps = new ArrayList<>();
+        frames = new JumpingFrames(context.positions(Map.of(MARKET, from)).whenGone(WhenGone.OLDEST).jumpHandler(jumps::add),
+            (wanted) -> new ArchivedFrames(wanted, this::openNode));
+
+        return jumps;
+    }
+
+    @Test
+    void shouldStopWhenTheOldestFramesLeadToTheSameGapAgain()
+    {
+        keep(0, 2);
+        keep(19, 20);
+        final List<Jump> jumps = connectToJump(at(2));
+
+        assertEquals(ReaderException.Code.RETIRED, refusal());
+        assertEquals(1, jumps.size());
+    }
+
+    @Test
+    void shouldJumpToTheNodeOnlyBehindWhatTheArchiveHas()
+    {
+        archive(0, 5);
+        keep(19, 20);
+        final List<Jump> jumps = connectToJump(at(3));
+        poll();
+
+        assertEquals(List.of(4L, 5L, 19L, 20L), read);
+        assertEquals(List.of(new Jump(MARKET, at(5), WhenGone.OLDEST, ReaderException.Code.RETIRED)), jumps);
     }
 
     @Test

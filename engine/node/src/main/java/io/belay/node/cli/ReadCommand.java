@@ -10,6 +10,7 @@ import io.belay.fanout.BelayReader;
 import io.belay.fanout.CommittedFrame;
 import io.belay.fanout.ReadPosition;
 import io.belay.fanout.ResumeFile;
+import io.belay.fanout.WhenGone;
 import io.belay.journal.tools.base.Format;
 import io.belay.journal.tools.base.HlcText;
 import io.belay.journal.tools.base.Line;
@@ -80,6 +81,11 @@ public final class ReadCommand implements Callable<Integer>
             "Keys and server of S3 are those of the saved configuration, or of the variables AWS_*.")
     private String archive;
 
+    @Option(names = "--when-gone", paramLabel = "WHAT", defaultValue = "stop",
+        description = "When retention has deleted the next frame of a market, or what was read is of another history: stop, or " +
+            "go on with the oldest or the newest frame of that market, which standard error tells (default: ${DEFAULT-VALUE}).")
+    private WhenGone whenGone;
+
     @Option(names = "--limit", paramLabel = "COUNT", description = "Ends after so many frames.")
     private long limit = Long.MAX_VALUE;
 
@@ -149,6 +155,12 @@ public final class ReadCommand implements Callable<Integer>
         if (null != exec && exec.isBlank())
         {
             throw new ParameterException(spec.commandLine(), "--exec wants a command, and got an empty one");
+        }
+
+        if (null != journal && WhenGone.STOP != whenGone)
+        {
+            throw new ParameterException(spec.commandLine(), "--journal keeps a copy without a gap, so it cannot jump: leave " +
+                "out --when-gone, and begin another directory when it stops");
         }
 
         line = format.newLine();
@@ -224,7 +236,8 @@ public final class ReadCommand implements Callable<Integer>
     private BelayReader.Context context(final Map<String, ReadPosition> known)
     {
         final BelayReader.Context context = new BelayReader.Context()
-            .aeronDirectoryName(aeronDirectory).node(nodeName).from(server).name(name).liveOnly(!isFromFirst).journal(journal);
+            .aeronDirectoryName(aeronDirectory).node(nodeName).from(server).name(name).liveOnly(!isFromFirst).journal(journal)
+            .whenGone(whenGone).jumpHandler((jump) -> FilesAction.warn(spec.commandLine().getErr(), jump.toString()));
         if (null != server)
         {
             context.link(link.config()).aeronDirectoryName(link.driverOrOwn(aeronDirectory));

@@ -1,0 +1,168 @@
+package io.belay.fanout;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+import io.belay.journal.CorruptJournalException;
+import io.belay.journal.Cycle;
+import io.belay.journal.CycleSummary;
+import io.belay.journal.EntryRetiredException;
+import io.belay.journal.JournalFiles;
+import io.belay.journal.JournalReader;
+import io.belay.transport.DriverNodes;
+import io.belay.wire.Entry;
+import org.agrona.DirectBuffer;
+import org.agrona.collections.Long2ObjectHashMap;
+
+/** Finds the extents of markets in a node's journal. Of sealed files it walks only those in which a market passes the time. */
+final class ExtentSearch
+{
+    private static final int BATCH = 1024;
+    private static final long NONE = Long.MAX_VALUE;
+
+    private final Long2ObjectHashMap<Market> markets = new Long2ObjectHashMap<>();
+    private final long hlc;
+
+    /** What is known of one market so far. */
+    private static final class Market
+    {
+        private final String name;
+        private final long nextTxid;
+        private long oldestTxid = NONE;
+        /** Of the last live frame before the time. */
+        private long earlierTxid;
+        private boolean isPastTime;
+
+        Market(final String name, final long nextTxid)
+        {
+            this.name = name;
+            this.nextTxid = nextTxid;
+        }
+
+        MarketExtent extent()
+        {
+            final long oldest = Math.min(oldestTxid, nextTxid);
+
+            return new MarketExtent(oldest, Math.max(oldest, Math.min(earlierTxid + 1, nextTxid)), nextTxid);
+        }
+    }
+
+    private ExtentSearch(final long hlc)
+    {
+        this.hlc = hlc;
+    }
+
+    static Map<String, MarketExtent> of(final BelayReader.Context context, final long hlc)
+    {
+        final ExtentSearch search = new ExtentSearch(hlc);
+        final LiveLog live = new LocalNodes(
+            Path.of(DriverNodes.driverDirectory(context.aeronDirectoryName)), context.node, context.markets, null).choose();
+        try
+        {
+            for (int i = 0; i < live.marketCount(); i++)
+            {
+                final int row = live.row(i);
+                if (context.markets.isEmpty() || context.markets.contains(live.marketName(row)))
+                {
+                    search.markets.put(live.marketId(row), new Market(live.marketName(row), live.committedTxid(row) + 1));
+                }
+            }
+
+            return search.in(JournalFiles.open(live.journal()));
+        }
+        catch (final EntryRetiredException ex)
+        {
+            throw new ReaderException(ReaderException.Code.RETIRED, "retention has just deleted a file: try again", ex);
+        }
+        catch (final IOException | CorruptJournalException ex)
+        {
+            throw new ReaderException(ReaderException.Code.DAMAGED, ex.getMessage(), ex);
+        }
+        finally
+        {
+            live.unmap();
+        }
+    }
+
+    private Map<String, MarketExtent> in(final JournalFiles files)
+    {
+        final List<Cycle> cycles = files.cycles();
+        for (int i = 0; i < cycles.size(); i++)
+        {
+            final CycleSummary summary = cycles.get(i).summary();
+            if (null == summary || summary.markets().stream().anyMatch(this::passesTime))
+            {
+                walk(files, cycles.get(i).firstSequence(), i + 1 < cycles.size() ? cycles.get(i + 1).firstSequence() : NONE);
+            }
+            else
+            {
+                summary.markets().forEach(this::onSummary);
+            }
+        }
+
+        final Map<String, MarketExtent> extents = new TreeMap<>();
+        markets.values().forEach((market) -> extents.put(market.name, market.extent()));
+
+        return extents;
+    }
+
+    private boolean passesTime(final CycleSummary.Market summed)
+    {
+        final Market market = markets.get(summed.marketId());
+
+        return null != market && 0 != hlc && !market.isPastTime && 0 != summed.firstTxid() && summed.lastHlc() >= hlc;
+    }
+
+    /** A later file that has txids once more has superseded the earlier ones. */
+    private void onSummary(final CycleSummary.Market summed)
+    {
+        final Market market = markets.get(summed.marketId());
+        if (null != market)
+        {
+            final long firstTxid = 0 == summed.firstTxid() ? NONE : summed.firstTxid();
+            market.oldestTxid = Math.max(Math.min(market.oldestTxid, firstTxid), summed.baseTxid() + 1);
+            market.isPastTime = summed.lastHlc() >= hlc;
+            market.earlierTxid = !market.isPastTime ? summed.lastTxid() :
+                Math.min(market.earlierTxid, Math.min(summed.lastTxid(), firstTxid - 1));
+        }
+    }
+
+    private void walk(final JournalFiles files, final long fromSequence, final long endSequence)
+    {
+        try (JournalReader reader = files.newReader(fromSequence))
+        {
+            int count = 1;
+            while (count > 0 && reader.nextSequence() < endSequence)
+            {
+                count = reader.poll(
+                    (sequence, buffer, offset, length) -> length < Entry.PREFIX_LENGTH || onEntry(buffer, offset),
+                    (int)Math.min(BATCH, endSequence - reader.nextSequence()));
+            }
+        }
+    }
+
+    private boolean onEntry(final DirectBuffer buffer, final int offset)
+    {
+        final Market market = markets.get(Entry.marketId(buffer, offset));
+        final int templateId = Entry.templateId(buffer, offset);
+        if (null != market && Entry.WAL_FRAME == templateId)
+        {
+            market.oldestTxid = Math.min(market.oldestTxid, Entry.txid(buffer, offset));
+            market.isPastTime = Entry.hlc(buffer, offset) >= hlc;
+            market.earlierTxid = market.isPastTime ? market.earlierTxid : Entry.txid(buffer, offset);
+        }
+        else if (null != market && Entry.SUPERSEDED == templateId)
+        {
+            market.earlierTxid = Math.min(market.earlierTxid, Entry.txid(buffer, offset) - 1);
+        }
+        else if (null != market && Entry.HISTORY_BASE == templateId)
+        {
+            market.oldestTxid = NONE; // No reader comes from the frames before it to those behind.
+        }
+
+        return true;
+    }
+}

@@ -1,0 +1,255 @@
+package io.belay.fanout;
+
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
+
+import io.belay.wire.Entry;
+import org.agrona.CloseHelper;
+
+/**
+ * Frames of a source that is opened anew when the place in a market is gone: that market as {@link WhenGone} says, the others
+ * where they stand. So a server need not know of it, and may be of an earlier version.
+ */
+final class JumpingFrames implements FrameSource
+{
+    private static final long NODE_LOOK_NS = 100_000_000L;
+
+    private final BelayReader.Context context;
+    private final Function<BelayReader.Context, FrameSource> opener;
+    private final HandedFrames handed = new HandedFrames();
+    private final FrameHandler onFrame = this::onFrame;
+    /** Of all markets, while no source is there to say more. */
+    private final Map<String, ReadPosition> positions;
+    /** Of the frame from which each market has last jumped to its oldest one. */
+    private final Map<String, Long> jumpedHlcs = new HashMap<>();
+    /** Markets that had no frame yet when retention overtook the reader: only their first one shows whether any is missing. */
+    private final Set<String> doubted = new HashSet<>();
+    private FrameSource source;
+    private ReaderException gone;
+    /** Between two sources; empty once the node was looked for in vain. */
+    private String nodeName = "";
+    private boolean isInHandler;
+    private long reconnectCount;
+
+    JumpingFrames(final BelayReader.Context context, final Function<BelayReader.Context, FrameSource> opener)
+    {
+        this.context = context;
+        this.opener = opener;
+        positions = new TreeMap<>(context.positions);
+        open();
+        positions.keySet().retainAll(source.positions().keySet());
+    }
+
+    private void open()
+    {
+        while (null == source)
+        {
+            if (null != gone)
+            {
+                jump(gone.goneMarket());
+            }
+
+            try
+            {
+                source = opener.apply(new BelayReader.Context(context).positions(positions));
+            }
+            catch (final ReaderException ex)
+            {
+                if (!isGone(ex) || !positions.containsKey(ex.goneMarket()))
+                {
+                    throw ex;
+                }
+
+                gone = ex;
+            }
+        }
+    }
+
+    private static boolean isGone(final ReaderException ex)
+    {
+        return ReaderException.Code.RETIRED == ex.code() || ReaderException.Code.ANOTHER_HISTORY == ex.code();
+    }
+
+    private void jump(final String market)
+    {
+        final ReadPosition from = positions.get(market);
+        final boolean isToOldest = WhenGone.OLDEST == context.whenGone;
+        if (isToOldest && from.hlc() <= jumpedHlcs.getOrDefault(market, -1L))
+        {
+            throw new ReaderException(gone.code(), market, gone.getMessage() + ". The oldest frames lead here once more, so " +
+                "the reader stops: move it behind this place, as 'belay readers move' does", gone);
+        }
+
+        final ReadPosition to = isToOldest ? ReadPosition.BEGINNING : newest(market);
+        context.jumpHandler.accept(new Jump(market, from, context.whenGone, gone.code())); // If it throws it is told again.
+        positions.put(market, to);
+        jumpedHlcs.put(market, from.hlc());
+        context.jumped.add(market);
+        doubted.remove(market);
+        gone = null;
+    }
+
+    private ReadPosition newest(final String market)
+    {
+        try (FrameSource live = opener.apply(
+            new BelayReader.Context(context).name("").archive(null).markets(market).positions(Map.of()).liveOnly(true)))
+        {
+            return live.positions().get(market);
+        }
+    }
+
+    @Override
+    public int poll(final FrameHandler handler, final int limit)
+    {
+        if (null == source)
+        {
+            reopen();
+            return 0;
+        }
+
+        handed.begin(handler);
+        isInHandler = false;
+        try
+        {
+            source.poll(onFrame, limit);
+        }
+        catch (final ReaderException ex)
+        {
+            onRefusal(ex);
+        }
+
+        if (null != gone)
+        {
+            leave();
+        }
+
+        return handed.count();
+    }
+
+    private void leave()
+    {
+        nodeName = source.nodeName();
+        close();
+    }
+
+    private void reopen()
+    {
+        try
+        {
+            open();
+        }
+        catch (final ReaderException ex)
+        {
+            if (ReaderException.Code.NO_NODE != ex.code()) // Else it is waited for, as by each reader.
+            {
+                throw ex;
+            }
+
+            nodeName = "";
+        }
+    }
+
+    private void onFrame(final CommittedFrame frame)
+    {
+        if (!doubted.isEmpty() && doubted.remove(frame.market()) && Entry.txidBefore(frame.entry(), 0) > 0)
+        {
+            gone = ReaderException.of(ReaderException.Code.RETIRED, frame.market(), "has no txid 1 here any more");
+        }
+
+        if (null != gone)
+        {
+            frame.refuse();
+            return;
+        }
+
+        isInHandler = true;
+        handed.onFrame(frame);
+        isInHandler = false;
+    }
+
+    /** When a whole file has gone under the reader, no market is named: those that it concerns say so once they are opened. */
+    private void onRefusal(final ReaderException refusal)
+    {
+        if (isInHandler || !isGone(refusal))
+        {
+            throw refusal;
+        }
+
+        if (positions().containsKey(refusal.goneMarket()))
+        {
+            gone = refusal;
+        }
+        else if (ReaderException.Code.RETIRED == refusal.code())
+        {
+            leave();
+            positions.keySet().stream().filter((market) -> ReadPosition.BEGINNING.equals(positions.get(market)))
+                .forEach(doubted::add);
+        }
+        else
+        {
+            throw refusal;
+        }
+    }
+
+    @Override
+    public void idle(final long leftNs)
+    {
+        if (null != source)
+        {
+            source.idle(leftNs);
+        }
+        else if (nodeName.isEmpty())
+        {
+            LockSupport.parkNanos(Math.min(leftNs, NODE_LOOK_NS));
+        }
+    }
+
+    @Override
+    public void reset()
+    {
+        if (null != source)
+        {
+            source.reset();
+        }
+    }
+
+    @Override
+    public boolean isBehind()
+    {
+        return null == source || source.isBehind();
+    }
+
+    @Override
+    public Map<String, ReadPosition> positions()
+    {
+        positions.putAll(null == source ? Map.of() : source.positions());
+
+        return new TreeMap<>(positions);
+    }
+
+    @Override
+    public String nodeName()
+    {
+        return null == source ? nodeName : source.nodeName();
+    }
+
+    @Override
+    public long reconnectCount()
+    {
+        return reconnectCount + (null == source ? 0 : source.reconnectCount());
+    }
+
+    @Override
+    public void close()
+    {
+        positions();
+        reconnectCount = reconnectCount();
+        CloseHelper.close(source);
+        source = null;
+    }
+}
