@@ -97,7 +97,7 @@ class OperationsPageTest
         // They are left out of the list that 'belay' shows, which fills a screen.
         final Set<String> expected =
             new TreeSet<>(Set.of("crash", "completion", "coordinator", "cluster", "link", "files", "rebuild", "kv", "metrics",
-                "dashboard", "events", "tail", "doctor", "config"));
+                "dashboard", "events", "tail", "doctor", "config", "readers", "drill"));
         Belay.commandLine().getSubcommands().forEach((name, command) ->
         {
             if (!command.getCommandSpec().usageMessage().hidden())

@@ -45,7 +45,7 @@ final class SeenReaders
         }
     }
 
-    private static NodeStatus.Reader reader(
+    static NodeStatus.Reader reader(
         final SeenReader reader, final Map<Long, Long> committed, final long keptBytes)
     {
         final long lagFrames = reader.markets().stream()

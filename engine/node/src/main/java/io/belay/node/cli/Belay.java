@@ -73,6 +73,7 @@ public final class Belay implements Callable<Integer>
         NodeCommand.class,
         AppendCommand.class,
         ReadCommand.class,
+        ReadersCommand.class,
         ServeCommand.class,
         StatusCommand.class,
         PromoteCommand.class,

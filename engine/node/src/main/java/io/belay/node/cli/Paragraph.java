@@ -13,21 +13,29 @@ final class Paragraph
     {
     }
 
-    /** Further lines begin with as many blanks as the lead is long. */
     static void print(final PrintWriter out, final String lead, final String text)
     {
-        final StringBuilder line = new StringBuilder(lead);
+        out.println(of(lead, text));
+    }
+
+    /** Further lines begin with as many blanks as the lead is long. */
+    static String of(final String lead, final String text)
+    {
+        final StringBuilder lines = new StringBuilder(lead);
+        int column = lead.length();
         for (final String word : TerminalText.of(text).strip().split("\\s+", -1))
         {
-            if (line.length() > lead.length() && line.length() + 1 + word.length() > COLUMNS)
+            if (column > lead.length())
             {
-                out.println(line);
-                line.replace(0, line.length(), " ".repeat(lead.length()));
+                final boolean hasRoom = column + 1 + word.length() <= COLUMNS;
+                lines.append(hasRoom ? " " : System.lineSeparator() + " ".repeat(lead.length()));
+                column = hasRoom ? column + 1 : lead.length();
             }
 
-            line.append(line.length() > lead.length() ? " " : "").append(word);
+            lines.append(word);
+            column += word.length();
         }
 
-        out.println(line);
+        return lines.toString();
     }
 }

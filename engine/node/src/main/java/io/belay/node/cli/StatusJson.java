@@ -6,6 +6,7 @@ import java.util.function.Consumer;
 
 import io.belay.journal.tools.base.JsonLine;
 import io.belay.journal.tools.base.JsonText;
+import io.belay.journal.tools.base.Line;
 import io.belay.node.Figure;
 import io.belay.node.MarketField;
 import io.belay.node.NodeCounters.NodeField;
@@ -41,7 +42,7 @@ final class StatusJson
         json.list("markets", markets, json::market);
         json.figure(Figure.of(NodeField.ERRORS), status);
         json.list("errors", status.errors(), json::error);
-        json.list("readers", status.readers(), json::reader);
+        json.list("readers", status.readers(), (reader) -> reader(json.line, reader));
 
         return json.line.take();
     }
@@ -204,7 +205,7 @@ final class StatusJson
         line.text("text", error.firstLine());
     }
 
-    private void reader(final NodeStatus.Reader reader)
+    static void reader(final Line line, final NodeStatus.Reader reader)
     {
         line.text("reader", reader.name());
         line.number("pid", reader.pid());
@@ -214,6 +215,6 @@ final class StatusJson
         line.number("framesPerSecond", reader.framesPerSecond());
         line.number("reconnects", reader.reconnectCount());
         line.number("keptBytes", reader.keptBytes());
-        textOrNull("error", reader.error());
+        line.lead("error", reader.error().isEmpty() ? null : reader.error());
     }
 }
