@@ -158,6 +158,9 @@ class ColdTierTest
         expect(0, "WARNING QUIET of this cold tier would be left out",
             belay("rebuild", copy, "--from", cold, "--market", BTC, "--accept-loss", "--dry-run"));
         expect(0, "rebuilt QUIET", belay("rebuild", copy, "--from", cold, "--to", BTC + "=txid:50", "--accept-loss"));
+        final CommandRun dry = belay("rebuild", copy, "--from", cold, "--to", BTC + "=txid:50", "--accept-loss", "--dry-run");
+        expect(0, "'BTC-USD' would give up all behind txid:50, and what was acknowledged after txid", dry);
+        expect(0, "without --dry-run it would be refused (6)", dry);
         assertEquals(50, frames(copy).size());
     }
 

@@ -72,7 +72,7 @@ public final class RebuildCommand implements Callable<Integer>
             "it cuts that one alone, and may be repeated.")
     private List<String> ends = new ArrayList<>();
 
-    @Option(names = "--dry-run", description = "Prints the plan, and writes nothing.")
+    @Option(names = "--dry-run", description = "Prints the plan and what would be given up, and writes nothing.")
     private boolean isDry;
 
     @Option(names = "--accept-loss", description = "Ends each market with an epoch of this journal, so that it takes appends.")
@@ -208,7 +208,12 @@ public final class RebuildCommand implements Callable<Integer>
             return ExitCodes.PRECONDITION;
         }
 
-        if (!isDry)
+        if (isDry)
+        {
+            rebuild.plans().forEach(this::tellLoss);
+            tellWhetherEmpty();
+        }
+        else
         {
             final long total =
                 rebuild.plans().values().stream().mapToLong((plan) -> plan.end().lastTxid() - plan.txidBefore()).sum();
@@ -224,6 +229,27 @@ public final class RebuildCommand implements Callable<Integer>
         }
 
         return ExitCodes.OK;
+    }
+
+    private void tellLoss(final String market, final MarketPlan plan)
+    {
+        final String to = toByMarket.getOrDefault(market, toByMarket.get(""));
+        FilesAction.warn(spec.commandLine().getErr(), "market '" + market + "' would " + (acceptsLoss ? "give up" : "lack") +
+            (null == to ? "" : " all behind " + to + ", and") + " what was acknowledged after txid " + plan.end().lastTxid() +
+            "; how much that is, the cold tier cannot say");
+    }
+
+    /** No refusal: the plan is also looked at beside a node that runs. */
+    private void tellWhetherEmpty()
+    {
+        try
+        {
+            Rebuild.requireEmpty(directory);
+        }
+        catch (final IOException ex)
+        {
+            FilesAction.warn(spec.commandLine().getErr(), "without --dry-run it would be refused (6): " + ex.getMessage());
+        }
     }
 
     private void checkChoice(final Rebuild rebuild) throws IOException
