@@ -157,6 +157,7 @@ class ChangeCommandTest
         beta.awaitState("ETH-USD", "FOLLOWING");
         final CommandRun plan = run("rebalance", "--node", ALPHA, "--dry-run");
         assertEquals("would hand BTC-USD over to beta\nbalanced then: 1 moved; markets owned: alpha 1, beta 1\n", plan.out());
+        assertTrue(plan.err().contains("Nothing would be lost"), plan::err);
         assertTrue(alpha.market("BTC-USD").isOwner(), "nothing has changed");
 
         final CommandRun there = run("rebalance", "--node", ALPHA);

@@ -51,6 +51,9 @@ public final class AssignCommand implements Callable<Integer>
             "again. Written into the journal.")
     private boolean isVouched;
 
+    @Option(names = "--dry-run", description = ChangeOptions.DRY_RUN)
+    private boolean isDryRun;
+
     @Mixin
     private ChangeOptions options;
 
@@ -99,6 +102,12 @@ public final class AssignCommand implements Callable<Integer>
                     ". What " + which.standby + " owns itself, 'belay handover' or 'belay promote' moves first");
 
                 return ExitCodes.PRECONDITION;
+            }
+
+            if (isDryRun)
+            {
+                return options.foretell(client, (node) ->
+                    markets.stream().map((market) -> node.assign(market, standby, isLossAccepted, isVouched)).toList());
             }
 
             boolean isDone = true;

@@ -32,6 +32,8 @@ import picocli.CommandLine.Spec;
 @Command
 final class ChangeOptions
 {
+    static final String DRY_RUN = "Says what would happen, what might be lost and what it cannot know, and changes " +
+        "nothing. The exit code is the one that is to be expected.";
     private static final long CONNECT_NS_MAX = TimeUnit.SECONDS.toNanos(5);
 
     @Option(names = "--aeron-dir", paramLabel = "DIR",
@@ -62,21 +64,26 @@ final class ChangeOptions
     /** Reads the --timeout of any command; one of 0 is refused in the given words. */
     static long timeoutNs(final CommandSpec spec, final String timeout, final String whyNotZero)
     {
+        final long timeoutNs = durationNs(spec, "--timeout", timeout);
+        if (timeoutNs <= 0)
+        {
+            throw new ParameterException(spec.commandLine(), "--timeout=" + timeout + " " + whyNotZero);
+        }
+
+        return timeoutNs;
+    }
+
+    static long durationNs(final CommandSpec spec, final String option, final String text)
+    {
         try
         {
-            final long timeoutNs = Durations.parseNs(timeout);
-            if (timeoutNs > 0)
-            {
-                return timeoutNs;
-            }
+            return Durations.parseNs(text);
         }
         catch (final NumberFormatException ex)
         {
             throw new ParameterException(spec.commandLine(),
-                "--timeout=" + timeout + " is not a number with a unit: " + Durations.UNITS, ex);
+                option + "=" + text + " is not a number with a unit: " + Durations.UNITS, ex);
         }
-
-        throw new ParameterException(spec.commandLine(), "--timeout=" + timeout + " " + whyNotZero);
     }
 
     void checkMarketName(final String marketName)
@@ -199,6 +206,32 @@ final class ChangeOptions
 
             return change.isDone() ? ExitCodes.OK : ExitCodes.NEGATIVE;
         }
+    }
+
+    /** Tells how the changes of a dry run would end, from what the node shows, and answers their exit code. */
+    int foretell(final Function<Forecasts, List<Forecast>> looking)
+    {
+        try (BelayClient client = connect())
+        {
+            return foretell(client, looking);
+        }
+    }
+
+    int foretell(final BelayClient client, final Function<Forecasts, List<Forecast>> looking)
+    {
+        final List<Forecast> forecasts =
+            looking.apply(new Forecasts(client.nodeName(), ShownMarkets.of(aeronDirectory(), client.nodeName())));
+        final PrintWriter out = spec.commandLine().getOut();
+        forecasts.forEach((forecast) -> out.println(isJson() ? forecast.json() : forecast.text()));
+        if (!isJson())
+        {
+            out.println(Paragraph.of("", "Nothing was changed. This is what node " + client.nodeName() + " shows now: no " +
+                "other node was asked, and another change under way or a disk that stands still is not seen."));
+        }
+
+        out.flush();
+
+        return forecasts.stream().allMatch(Forecast::isDone) ? ExitCodes.OK : ExitCodes.NEGATIVE;
     }
 
     void tell(final String what, final Change change)

@@ -1,5 +1,6 @@
 package io.belay.node.cli;
 
+import java.util.List;
 import java.util.concurrent.Callable;
 
 import picocli.CommandLine.Command;
@@ -29,6 +30,9 @@ public final class HandoverCommand implements Callable<Integer>
     @Option(names = "--to", required = true, paramLabel = "NODE", description = "Its standby, which is to own it.")
     private String target;
 
+    @Option(names = "--dry-run", description = ChangeOptions.DRY_RUN)
+    private boolean isDryRun;
+
     @Mixin
     private ChangeOptions options;
 
@@ -38,6 +42,10 @@ public final class HandoverCommand implements Callable<Integer>
         final long timeoutNs = options.timeoutNs();
         options.checkMarketName(market);
         options.checkNodeName("--to", target);
+        if (isDryRun)
+        {
+            return options.foretell((node) -> List.of(node.handOver(market, target)));
+        }
 
         return options.run("hand " + market + " over to " + target,
             (operator) -> operator.handOver(market, target, timeoutNs));

@@ -44,6 +44,9 @@ public final class PromoteCommand implements Callable<Integer>
             "what they hold: that is shown, and it is refused when another node holds more. Written into the journal.")
     private boolean isLossAccepted;
 
+    @Option(names = "--dry-run", description = ChangeOptions.DRY_RUN)
+    private boolean isDryRun;
+
     @Mixin
     private ChangeOptions options;
 
@@ -68,10 +71,15 @@ public final class PromoteCommand implements Callable<Integer>
         {
             options.checkNodeName("--all-of", which.owner);
 
-            return promoteAll(timeoutNs);
+            return isDryRun ?
+                options.foretell((node) -> node.promoteAllOf(which.owner, isLossAccepted)) : promoteAll(timeoutNs);
         }
 
         options.checkMarketName(which.market);
+        if (isDryRun)
+        {
+            return options.foretell((node) -> List.of(node.promote(which.market, isLossAccepted)));
+        }
 
         return options.run("promote " + which.market,
             (operator) -> operator.promote(which.market, isLossAccepted, timeoutNs));

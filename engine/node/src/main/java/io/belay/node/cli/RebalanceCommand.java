@@ -77,6 +77,12 @@ public final class RebalanceCommand implements Callable<Integer>
             }
 
             print(options.isJson() ? json(plan) : text(plan));
+            if (isDryRun && movedCount > 0)
+            {
+                FilesAction.warn(spec.commandLine().getErr(), "nothing was changed. Nothing would be lost, and each market " +
+                    "would pause for some milliseconds. Only node " + self + " was looked at: a market that stops being live " +
+                    "on two disks meanwhile is refused, or goes on with W=1");
+            }
 
             return plan.isBalanced() && !isRefused ? ExitCodes.OK : ExitCodes.NEGATIVE;
         }
@@ -85,7 +91,7 @@ public final class RebalanceCommand implements Callable<Integer>
     private static RebalancePlan.Place place(final NodeStatus.Market market)
     {
         return new RebalancePlan.Place(
-            market.name(), market.owner(), market.standby(), market.configuredOwner(), market.isWell() && 2 == market.w());
+            market.name(), market.owner(), market.standby(), market.configuredOwner(), MarketPair.isLive(market));
     }
 
     /** Whether to go on: not when a node did not do what it had begun, for appends would wait again with each market. */
@@ -105,9 +111,7 @@ public final class RebalanceCommand implements Callable<Integer>
             return true;
         }
 
-        final Change change = self.equals(place.owner()) ?
-            operator.handOver(place.market(), place.standby(), timeoutNs) :
-            operator.promote(place.market(), false, timeoutNs);
+        final Change change = new MarketPair(place.market(), place.owner(), place.standby()).swap(self, operator, timeoutNs);
         options.tell(what, change);
         if (change.isDone())
         {
