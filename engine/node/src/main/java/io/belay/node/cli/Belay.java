@@ -80,6 +80,7 @@ public final class Belay implements Callable<Integer>
         HandoverCommand.class,
         AssignCommand.class,
         RebalanceCommand.class,
+        DrillCommand.class,
         SnapshotCommand.class,
         RestoreCommand.class,
         DriverCommand.class,
