@@ -47,6 +47,9 @@
     <xz.version>1.12</xz.version>
     <junit.version>6.1.3</junit.version>
     <s3proxy.version>4.1.0</s3proxy.version>
+    <kubernetes-model.version>7.3.1</kubernetes-model.version>
+    <!-- That of the Kubernetes model. -->
+    <jackson.version>2.19.0</jackson.version>
     <errorprone.version>2.42.0</errorprone.version>
 
     <belay.lint>-Xlint:all,-processing,-classfile</belay.lint>

@@ -166,7 +166,7 @@ class PackageTest
     @Test
     void shouldSayWhereCommandsAreThatAreNotInstalled() throws IOException, InterruptedException
     {
-        for (final String command : List.of("crash", "bench compare", "package"))
+        for (final String command : List.of("crash", "bench compare", "package", "image"))
         {
             final List<String> words = new ArrayList<>(List.of(tarred.resolve("bin/belay").toString()));
             words.addAll(List.of(command.split(" ", -1)));

@@ -143,12 +143,27 @@ class ScriptsTest
     @Test
     void shouldHelpWithWhatOnlyTheSourcesHaveAndDoNothing() throws IOException, InterruptedException
     {
-        for (final String command : List.of("client", "package"))
+        for (final String command : List.of("client", "package", "image"))
         {
             final FakeSystem.Outcome outcome = system.run(belay, command, "--help");
 
             assertEquals(0, outcome.exitCode(), outcome.err());
             assertTrue(outcome.out().startsWith("Usage: scripts/belay " + command + " ["), outcome.out());
+        }
+
+        assertEquals(List.of(), system.calls());
+    }
+
+    @Test
+    void shouldRefuseWrongWordsForAnImageBeforeItBuilds() throws IOException, InterruptedException
+    {
+        for (final List<String> words : List.of(
+            List.of("here", "--base"), List.of("--base", "none.tar"), List.of("here", "--push"), List.of("here", "there")))
+        {
+            final FakeSystem.Outcome outcome = system.run(belay, "image", words.get(0), words.get(1));
+
+            assertEquals(2, outcome.exitCode(), outcome.err());
+            assertTrue(outcome.err().contains(words.get(1)), outcome.err());
         }
 
         assertEquals(List.of(), system.calls());

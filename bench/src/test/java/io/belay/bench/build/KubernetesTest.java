@@ -1,0 +1,173 @@
+package io.belay.bench.build;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.stream.Stream;
+
+import io.belay.node.CoordinatorConfig;
+import io.belay.node.NodeConfig;
+import io.belay.node.Settings;
+import io.belay.node.cli.Belay;
+import io.fabric8.kubernetes.api.model.ConfigMap;
+import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.PodSpec;
+import io.fabric8.kubernetes.api.model.Service;
+import io.fabric8.kubernetes.api.model.ServiceSpec;
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.fabric8.kubernetes.api.model.apps.StatefulSetSpec;
+import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What can be known of the package's manifests without a cluster. */
+class KubernetesTest
+{
+    private static final List<String> ROLES = List.of("node", "coordinator");
+
+    private static String yaml;
+    private static Manifests manifests;
+
+    @TempDir
+    private Path folder;
+
+    @BeforeAll
+    static void read() throws IOException
+    {
+        final List<String> texts = new ArrayList<>();
+        try (Stream<Path> files = Files.list(Repository.root().resolve("scripts/package/kubernetes")))
+        {
+            for (final Path file : files.toList())
+            {
+                texts.add(Files.readString(file));
+            }
+        }
+
+        yaml = String.join("---\n", texts);
+        manifests = Manifests.parse(yaml);
+    }
+
+    @Test
+    void shouldRefuseAPlantedTypo()
+    {
+        for (final List<String> planted : List.of(
+            List.of("publishNotReadyAddresses:", "publishNotReadyAdresses:", "publishNotReadyAdresses"),
+            List.of("{medium:", "{medum:", "medum"),
+            List.of("{storage: 1Gi}", "{storage: 1Gi}\n          limit: {}", "limit"),
+            List.of("policy/v1", "policy/v2", "policy/v2"),
+            List.of("replicas: 2", "replicas: \"2\"", "replicas"),
+            List.of("value: /var/lib/belay/node", "value: 1", "value"),
+            List.of("replicas: 2", "replicas: 2\n  replicas: 3", "replicas")))
+        {
+            final IOException refusal =
+                assertThrows(IOException.class, () -> Manifests.parse(yaml.replace(planted.get(0), planted.get(1))));
+
+            assertTrue(refusal.getMessage().contains(planted.get(2)), refusal::getMessage);
+        }
+    }
+
+    @Test
+    void shouldLetPodsFindEachOtherBeforeTheyAreReady()
+    {
+        for (final String role : ROLES)
+        {
+            final ServiceSpec service = manifests.named(Service.class, set(role).getServiceName()).getSpec();
+            final Map<String, String> labels = set(role).getTemplate().getMetadata().getLabels();
+
+            assertEquals(List.of("None", true, "Parallel"),
+                List.of(service.getClusterIP(), service.getPublishNotReadyAddresses(), set(role).getPodManagementPolicy()));
+            assertEquals(labels, service.getSelector());
+            assertEquals(labels, set(role).getSelector().getMatchLabels());
+            assertEquals(labels, manifests.named(PodDisruptionBudget.class, role).getSpec().getSelector().getMatchLabels());
+            assertEquals(labels, pod(role).getAffinity().getPodAntiAffinity()
+                .getRequiredDuringSchedulingIgnoredDuringExecution().get(0).getLabelSelector().getMatchLabels());
+        }
+    }
+
+    @Test
+    void shouldRunCommandsOfThisVersionOnVolumesThatAreThere() throws IOException
+    {
+        final String pom = Files.readString(Repository.root().resolve("pom.xml"));
+        for (final String role : ROLES)
+        {
+            final Map<String, String> media = new HashMap<>();
+            set(role).getVolumeClaimTemplates().forEach((claim) -> media.put(claim.getMetadata().getName(), ""));
+            pod(role).getVolumes().forEach((volume) ->
+                media.put(volume.getName(), null == volume.getEmptyDir() ? "" : volume.getEmptyDir().getMedium()));
+            for (final Container container : containers(role))
+            {
+                final String[] words = container.getArgs().toArray(String[]::new);
+                Belay.commandLineFor(words).parseArgs(words);
+                assertTrue(pom.contains(container.getImage().replace("belay:", "\n  <version>") + "<"), container.getImage());
+                assertTrue(container.getVolumeMounts().stream().allMatch((mount) -> media.containsKey(mount.getName())));
+                assertEquals(List.of("Memory"), container.getVolumeMounts().stream()
+                    .filter((mount) -> "/dev/shm".equals(mount.getMountPath())).map((mount) -> media.get(mount.getName()))
+                    .toList());
+            }
+        }
+    }
+
+    @Test
+    void shouldHaveAConfigurationThatEachPodAcceptsAndThatNamesItsHost() throws IOException
+    {
+        for (int i = 0; i < set("node").getReplicas(); i++)
+        {
+            final Settings settings = settings("node", i);
+
+            assertEquals(host("node", i) + ":20123", NodeConfig.from(settings).self().endpoint());
+            assertEquals(List.of(), settings.warnings());
+        }
+
+        for (int i = 0; i < set("coordinator").getReplicas(); i++)
+        {
+            final CoordinatorConfig config = CoordinatorConfig.from(settings("coordinator", i));
+
+            assertEquals(host("coordinator", i), config.members().named(config.name()).host());
+            assertEquals(set("coordinator").getReplicas(), config.members().all().size());
+        }
+    }
+
+    /** As the container with the role's name has them in that pod. */
+    private Settings settings(final String role, final int index) throws IOException
+    {
+        final Path file = Files.writeString(folder.resolve("belay.properties"),
+            manifests.named(ConfigMap.class, "belay").getData().get("belay.properties"));
+        final Map<String, String> environment = new HashMap<>();
+        containers(role).stream().filter((each) -> role.equals(each.getName())).flatMap((each) -> each.getEnv().stream())
+            .forEach((variable) -> environment.put(variable.getName(), null != variable.getValue() ? variable.getValue() :
+                variable.getValueFrom().getFieldRef().getFieldPath().replace("metadata.name", role + "-" + index)));
+
+        return Settings.load(List.of(file), environment, new Properties());
+    }
+
+    private static String host(final String role, final int index)
+    {
+        return String.join(".", role + "-" + index, set(role).getServiceName(),
+            manifests.named(StatefulSet.class, role).getMetadata().getNamespace(), "svc.cluster.local");
+    }
+
+    private static List<Container> containers(final String role)
+    {
+        return Stream.concat(pod(role).getInitContainers().stream(), pod(role).getContainers().stream()).toList();
+    }
+
+    private static PodSpec pod(final String role)
+    {
+        return set(role).getTemplate().getSpec();
+    }
+
+    private static StatefulSetSpec set(final String role)
+    {
+        return manifests.named(StatefulSet.class, role).getSpec();
+    }
+}

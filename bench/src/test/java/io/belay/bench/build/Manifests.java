@@ -1,0 +1,74 @@
+package io.belay.bench.build;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+import com.fasterxml.jackson.core.StreamReadFeature;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.MapperFeature;
+import com.fasterxml.jackson.databind.MappingIterator;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.cfg.CoercionAction;
+import com.fasterxml.jackson.databind.cfg.CoercionInputShape;
+import com.fasterxml.jackson.databind.introspect.Annotated;
+import com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
+import com.fasterxml.jackson.databind.type.LogicalType;
+import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import io.fabric8.kubernetes.api.model.ConfigMap;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Service;
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
+
+/** Objects of Kubernetes, read into the types that were made from its schema. What these do not know is refused. */
+record Manifests(List<HasMetadata> objects)
+{
+    private static final List<Class<? extends HasMetadata>> TYPES =
+        List.of(ConfigMap.class, Service.class, StatefulSet.class, PodDisruptionBudget.class);
+    private static final ObjectMapper YAML = YAMLMapper.builder()
+        .annotationIntrospector(new NoOtherFields())
+        .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+        .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+        .disable(MapperFeature.ALLOW_COERCION_OF_SCALARS)
+        .withCoercionConfig(LogicalType.Textual, (text) -> text
+            .setCoercion(CoercionInputShape.Integer, CoercionAction.Fail)
+            .setCoercion(CoercionInputShape.Boolean, CoercionAction.Fail))
+        .build();
+
+    /** The types would keep unknown fields in a map. */
+    private static final class NoOtherFields extends JacksonAnnotationIntrospector
+    {
+        private static final long serialVersionUID = 1;
+
+        @Override
+        public Boolean hasAnySetter(final Annotated member)
+        {
+            return false;
+        }
+    }
+
+    static Manifests parse(final String yaml) throws IOException
+    {
+        final List<HasMetadata> objects = new ArrayList<>();
+        try (MappingIterator<JsonNode> documents = YAML.readerFor(JsonNode.class).readValues(yaml))
+        {
+            for (final JsonNode document : documents.readAll())
+            {
+                final String kind = document.path("apiVersion").asText() + " " + document.path("kind").asText();
+                objects.add(YAML.treeToValue(document, TYPES.stream()
+                    .filter((type) -> kind.equals(HasMetadata.getApiVersion(type) + " " + HasMetadata.getKind(type)))
+                    .findAny().orElseThrow(() -> new IOException("no such kind: " + kind))));
+            }
+        }
+
+        return new Manifests(objects);
+    }
+
+    <T extends HasMetadata> T named(final Class<T> type, final String name)
+    {
+        return objects.stream().filter((each) -> type.isInstance(each) && name.equals(each.getMetadata().getName()))
+            .map(type::cast).findAny().orElseThrow(() -> new AssertionError("no " + type.getSimpleName() + " " + name));
+    }
+}

@@ -1,0 +1,65 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <!-- No module of the build: the script beside it lays out the layers, and has Jib pack them. -->
+  <modelVersion>4.0.0</modelVersion>
+  <groupId>io.belay</groupId>
+  <artifactId>belay-image</artifactId>
+  <version>0</version>
+
+  <build>
+    <directory>${image.work}/jib</directory>
+    <outputDirectory>${image.work}/no-classes</outputDirectory>
+    <plugins>
+      <plugin>
+        <groupId>com.google.cloud.tools</groupId>
+        <artifactId>jib-maven-plugin</artifactId>
+        <version>3.5.2</version>
+        <configuration>
+          <from>
+            <image>${image.base}</image>
+            <platforms>
+              <platform>
+                <os>linux</os>
+                <architecture>${image.architecture}</architecture>
+              </platform>
+            </platforms>
+          </from>
+          <to>
+            <image>belay:${image.version}</image>
+          </to>
+          <container>
+            <entrypoint>/usr/share/belay/bin/belay</entrypoint>
+            <user>10001:10001</user>
+            <workingDirectory>/var/lib/belay</workingDirectory>
+            <creationTime>${image.time}</creationTime>
+            <labels>
+              <org.opencontainers.image.title>Belay</org.opencontainers.image.title>
+              <org.opencontainers.image.version>${image.version}</org.opencontainers.image.version>
+            </labels>
+          </container>
+          <extraDirectories>
+            <paths>
+              <path>${image.work}/system</path>
+              <path>${image.work}/belay</path>
+            </paths>
+            <!-- Jib takes no mode from the disk, and gives all to root. -->
+            <permissions>
+              <permission>
+                <file>**/{bin/*,ld-*,jspawnhelper}</file>
+                <mode>755</mode>
+              </permission>
+              <permission>
+                <file>{/tmp,/var/lib/belay}</file>
+                <mode>777</mode>
+              </permission>
+            </permissions>
+          </extraDirectories>
+          <outputPaths>
+            <tar>${image.work}/image.tar</tar>
+          </outputPaths>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
+</project>

@@ -1,0 +1,41 @@
+# A pair of nodes and three coordinators, for Kubernetes 1.29 or later on three machines or more. These files are checked
+# against the schema, and were never run on a cluster. Before you apply them, make the namespace and the secret of the links:
+#   kubectl create namespace belay
+#   belay link new | kubectl -n belay create secret generic link --from-file=secret=/dev/stdin
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: belay
+  namespace: belay
+data:
+  # Nodes and coordinators are called as their pods. Host names are whole ones, since a pod finds its own in /etc/hosts, while
+  # DNS may still have the address of the pod before it. Change them with the namespace, or the cluster's domain.
+  belay.properties: |
+    aeron.dir=/dev/shm/belay
+    belay.driver.profile=frugal
+
+    belay.link=sealed
+    belay.link.secret.file=/run/belay/secret
+
+    belay.node.node-0.id=1
+    belay.node.node-0.endpoint=node-0.node.belay.svc.cluster.local:20123
+    belay.node.node-0.clients=node-0.node.belay.svc.cluster.local:20125
+    belay.node.node-1.id=2
+    belay.node.node-1.endpoint=node-1.node.belay.svc.cluster.local:20123
+    belay.node.node-1.clients=node-1.node.belay.svc.cluster.local:20125
+    # The least there is: pods are often linked by tunnels, which split longer datagrams.
+    belay.wal.mtu=1408
+
+    belay.coordination.members=\
+      coordinator-0@coordinator-0.coordinator.belay.svc.cluster.local:9100,\
+      coordinator-1@coordinator-1.coordinator.belay.svc.cluster.local:9100,\
+      coordinator-2@coordinator-2.coordinator.belay.svc.cluster.local:9100
+
+    belay.markets=BTC-USD,ETH-USD
+    belay.market.owner=node-0
+    belay.market.standby=node-1
+    belay.market.standby.lost=ARBITER
+    belay.market.degrade.after=500ms
+
+    # Nothing is deleted without it. Keep it well below the volume's size, and store snapshots.
+    #belay.journal.retention.bytes=80g

@@ -1,0 +1,18 @@
+# Sourced by what packs the built product, never run: what the packages and the image share. ROOT and PRODUCT must be set.
+
+PARTS=$ROOT/scripts/package
+VERSION=$(sed -n 's/^  <version>\(.*\)<\/version>/\1/p' "$ROOT/pom.xml")
+TIME=$(sed -n 's/.*<project.build.outputTimestamp>\(.*\)<.*/\1/p' "$ROOT/pom.xml")
+umask 022
+WORK=$(mktemp -d)
+trap 'rm -rf "$WORK"' EXIT
+
+# The program in "$1".
+put_program()
+{
+    mkdir -p "$1/bin" "$1/lib"
+    cp "$PARTS/belay" "$1/bin/"
+    cp -R "$PARTS/monitoring" "$PARTS/kubernetes" "$1/"
+    cp "$PRODUCT/belay.jar" "$1/"
+    cp "$PRODUCT"/lib/*.jar "$ROOT/scripts/launch.sh" "$1/lib/"
+}
