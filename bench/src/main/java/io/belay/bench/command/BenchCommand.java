@@ -12,6 +12,7 @@ import io.belay.bench.files.FilesCommand;
 import io.belay.bench.kv.KvCommand;
 import io.belay.bench.report.CheckCommand;
 import io.belay.bench.report.ReportCommand;
+import io.belay.bench.watch.WatchCommand;
 import io.belay.node.cli.SubCommand;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -38,6 +39,7 @@ import picocli.CommandLine.Spec;
         LinksCommand.class,
         FilesCommand.class,
         KvCommand.class,
+        WatchCommand.class,
         PartsCommand.class,
         ReportCommand.class,
         CheckCommand.class

@@ -97,7 +97,7 @@ final class Machines
 
     List<String> files(final String node, final String action, final String... more)
     {
-        final Path config = site.directories().out().resolve(node + ".properties");
+        final Path config = site.file(node);
 
         return Stream.concat(Stream.of("files", action, "--config", config.toString()), Stream.of(more)).toList();
     }

@@ -64,7 +64,7 @@ final class StoreSite
     {
         for (final String node : List.of(NodeFile.OWNER, NodeFile.STANDBY))
         {
-            final String config = site.directories().out().resolve(node + ".properties").toString();
+            final String config = site.file(node).toString();
             copies.add(processes().start("kv-" + node, List.of("kv", "serve", "--config", config), "READY", RunProcesses.IGNORE));
         }
 

@@ -25,6 +25,10 @@ public final class RunProcesses implements AutoCloseable
     {
     };
 
+    /** What {@code launch.sh} gives commands that only look, beyond what it gives all; {@code ScriptsTest} compares them. */
+    public static final List<String> ONLOOKER_FLAGS = List.of("-Xms16m", "-XX:TieredStopAtLevel=1");
+
+    private static final List<String> ONLOOKER_PREFIX = List.of("nice", "-n", "19");
     private static final long READY_TIMEOUT_MS = 60_000;
 
     private final JavaCommand java;
@@ -112,6 +116,15 @@ public final class RunProcesses implements AutoCloseable
         return start(name, List.of(), command, readyPrefix, listener);
     }
 
+    /** The same for a command that only looks, such as {@code metrics}: as the launcher starts those. */
+    public ChildProcess startOnlooker(final String name, final List<String> command) throws RunException
+    {
+        final List<String> whole = new ArrayList<>(ONLOOKER_PREFIX);
+        whole.addAll(java.with(ONLOOKER_FLAGS, java.classPath()).with(guarded(List.of(), command)));
+
+        return startOther(name, whole, ChildMain.READY, null);
+    }
+
     private ChildProcess start(
         final String name,
         final List<String> guardOptions,
@@ -119,12 +132,17 @@ public final class RunProcesses implements AutoCloseable
         final String readyPrefix,
         final Consumer<String> listener) throws RunException
     {
+        return startOther(name, java.with(guarded(guardOptions, command)), readyPrefix, listener);
+    }
+
+    private static List<String> guarded(final List<String> guardOptions, final List<String> command)
+    {
         final List<String> arguments = new ArrayList<>(List.of("child"));
         arguments.addAll(guardOptions);
         arguments.add("--");
         arguments.addAll(command);
 
-        return startOther(name, java.with(arguments), readyPrefix, listener);
+        return arguments;
     }
 
     private synchronized ChildProcess startOther(

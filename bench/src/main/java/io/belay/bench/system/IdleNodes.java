@@ -1,9 +1,5 @@
 package io.belay.bench.system;
 
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -36,7 +32,7 @@ final class IdleNodes
 
         return List.of(
             new Figure(Goals.IDLE_CPU, round, cpu(pids, WINDOW_MS), "share", "an idle node, of one core"),
-            new Figure(Goals.IDLE_MEMORY, round, pids.stream().mapToLong(IdleNodes::residentBytes).max().orElse(-1), "B",
+            new Figure(Goals.IDLE_MEMORY, round, pids.stream().mapToLong(ResidentMemory::bytesOf).max().orElse(-1), "B",
                 "an idle node, resident"));
     }
 
@@ -59,20 +55,5 @@ final class IdleNodes
     private static long cpuNs(final long pid)
     {
         return ProcessHandle.of(pid).flatMap((process) -> process.info().totalCpuDuration()).map(Duration::toNanos).orElse(0L);
-    }
-
-    private static long residentBytes(final long pid)
-    {
-        try
-        {
-            return Files.readAllLines(Path.of("/proc/" + pid + "/status"), StandardCharsets.ISO_8859_1).stream()
-                .filter((line) -> line.startsWith("VmRSS:"))
-                .mapToLong((line) -> Long.parseLong(line.replaceAll("\\D", "")) * 1024)
-                .findFirst().orElse(-1);
-        }
-        catch (final IOException ex)
-        {
-            return -1;
-        }
     }
 }

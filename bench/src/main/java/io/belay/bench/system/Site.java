@@ -89,6 +89,12 @@ public final class Site implements AutoCloseable
         return directories;
     }
 
+    /** The configuration of a node. */
+    public Path file(final String node)
+    {
+        return files.get(node);
+    }
+
     /** Where the first owner hears its standby. */
     public InetSocketAddress ownerAddress()
     {

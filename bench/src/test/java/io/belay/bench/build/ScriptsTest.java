@@ -13,6 +13,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
+import io.belay.bench.process.RunProcesses;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -309,6 +310,19 @@ class ScriptsTest
         assertTrue(lastCall().contains(" -XX:TieredStopAtLevel=1 "), lastCall());
         system.run(belay, "node", "coordinator");
         assertFalse(lastCall().contains("TieredStopAtLevel"), lastCall());
+    }
+
+    @Test
+    void shouldStartMetricsWithTheFlagsThatItsBenchmarkMeasures() throws IOException, InterruptedException
+    {
+        system.with("JAVA_HOME", system.javaHome("jdk", "17.0.15").toString()).program("mvn", BUILD);
+        system.program("nice", "shift 2; exec \"$@\"").run(belay, "bench");
+        final List<String> ofAll = List.of(lastCall().split(" ", -1));
+
+        system.run(belay, "metrics");
+
+        assertEquals(RunProcesses.ONLOOKER_FLAGS,
+            List.of(lastCall().split(" ", -1)).stream().filter((word) -> word.startsWith("-") && !ofAll.contains(word)).toList());
     }
 
     @Test

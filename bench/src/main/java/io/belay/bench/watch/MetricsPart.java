@@ -1,0 +1,96 @@
+package io.belay.bench.watch;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+import io.belay.bench.load.LoadPlan;
+import io.belay.bench.process.ChildMain;
+import io.belay.bench.process.ChildProcess;
+import io.belay.bench.process.LoadedSystem;
+import io.belay.bench.process.NodeFile;
+import io.belay.bench.process.RunException;
+import io.belay.bench.result.Goal;
+import io.belay.bench.result.Goals;
+import io.belay.bench.result.Measurement;
+import io.belay.bench.result.WatchGoals;
+import io.belay.bench.run.Findings;
+import io.belay.bench.run.Notes;
+import io.belay.bench.run.Part;
+import io.belay.bench.system.ResidentMemory;
+import io.belay.bench.system.Site;
+import org.agrona.SystemUtil;
+
+/** Appends at one pair, with and without {@code belay metrics} beside its owner. That is started anew for each measurement. */
+record MetricsPart(int markets, long warmupNs, long windowNs) implements Part<Pair>
+{
+    static final String NAME = "metrics";
+
+    private static final int BYTES = 256;
+    private static final double APPENDS_A_SECOND = 5000;
+    private static final int WARMUP_SCRAPES = 20;
+    private static final long READY_NS = TimeUnit.MINUTES.toNanos(2);
+
+    @Override
+    public String name()
+    {
+        return NAME;
+    }
+
+    @Override
+    public List<Goal> goals(final Findings found)
+    {
+        return WatchGoals.metrics(found.measurements(), found.figures(), markets);
+    }
+
+    @Override
+    public void measure(final Pair pair, final Notes notes, final int rounds)
+        throws RunException, IOException, InterruptedException
+    {
+        final LoadPlan plan = LoadPlan.open(APPENDS_A_SECOND, BYTES, windowNs / 8, windowNs).over(markets);
+        // With a window of its own, allocations are looked at here, and not while acks are timed.
+        final LoadPlan closed = LoadPlan.closed(64, BYTES, 0, warmupNs).over(markets);
+        final LoadPlan open = LoadPlan.openWarmup(BYTES, warmupNs / 3).over(markets);
+        final String warmUp = SystemUtil.formatDuration(warmupNs) + " of " + closed.text() + "; " +
+            LoadPlan.warmUp(List.of(open, plan));
+        notes.found().describe(Goals.BELAY, pair.settings().describe(), warmUp);
+        notes.found().describe(WatchGoals.SCRAPED, pair.settings().describe(), warmUp + "; " + WARMUP_SCRAPES + " scrapes");
+
+        final LoadedSystem load = pair.start().load(Goals.BELAY, 1, List.of(closed, open, plan), null);
+        load.run(closed);
+        load.run(open);
+        for (int round = 1; round <= rounds; round++)
+        {
+            for (final boolean isScraped : List.of(0 == round % 2, 1 == round % 2))
+            {
+                notes.found().add((isScraped ? scraped(pair.site(), notes, load, plan, round) : load.run(plan)).inRound(round));
+            }
+        }
+    }
+
+    private Measurement scraped(
+        final Site site, final Notes notes, final LoadedSystem load, final LoadPlan plan, final int round)
+        throws RunException, IOException, InterruptedException
+    {
+        final List<String> command =
+            List.of("metrics", "--config", site.file(NodeFile.OWNER).toString(), "--listen", "127.0.0.1:0");
+        try (ChildProcess metrics = site.processes().startOnlooker("metrics", command);
+            Scraper scraper = new Scraper(site.processes().hear(metrics, ChildMain.READY + "metrics url=", READY_NS)))
+        {
+            scraper.requireMarkets(markets);
+            final double idleMs = scraper.scrapeAtOnce(WARMUP_SCRAPES);
+            scraper.begin();
+            final Measurement measurement = load.run(plan);
+            notes.figure(WatchGoals.SCRAPE, round, scraper.end(), "ms", "/metrics under that load, median");
+            notes.figure("metrics.idle", round, idleMs, "ms", "/metrics without load, median");
+            final long residentBytes = ResidentMemory.bytesOf(metrics.pid());
+            site.processes().requireAlive(metrics);
+            if (residentBytes > 0)
+            {
+                notes.figure(WatchGoals.MEMORY, round, residentBytes / 1e6, "MB", "belay metrics, resident");
+            }
+
+            return measurement.ofSystem(WatchGoals.SCRAPED);
+        }
+    }
+}

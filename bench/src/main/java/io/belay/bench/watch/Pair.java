@@ -1,0 +1,17 @@
+package io.belay.bench.watch;
+
+import java.io.IOException;
+
+import io.belay.bench.process.RunException;
+import io.belay.bench.system.BelaySettings;
+import io.belay.bench.system.BelaySystem;
+import io.belay.bench.system.Site;
+
+/** The nodes that are watched. They end with their site. */
+record Pair(Site site, BelaySettings settings)
+{
+    BelaySystem start() throws RunException, IOException, InterruptedException
+    {
+        return new BelaySystem(site, settings);
+    }
+}
