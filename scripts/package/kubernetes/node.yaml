@@ -14,7 +14,8 @@ spec:
     - {name: clients, port: 20125, protocol: UDP}
     - {name: metrics, port: 9464, protocol: TCP}
 ---
-# While one node is away or behind, neither is ready: so the other one is not evicted.
+# While one node is away or behind, neither is ready: so the other one is not evicted. Nor are they ready while a coordinator
+# is away: drain a machine that has both with --pod-selector=app.kubernetes.io/component=node first.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
