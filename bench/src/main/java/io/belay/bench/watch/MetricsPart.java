@@ -44,9 +44,10 @@ record MetricsPart(int markets, long warmupNs, long windowNs) implements Part<Pa
     }
 
     @Override
-    public void measure(final Pair pair, final Notes notes, final int rounds)
+    public void measure(final Pair machines, final Notes notes, final int rounds)
         throws RunException, IOException, InterruptedException
     {
+        final Pair pair = machines.withMarkets(markets);
         final LoadPlan plan = LoadPlan.open(APPENDS_A_SECOND, BYTES, windowNs / 8, windowNs).over(markets);
         // With a window of its own, allocations are looked at here, and not while acks are timed.
         final LoadPlan closed = LoadPlan.closed(64, BYTES, 0, warmupNs).over(markets);

@@ -10,6 +10,11 @@ import io.belay.bench.system.Site;
 /** The nodes that are watched. They end with their site. */
 record Pair(Site site, BelaySettings settings)
 {
+    Pair withMarkets(final int count)
+    {
+        return new Pair(site, settings.withMarkets(count));
+    }
+
     BelaySystem start() throws RunException, IOException, InterruptedException
     {
         return new BelaySystem(site, settings);

@@ -25,7 +25,7 @@ import picocli.CommandLine.Option;
         "Measures 'belay metrics' and 'belay cluster status' beside real pairs of nodes.",
         "metrics: 5,000 appends a second over all markets while the owner's metrics are scraped each second, against no such " +
             "process; the time of those scrapes, and the memory of the process.",
-        "kill: from kill -9 of a node to its row in 'cluster status --watch'."},
+        "kill: from kill -9 of a node with two markets to its row in 'cluster status --watch'."},
     footerHeading = "%nExit codes:%n",
     footer = {
         "  0 every `must` was met, 1 one was missed or could not be measured, 2 usage,",
@@ -38,7 +38,8 @@ public final class WatchCommand implements Callable<Integer>
     @Option(names = "--only", split = ",", paramLabel = "PART", description = "metrics or kill. Default: both.")
     private List<String> only = PARTS;
 
-    @Option(names = "--markets", paramLabel = "N", defaultValue = "1000", description = "Default: ${DEFAULT-VALUE}.")
+    @Option(names = "--markets", paramLabel = "N", defaultValue = "1000",
+        description = "metrics: how many there are. Default: ${DEFAULT-VALUE}.")
     private int markets;
 
     @Option(names = "--warmup", paramLabel = "TIME", defaultValue = "10s", converter = Duration.class,
@@ -66,7 +67,7 @@ public final class WatchCommand implements Callable<Integer>
         }
 
         return parts.measure(found, Parts.chosen(PARTS, only).stream().map(this::part).toList(),
-            (site, settings) -> new Pair(site, settings.withMarkets(markets).advised()));
+            (site, settings) -> new Pair(site, settings.advised()));
     }
 
     private Part<Pair> part(final String name)
