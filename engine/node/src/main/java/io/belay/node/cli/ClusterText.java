@@ -88,13 +88,22 @@ final class ClusterText
         return shown.length() <= lengthMax ? shown : "~" + shown.substring(shown.length() - lengthMax + 1);
     }
 
+    /** Host names differ at their start. */
+    static String cutHost(final String endpoint)
+    {
+        final String port = endpoint.substring(Math.max(0, endpoint.lastIndexOf(':')));
+
+        return cut(endpoint.length() <= ENDPOINT_LENGTH_MAX ? endpoint :
+            endpoint.substring(0, Math.max(0, ENDPOINT_LENGTH_MAX - port.length() - 1)) + '~' + port, ENDPOINT_LENGTH_MAX);
+    }
+
     private void nodes()
     {
         final TextTable<NodeView> table = new TextTable<>(view.nodes());
         final BiConsumer<String, Function<NodeView, String>> figure =
             (heading, cell) -> table.right(heading, (node) -> null == node.report() ? "-" : cell.apply(node));
         table.left("NODE", (node) -> cut(node.name(), NODE_LENGTH_MAX));
-        table.left("ENDPOINT", (node) -> cut(node.endpoint(), ENDPOINT_LENGTH_MAX));
+        table.left("ENDPOINT", (node) -> cutHost(node.endpoint()));
         table.left("STATE", NodeView::state);
         figure.accept("FOR", (node) ->
             ShortFigure.time(TimeUnit.MILLISECONDS.toNanos(view.time().toEpochMilli() - node.report().startMs())));
