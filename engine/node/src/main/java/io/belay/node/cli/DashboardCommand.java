@@ -64,7 +64,7 @@ final class DashboardCommand implements Callable<Integer>
             {
                 final String json = data.json();
 
-                return new WebServer.Answer(HttpURLConnection.HTTP_OK, "application/json", (text) -> text.write(json));
+                return new WebServer.Answer(HttpURLConnection.HTTP_OK, "application/json", json);
             });
 
             return show(DashboardPage.of(null == file ? List.of() : List.of(data.json())), file, server);
@@ -75,7 +75,7 @@ final class DashboardCommand implements Callable<Integer>
     {
         if (null == file)
         {
-            server.with("/", (accepted) -> new WebServer.Answer(HttpURLConnection.HTTP_OK, HTML, (text) -> text.write(page)))
+            server.with("/", (accepted) -> new WebServer.Answer(HttpURLConnection.HTTP_OK, HTML, page))
                 .run("/");
         }
         else

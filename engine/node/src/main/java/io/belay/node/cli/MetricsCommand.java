@@ -56,7 +56,8 @@ final class MetricsCommand implements Callable<Integer>
 
         if (isOnce)
         {
-            Metrics.write(nodes.look(), spec.commandLine().getOut(), false);
+            spec.commandLine().getOut().print(Metrics.of(nodes.look(), false));
+            spec.commandLine().getOut().flush();
             return ExitCodes.OK;
         }
 
@@ -74,7 +75,7 @@ final class MetricsCommand implements Callable<Integer>
     {
         return new WebServer.Answer(HttpURLConnection.HTTP_OK,
             (isOpenMetrics ? OPEN_METRICS + "; version=1.0.0" : "text/plain; version=0.0.4") + "; charset=utf-8",
-            (out) -> Metrics.write(seen, out, isOpenMetrics));
+            Metrics.of(seen, isOpenMetrics));
     }
 
     private static WebServer.Answer probe(final MachineNodes nodes, final Predicate<NodeStatus> isWell)

@@ -2,10 +2,7 @@ package io.belay.node.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.io.BufferedWriter;
 import java.io.IOException;
-import java.io.OutputStreamWriter;
-import java.io.Writer;
 import java.net.HttpURLConnection;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -31,7 +28,6 @@ final class WebServer
     static final String TEXT = "text/plain; charset=utf-8";
 
     private static final int THREADS = 4;
-    private static final int BUFFER_CHARS = 1 << 15;
     private static final long LOOK_NS = TimeUnit.MILLISECONDS.toNanos(200);
     private static final Pattern LOOPBACK = Pattern.compile("(?i)(localhost|127(\\.\\d+){3}|\\[::1])(:\\d+)?");
 
@@ -46,18 +42,11 @@ final class WebServer
         Answer answer(String accepted) throws IOException;
     }
 
-    /** Writes what is answered. */
-    @FunctionalInterface
-    interface Body
-    {
-        void write(Writer out) throws IOException;
-    }
-
-    record Answer(int code, String type, Body body)
+    record Answer(int code, String type, String body)
     {
         static Answer text(final int code, final String words)
         {
-            return new Answer(code, TEXT, (out) -> out.write(words + '\n'));
+            return new Answer(code, TEXT, words + '\n');
         }
     }
 
@@ -133,12 +122,12 @@ final class WebServer
             exchange.getResponseHeaders().set("Content-Type", answer.type);
             exchange.getResponseHeaders().set("Cache-Control", "no-store");
             exchange.getResponseHeaders().set("X-Content-Type-Options", "nosniff");
-            exchange.sendResponseHeaders(answer.code, isHead ? -1 : 0);
+            // With its length, since chunks are of 4 KiB, and each wakes the client.
+            final byte[] body = answer.body.getBytes(UTF_8);
+            exchange.sendResponseHeaders(answer.code, isHead ? -1 : body.length);
             if (!isHead)
             {
-                final Writer out = new BufferedWriter(new OutputStreamWriter(exchange.getResponseBody(), UTF_8), BUFFER_CHARS);
-                answer.body.write(out);
-                out.flush();
+                exchange.getResponseBody().write(body);
             }
         }
     }

@@ -1,7 +1,5 @@
 package io.belay.node.watch;
 
-import java.io.IOException;
-import java.io.Writer;
 import java.math.BigDecimal;
 import java.util.StringJoiner;
 
@@ -12,13 +10,12 @@ final class MetricWriter
 {
     private static final int NANO_DIGITS = 9;
 
-    private final Writer out;
+    private final StringBuilder out = new StringBuilder();
     private final boolean isOpenMetrics;
     private String name;
 
-    MetricWriter(final Writer out, final boolean isOpenMetrics)
+    MetricWriter(final boolean isOpenMetrics)
     {
-        this.out = out;
         this.isOpenMetrics = isOpenMetrics;
     }
 
@@ -35,19 +32,19 @@ final class MetricWriter
     }
 
     /** @param family a counter's ends with _total. */
-    void begin(final String family, final String type, final String help) throws IOException
+    void begin(final String family, final String type, final String help)
     {
         name = family;
         final String headed = isOpenMetrics && "counter".equals(type) ? family.replaceFirst("_total$", "") : family;
-        out.write("# HELP " + headed + ' ' + help + "\n# TYPE " + headed + ' ' + type + '\n');
+        out.append("# HELP " + headed + ' ' + help + "\n# TYPE " + headed + ' ' + type + '\n');
     }
 
-    void sample(final String labels, final long value) throws IOException
+    void sample(final String labels, final long value)
     {
         write("", labels, Long.toString(value));
     }
 
-    void seconds(final String labels, final long ns) throws IOException
+    void seconds(final String labels, final long ns)
     {
         write("", labels, secondsOf(ns));
     }
@@ -58,7 +55,7 @@ final class MetricWriter
     }
 
     /** @param first place of the histogram among the totals. */
-    void histogram(final String labels, final long[] totals, final int first) throws IOException
+    void histogram(final String labels, final long[] totals, final int first)
     {
         for (int i = 0; i < NodeTotals.BUCKETS; i++)
         {
@@ -71,14 +68,13 @@ final class MetricWriter
         write("_count", labels, Long.toString(totals[first + NodeTotals.COUNT]));
     }
 
-    private void write(final String suffix, final String labels, final String value) throws IOException
+    private void write(final String suffix, final String labels, final String value)
     {
         out.append(name).append(suffix).append('{').append(labels).append("} ").append(value).append('\n');
     }
 
-    void end() throws IOException
+    String end()
     {
-        out.write(isOpenMetrics ? "# EOF\n" : "");
-        out.flush();
+        return out.append(isOpenMetrics ? "# EOF\n" : "").toString();
     }
 }

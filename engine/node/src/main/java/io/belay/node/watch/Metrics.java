@@ -1,7 +1,5 @@
 package io.belay.node.watch;
 
-import java.io.IOException;
-import java.io.Writer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumSet;
@@ -84,18 +82,18 @@ public final class Metrics
     }
 
     /** @param isOpenMetrics else the text of Prometheus, version 0.0.4. */
-    public static void write(final List<MachineNodes.Seen> nodes, final Writer out, final boolean isOpenMetrics)
-        throws IOException
+    public static String of(final List<MachineNodes.Seen> nodes, final boolean isOpenMetrics)
     {
-        final Metrics metrics = new Metrics(nodes, new MetricWriter(out, isOpenMetrics));
+        final Metrics metrics = new Metrics(nodes, new MetricWriter(isOpenMetrics));
         metrics.nodes();
         metrics.totals();
         metrics.markets();
         metrics.readers();
-        metrics.out.end();
+
+        return metrics.out.end();
     }
 
-    private void nodes() throws IOException
+    private void nodes()
     {
         flag("belay_node_up", "the node runs and shows its markets", all, Metrics::isUp);
         number("belay_disk_free_bytes", "room on the disk of the node's directory", all,
@@ -134,7 +132,7 @@ public final class Metrics
         return text.substring(0, Math.min(text.length(), ERROR_LENGTH_MAX));
     }
 
-    private void totals() throws IOException
+    private void totals()
     {
         number("belay_failovers_total", "markets that the node has taken over by itself from a silent owner", totals,
             (shown) -> shown[NodeTotals.FAILOVERS]);
@@ -153,7 +151,7 @@ public final class Metrics
         histogram("belay_sync_duration_seconds", "of the journal's syncs", NodeTotals.SYNCS);
     }
 
-    private void histogram(final String name, final String help, final int first) throws IOException
+    private void histogram(final String name, final String help, final int first)
     {
         out.begin(name, "histogram", help);
         for (final Labelled<long[]> node : totals)
@@ -162,7 +160,7 @@ public final class Metrics
         }
     }
 
-    private void markets() throws IOException
+    private void markets()
     {
         out.begin("belay_market_info", "gauge", "always 1: the labels say how the node keeps the market");
         for (final Labelled<NodeStatus.Market> market : markets)
@@ -186,7 +184,7 @@ public final class Metrics
         }
     }
 
-    private void readers() throws IOException
+    private void readers()
     {
         flag("belay_reader_up", "the reader's process runs", readers, (reader) -> NodeStatus.ReaderState.GONE != reader.state());
         number("belay_reader_lag_entries", "committed frames that the reader has not taken", readers,
@@ -208,7 +206,7 @@ public final class Metrics
         return Figure.Unit.TOTAL == figure.unit() ? name + "_total" : name;
     }
 
-    private <T> void figure(final String prefix, final Figure<T> figure, final List<Labelled<T>> list) throws IOException
+    private <T> void figure(final String prefix, final Figure<T> figure, final List<Labelled<T>> list)
     {
         if (null == figure || Figure.Unit.TEXT == figure.unit())
         {
@@ -231,14 +229,12 @@ public final class Metrics
     }
 
     private <T> void flag(final String name, final String help, final List<Labelled<T>> list, final Predicate<T> isSo)
-        throws IOException
     {
         number(name, help, list, (seen) -> isSo.test(seen) ? 1 : 0);
     }
 
     /** @param value in nanoseconds where the name says a duration. */
     private <T> void number(final String name, final String help, final List<Labelled<T>> list, final ToLongFunction<T> value)
-        throws IOException
     {
         out.begin(name, name.endsWith("_total") ? "counter" : "gauge", help);
         for (final Labelled<T> each : list)
@@ -247,7 +243,7 @@ public final class Metrics
         }
     }
 
-    private void write(final String labels, final long value, final boolean isNs) throws IOException
+    private void write(final String labels, final long value, final boolean isNs)
     {
         if (isNs)
         {
