@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.stream.Collectors;
 
@@ -54,8 +55,10 @@ public final class NativeCode
         final List<Path> places = null != named ? List.of(Path.of(named)) :
             List.of(folder, Path.of(System.getProperty("java.io.tmpdir")));
         final Path unpacked = firstThatExecutes(places);
+        final Locale format = Locale.getDefault(Locale.Category.FORMAT);
         try
         {
+            Locale.setDefault(Locale.Category.FORMAT, Locale.ROOT); // jffi looks for its file by a number, in local digits.
             FOLDER_PROPERTIES.forEach((property) -> System.setProperty(property, unpacked.toString()));
             Meta.version();
             libC = LibraryLoader.create(LibC.class).failImmediately()
@@ -68,6 +71,7 @@ public final class NativeCode
         }
         finally
         {
+            Locale.setDefault(Locale.Category.FORMAT, format);
             IoUtil.delete(unpacked.toFile(), true); // What is loaded stays, and a process that is killed leaves nothing.
         }
     }
