@@ -130,7 +130,7 @@ class KvCommandTest
         assertEquals("2\n", out("get", "time"));
         assertEquals("2\n", out("get", "time", "--applied"));
         assertEquals("2\n", out("get", "time", "--at", "-0s"));
-        final String instant = Timestamps.instant(Hlc.parse(second)).plusNanos(1_000_007).toString();
+        final String instant = Timestamps.instant(Hlc.parse(second)).plusNanos(7).toString();
         assertEquals("2\n", out("get", "time", "--at", instant));
         assertEquals("2\n", out("get", "time", "--at", instant.replace('.', ',').replace("Z", "+00:00")), "as by date -Ins");
         assertEquals("1\n", out("get", "time", "--at", first));

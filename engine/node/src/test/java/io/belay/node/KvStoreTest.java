@@ -143,6 +143,7 @@ class KvStoreTest
         assertRefused(wrong, "are no command", () -> store.resend(bytes("put a 1")));
         assertRefused(wrong, "are no command", () -> store.resend(new byte[0]));
         assertRefused(wrong, "is no timestamp", () -> store.at(-1));
+        assertRefused(wrong, "give an Instant", () -> store.at(System.currentTimeMillis()));
 
         assertEquals(0, store.inFlight());
         assertNull(store.get("long"));
@@ -179,6 +180,7 @@ class KvStoreTest
         assertEquals("1", store.at(second - 1).get("one/a").text());
         assertEquals(first, store.at(first).get("one/a").timestamp());
         assertEquals("", store.at(second).get("one/a").text());
+        assertEquals("", store.at(Timestamps.instant(second)).get("one/a").text());
         assertEquals(second, store.at(second).newestTimestamp(bytes("one/a")));
         assertTrue(store.current().newestTimestamp(bytes("one/a")) > second);
         assertEquals(0, store.current().newestTimestamp(bytes("one/never")));

@@ -3,6 +3,7 @@ package io.belay.kv;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -24,7 +25,7 @@ import io.belay.transport.HostAddress;
 import org.agrona.ErrorHandler;
 
 /**
- * A key-value store whose writes are frames of a market: one that has returned is on two disks. It keeps the versions of the
+ * A key-value store whose writes are frames of a market: one that has returned is DURABLE, as an append. It keeps the versions of the
  * last while, so it can be read as of any timestamp since. Transactions are strictly serialisable.
  * <p>
  * The reads of this class are {@link #current}. A call waits through the loss of a node or of a store process, up to
@@ -35,6 +36,9 @@ public final class BelayStore extends Reads implements AutoCloseable
 {
     /** Nothing was submitted, since 1,024 commands await their answers. Take those, and try again. */
     public static final long TRY_LATER = -1;
+
+    /** Milliseconds or microseconds since 1970 lie below it, and would read an empty store. */
+    private static final long TIMESTAMP_MIN = Timestamps.of(Instant.parse("1975-01-01T00:00:00Z"));
 
     private static final long PAUSE_NS_MIN = 200_000;
     private static final int DOUBLINGS_MAX = 6;
@@ -94,12 +98,21 @@ public final class BelayStore extends Reads implements AutoCloseable
      */
     public View at(final long timestamp)
     {
-        if (timestamp < 0)
+        if (timestamp < TIMESTAMP_MIN)
         {
-            throw new IllegalArgumentException(timestamp + " is no timestamp");
+            throw new IllegalArgumentException(timestamp + " is no timestamp: for a time of the clock give an Instant");
         }
 
         return new View(connection.pages, ReadMode.AT, timestamp);
+    }
+
+    /**
+     * @param time of the clock.
+     * @return the store as it was at the end of that millisecond.
+     */
+    public View at(final Instant time)
+    {
+        return at(Timestamps.of(time.plusMillis(1)) - 1);
     }
 
     @Override

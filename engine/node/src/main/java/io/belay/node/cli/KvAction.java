@@ -181,7 +181,7 @@ abstract class KvAction implements Callable<Integer>
     }
 
     /**
-     * A timestamp as it is printed, an ISO time (its millisecond counts), a number, or a duration behind a minus: so long ago.
+     * A timestamp as it is printed, an ISO time (to the end of its millisecond), a number, or a duration behind a minus: so long ago.
      */
     static long parseTime(final String text)
     {
@@ -192,8 +192,14 @@ abstract class KvAction implements Callable<Integer>
                 return Timestamps.of(Instant.now().minusNanos(Durations.parseNs(text.substring(1))));
             }
 
-            return text.matches("[0-9]+") ? Long.parseLong(text) :
-                Hlc.parse(text.replaceFirst("[.,]([0-9]{3})[0-9]+", ".$1"));
+            if (text.matches("[0-9]+"))
+            {
+                return Long.parseLong(text);
+            }
+
+            final long first = Hlc.parse(text.replaceFirst("[.,]([0-9]{3})[0-9]+", ".$1"));
+
+            return text.contains("Z+") ? first : first + Hlc.of(1, 0) - 1;
         }
         catch (final IllegalArgumentException ex)
         {
