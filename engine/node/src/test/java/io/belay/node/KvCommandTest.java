@@ -206,6 +206,12 @@ class KvCommandTest
         expect(1, "has a value", kv("txn", "if t/a absent", "del t/a"));
         expect(0, "{\"key\":\"t/b\",\"value\":\"\"}", kv("txn", "if t/a = 4.75", "del t/a", "put t/b \"\"", "get t/b", "--json"));
         assertEquals("t/b\t\n", out("scan", "t/"));
+
+        out("put", "rate", "1", "--ttl", "1h");
+        out("txn", "add rate 1", "add rate 1");
+        expect(0, "\"expiry\":", kv("get", "rate", "--json"));
+        out("txn", "add rate 1", "put rate 0", "add rate 1");
+        assertFalse(out("get", "rate", "--json").contains("expiry"));
     }
 
     @Test

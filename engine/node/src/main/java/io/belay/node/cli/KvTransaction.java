@@ -4,10 +4,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
 import java.math.BigDecimal;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
@@ -15,6 +19,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 import io.aeron.logbuffer.ControlledFragmentHandler.Action;
+import io.belay.clock.Hlc;
 import io.belay.driver.PropertyFile;
 import io.belay.kv.BelayStore;
 import io.belay.kv.Item;
@@ -34,7 +39,7 @@ import picocli.CommandLine.Parameters;
         "  if KEY absent      the same, if it has none",
         "  get KEY            prints key and value, if it has one",
         "  put KEY VALUE",
-        "  add KEY NUMBER     to a decimal value, or to 0; prints key and sum",
+        "  add KEY NUMBER     to a decimal value, or to 0; keeps a TTL; prints key and sum",
         "  del KEY",
         "A word with blanks stands in \"quotes\", within which \\\" \\\\ \\n \\t are known.",
         "A line that begins with # is left out."},
@@ -55,6 +60,8 @@ final class KvTransaction extends KvAction
     private Path file;
 
     private final List<Item> shown = new ArrayList<>();
+    /** Of the keys that were added to, and not written otherwise since. */
+    private final Map<ByteBuffer, Long> expiries = new HashMap<>();
 
     /** Ends the transaction without a write. */
     private static final class Unmet extends RuntimeException
@@ -148,9 +155,22 @@ final class KvTransaction extends KvAction
         {
             case "if" -> (transaction) -> require(transaction.get(key), key, value, where);
             case "get" -> (transaction) -> Stream.ofNullable(transaction.get(key)).forEach(shown::add);
-            case "put" -> (transaction) -> transaction.put(key, value);
-            default -> (transaction) -> transaction.delete(key);
+            default -> (transaction) -> write(transaction, key, value);
         };
+    }
+
+    /** @param value null to delete. */
+    private void write(final Transaction transaction, final byte[] key, final byte[] value)
+    {
+        expiries.remove(ByteBuffer.wrap(key));
+        if (null == value)
+        {
+            transaction.delete(key);
+        }
+        else
+        {
+            transaction.put(key, value);
+        }
     }
 
     /** Null when it is none. */
@@ -177,7 +197,10 @@ final class KvTransaction extends KvAction
             throw new Unmet(where + " cannot add: the value of key '" + shownKey(key) + "' is no number");
         }
 
-        transaction.put(key, number.add(addend).toPlainString().getBytes(UTF_8));
+        final long expiry = expiries.computeIfAbsent(ByteBuffer.wrap(key), (absent) -> null == found ? 0 : found.expiry());
+        final long nowMs = Math.max(System.currentTimeMillis(), Hlc.millis(transaction.timestamp()));
+        transaction.put(key, number.add(addend).toPlainString().getBytes(UTF_8),
+            0 == expiry ? null : Duration.ofMillis(Math.max(1, Hlc.millis(expiry) - nowMs)));
         shown.add(transaction.get(key));
     }
 
@@ -188,6 +211,7 @@ final class KvTransaction extends KvAction
             final long timestamp = store.transaction((transaction) ->
             {
                 shown.clear();
+                expiries.clear();
                 statements.forEach((statement) -> statement.accept(transaction));
             });
             shown.forEach((item) -> print(item, false, 0));
