@@ -5,7 +5,7 @@ import io.belay.sbe.kv.KvCode;
 /** How a command or a read has ended. Of a command, only DONE has changed something, and UNKNOWN may have. */
 public enum Result
 {
-    /** It is applied, and on two disks. */
+    /** It is applied, and on as many disks as its market has W. */
     DONE,
     /** Something that it has read has changed since. */
     CONFLICT,

@@ -43,7 +43,7 @@ import picocli.CommandLine.Parameters;
         "  del KEY",
         "A word with blanks stands in \"quotes\", within which \\\" \\\\ \\n \\t are known.",
         "A line that begins with # is left out."},
-    footer = {"Exit codes: 0 on two disks, 1 an 'if' does not hold, or there is no number,", KvAction.EXIT_CODES,
+    footer = {"Exit codes: 0 durable, 1 an 'if' does not hold, or there is no number,", KvAction.EXIT_CODES,
         KvWrites.EXIT_CODES},
     sortOptions = false,
     mixinStandardHelpOptions = true)

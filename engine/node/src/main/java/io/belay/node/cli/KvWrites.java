@@ -50,7 +50,7 @@ final class KvWrites
     @Command(
         name = "put",
         description = "Gives a key a value, and prints its timestamp. Put -- before a key or value that begins with a minus.",
-        footer = {"Exit codes: 0 on two disks,", KvAction.EXIT_CODES, KvWrites.EXIT_CODES},
+        footer = {"Exit codes: 0 durable,", KvAction.EXIT_CODES, KvWrites.EXIT_CODES},
         sortOptions = false,
         mixinStandardHelpOptions = true)
     static final class Put extends KvAction
@@ -107,7 +107,7 @@ final class KvWrites
         name = "del",
         description = "Deletes a key, or all with a prefix, and prints how many had a value. They can still be read --at an " +
             "earlier time.",
-        footer = {"Exit codes: 0 on two disks,", KvAction.EXIT_CODES, "5 not known whether it is applied."},
+        footer = {"Exit codes: 0 durable,", KvAction.EXIT_CODES, "5 not known whether it is applied."},
         sortOptions = false,
         mixinStandardHelpOptions = true)
     static final class Delete extends KvAction

@@ -327,8 +327,10 @@ public final class LmdbStore implements OrderedStore, AutoCloseable
         }
         catch (final CompletionException ex)
         {
-            throw new UncheckedIOException(
-                new IOException("the disk of " + folder + " has refused a sync: " + ex.getCause().getMessage(), ex.getCause()));
+            final String what = Files.exists(folder) ? "the disk of " + folder + " has refused a sync" : folder + " was deleted";
+
+            throw new UncheckedIOException(new IOException(what + ": " + ex.getCause().getMessage() +
+                "; start this process again, and the log fills the copy", ex.getCause()));
         }
 
         if (null != nextPin)
