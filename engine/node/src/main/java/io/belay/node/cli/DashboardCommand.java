@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 
 import io.belay.journal.OutputFile;
+import io.belay.journal.tools.base.Stop;
 import io.belay.node.Settings;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -50,11 +51,19 @@ final class DashboardCommand implements Callable<Integer>
     @Override
     public Integer call() throws IOException
     {
+        try (Stop stop = new Stop())
+        {
+            return run(stop);
+        }
+    }
+
+    private int run(final Stop stop) throws IOException
+    {
         final OutputFile file = null == out ? null : OutputFile.of(out);
         final WebServer server = new WebServer(spec, listen);
         if (null != saved)
         {
-            return show(DashboardPage.of(DashboardPage.samplesIn(saved)), file, server);
+            return show(DashboardPage.of(DashboardPage.samplesIn(saved)), file, server, stop);
         }
 
         final Settings settings = options.settings();
@@ -67,16 +76,16 @@ final class DashboardCommand implements Callable<Integer>
                 return new WebServer.Answer(HttpURLConnection.HTTP_OK, "application/json", json);
             });
 
-            return show(DashboardPage.of(null == file ? List.of() : List.of(data.json())), file, server);
+            return show(DashboardPage.of(null == file ? List.of() : List.of(data.json())), file, server, stop);
         }
     }
 
-    private static int show(final String page, final OutputFile file, final WebServer server) throws IOException
+    private static int show(final String page, final OutputFile file, final WebServer server, final Stop stop)
+        throws IOException
     {
         if (null == file)
         {
-            server.with("/", (accepted) -> new WebServer.Answer(HttpURLConnection.HTTP_OK, HTML, page))
-                .run("/");
+            server.with("/", (accepted) -> new WebServer.Answer(HttpURLConnection.HTTP_OK, HTML, page)).run("/", stop);
         }
         else
         {

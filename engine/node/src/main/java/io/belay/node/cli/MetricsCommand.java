@@ -7,6 +7,7 @@ import java.util.concurrent.Callable;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
+import io.belay.journal.tools.base.Stop;
 import io.belay.node.NodeStatus;
 import io.belay.node.watch.MachineNodes;
 import io.belay.node.watch.Metrics;
@@ -61,12 +62,15 @@ final class MetricsCommand implements Callable<Integer>
             return ExitCodes.OK;
         }
 
-        new WebServer(spec, listen)
+        final WebServer server = new WebServer(spec, listen)
             .with("/metrics", (accepted) -> metrics(nodes.look(), accepted.contains(OPEN_METRICS)))
             .with("/healthz", (accepted) -> probe(nodes, (status) -> status.alive() && !status.isStalled()))
             .with("/readyz", (accepted) -> probe(nodes, (status) -> ExitCodes.OK == StatusCommand.codeOf(status,
-                status.markets().stream().filter((market) -> !market.isSpare()).toList())))
-            .run("/metrics");
+                status.markets().stream().filter((market) -> !market.isSpare()).toList())));
+        try (Stop stop = new Stop())
+        {
+            server.run("/metrics", stop);
+        }
 
         return ExitCodes.OK;
     }

@@ -69,8 +69,11 @@ final class WebServer
         return this;
     }
 
-    /** @param path that the READY line names. */
-    void run(final String path) throws IOException
+    /**
+     * @param path that the READY line names.
+     * @param stop of the caller, so that a signal waits for what that has to close.
+     */
+    void run(final String path, final Stop stop) throws IOException
     {
         // Else a client that sends or reads nothing would keep a thread for ever.
         System.getProperties().putIfAbsent("sun.net.httpserver.maxReqTime", "10");
@@ -78,7 +81,7 @@ final class WebServer
         System.getProperties().putIfAbsent("sun.net.httpserver.nodelay", "true");
         final HttpServer server = listen();
         final ExecutorService threads = Executors.newFixedThreadPool(THREADS);
-        try (Stop stop = new Stop())
+        try
         {
             server.setExecutor(threads);
             server.createContext("/", this::handle);
