@@ -9,7 +9,7 @@ groups:
         labels:
           severity: page
         annotations:
-          summary: "Node {{ $labels.node }} does not run."
+          summary: "Node {{ $labels.node }} does not run, or waits for its media driver."
           runbook: "/usr/share/doc/belay/MONITORING.md, Alerts: BelayNodeDown"
       - alert: BelayMetricsDown
         expr: up{job="belay"} == 0
@@ -24,11 +24,12 @@ groups:
           count(max by (job, market) (belay_market_well * on (job, instance, node, market) group_left
           belay_market_info{role="owner"}
           or 0 * belay_market_well) == 0) by (job)
+          or max by (job) (belay_node_up) == 0
         for: 15s
         labels:
           severity: page
         annotations:
-          summary: "Markets that take no appends: {{ $value }}."
+          summary: "Markets that take no appends: {{ or $value `all` }}."
           runbook: "/usr/share/doc/belay/MONITORING.md, Alerts: BelayMarketsDown"
       - alert: BelayMarketsOnOneDisk
         expr: sum by (job, instance, node) (belay_market_short_of_disks) > 0

@@ -35,3 +35,16 @@ tests:
             exp_annotations:
               summary: "Markets that take no appends: 1."
               runbook: "/usr/share/doc/belay/MONITORING.md, Alerts: BelayMarketsDown"
+  # No node is left to speak of markets.
+  - interval: 15s
+    input_series:
+      - { series: 'belay_node_up{job="belay",instance="a",node="alpha"}', values: 1x4 0x20 }
+      - { series: 'belay_node_up{job="belay",instance="b",node="beta"}', values: 1x4 0x20 }
+    alert_rule_test:
+      - alertname: BelayMarketsDown
+        eval_time: 3m
+        exp_alerts:
+          - exp_labels: { job: belay, severity: page }
+            exp_annotations:
+              summary: "Markets that take no appends: all."
+              runbook: "/usr/share/doc/belay/MONITORING.md, Alerts: BelayMarketsDown"

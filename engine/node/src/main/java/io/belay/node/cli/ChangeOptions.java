@@ -164,7 +164,7 @@ final class ChangeOptions
                 if (BelayException.Code.SEVERAL_NODES == ex.code())
                 {
                     throw new ParameterException(spec.commandLine(),
-                        ex.getMessage() + " with --node: the market's owner, the node to promote, or any one to rebalance", ex);
+                        ex.getMessage() + " with --node: the market's owner, the node to promote, or for the rest any one", ex);
                 }
 
                 if (BelayException.Code.TIMEOUT != ex.code() || deadlineNs - System.nanoTime() <= 0)

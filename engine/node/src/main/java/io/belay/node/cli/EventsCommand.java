@@ -87,7 +87,8 @@ final class EventsCommand implements Callable<Integer>
         }
 
         events.sort(Comparator.comparingLong(Event::timeMs));
-        events.forEach((event) -> spec.commandLine().getOut().println(Format.JSON == format ? event.json() : text(event)));
+        final int width = events.stream().mapToInt((event) -> event.node().length()).max().orElse(0);
+        events.forEach((event) -> spec.commandLine().getOut().println(Format.JSON == format ? event.json() : text(event, width)));
 
         return ExitCodes.OK;
     }
@@ -116,12 +117,13 @@ final class EventsCommand implements Callable<Integer>
             spec.commandLine(), "--since: '" + since + "' is no time; say 2h, 90s, or '2026-11-21 09:30'");
     }
 
-    private static String text(final Event event)
+    private static String text(final Event event, final int nodeWidth)
     {
         final String markets =
             event.markets().size() > NAMED_MAX ? event.markets().size() + " markets" : String.join(", ", event.markets());
 
-        return TerminalText.of(String.format(Locale.ROOT, "%s %s %-12s %s%s%s%s", event.time(), event.node(), event.kind(),
+        return TerminalText.of(String.format(Locale.ROOT, "%s %s %-12s %s%s%s%s", event.time(),
+            event.node() + " ".repeat(nodeWidth - event.node().length()), event.kind(),
             markets.isEmpty() ? "" : markets + ": ", event.what(),
             event.durationNs() > 0 ? " (" + ShortFigure.time(event.durationNs()) + ")" : "",
             event.cause().isEmpty() ? "" : "; " + event.cause())).replace('\n', ' ');

@@ -28,7 +28,7 @@ public final class ReplicaWords
     public static final String ACCEPT_LOSS = ". Start the market's other node again and nothing is lost; when it never comes " +
         "back, --accept-loss promotes this one all the same, and shows what each node holds";
     public static final String NOT_GRANTED = "the coordinators do not let this node go on alone, or cannot be reached";
-    public static final String FOLLOWS_ANOTHER = "the own journal takes the market from another node now, which owns it";
+    public static final String FOLLOWS_ANOTHER = "this node has learnt of a newer owner";
 
     private ReplicaWords()
     {
