@@ -25,8 +25,8 @@ import io.belay.transport.HostAddress;
 import org.agrona.ErrorHandler;
 
 /**
- * A key-value store whose writes are frames of a market: one that has returned is DURABLE, as an append. It keeps the versions of the
- * last while, so it can be read as of any timestamp since. Transactions are strictly serialisable.
+ * A key-value store whose writes are frames of a market: one that has returned is DURABLE, as an append. It keeps the
+ * versions of the last while, so it can be read as of any timestamp since. Transactions are strictly serialisable.
  * <p>
  * The reads of this class are {@link #current}. A call waits through the loss of a node or of a store process, up to
  * {@link Context#timeoutNs}, and then throws {@link StoreException}. What is too long is refused before anything is sent, by

@@ -181,7 +181,7 @@ abstract class KvAction implements Callable<Integer>
     }
 
     /**
-     * A timestamp as it is printed, an ISO time (to the end of its millisecond), a number, or a duration behind a minus: so long ago.
+     * A timestamp as it is printed, an ISO time (with its whole millisecond), a number, or a duration behind a minus.
      */
     static long parseTime(final String text)
     {

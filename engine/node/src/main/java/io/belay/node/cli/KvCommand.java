@@ -24,8 +24,8 @@ import picocli.CommandLine.Spec;
     hidden = true, // The list of commands fills a screen: its last line names this one.
     description = {
         "A store is a market whose frames are commands: belay.kv.NAME.markets. 'belay kv serve' runs beside each node, with " +
-            "the node's configuration, and keeps a copy. A write that has ended with 0 is durable, as an append. Old versions can be " +
-            "read for belay.kv.NAME.history."},
+            "the node's configuration, and keeps a copy. A write that has ended with 0 is durable, as an append. Old versions " +
+            "can be read for belay.kv.NAME.history."},
     subcommands = {
         KvCommand.Serve.class, KvReads.Get.class, KvWrites.Put.class, KvWrites.Delete.class, KvReads.Scan.class,
         KvTransaction.class, KvWrites.Compact.class, KvStatus.class},
