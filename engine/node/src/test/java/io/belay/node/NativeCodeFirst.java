@@ -1,12 +1,11 @@
 package io.belay.node;
 
-import org.junit.jupiter.api.extension.BeforeAllCallback;
-import org.junit.jupiter.api.extension.ExtensionContext;
-
 import java.io.IOException;
 import java.nio.file.Path;
 
 import io.belay.kv.lmdb.NativeCode;
+import org.junit.jupiter.api.extension.BeforeAllCallback;
+import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
  * Stores share a process with nodes in tests only. There Chronicle could be the first to load jffi, which fails for good with the

@@ -31,6 +31,8 @@ public final class NodeInquiry implements AutoCloseable
     /** That firewalls know from the coordinators' answers. */
     private static final String ANSWER_PORT = ":20126";
     private static final long LOOK_NS = TimeUnit.MILLISECONDS.toNanos(2);
+    /** A node that still sends to an earlier asker at this port may answer before this one has joined the stream. */
+    private static final long REPEAT_NS = TimeUnit.MILLISECONDS.toNanos(300);
     private static final long CONNECT_NS = TimeUnit.SECONDS.toNanos(5);
     private static final int MTU_BYTES = 1408;
     private static final int TERM_BYTES = 1 << 16;
@@ -50,7 +52,7 @@ public final class NodeInquiry implements AutoCloseable
         private OutboundStream stream;
         private String answerEndpoint;
         private int length;
-        private boolean isSent;
+        private long dueNs;
         private NodeReport report;
 
         Question(final String endpoint)
@@ -95,7 +97,7 @@ public final class NodeInquiry implements AutoCloseable
     private void begin(final Question question)
     {
         question.report = null;
-        question.isSent = false;
+        question.dueNs = System.nanoTime();
         try
         {
             if (null == question.stream)
@@ -126,11 +128,14 @@ public final class NodeInquiry implements AutoCloseable
 
     private void send(final Question question)
     {
-        if (null != question.stream && !question.isSent)
+        if (null != question.stream && null == question.report && System.nanoTime() - question.dueNs >= 0)
         {
             final int length = new StateRequestEncoder().wrapAndApplyHeader(request, 0, new MessageHeaderEncoder())
                 .endpoint(question.answerEndpoint).limit();
-            question.isSent = question.stream.offer(request, 0, length);
+            if (question.stream.offer(request, 0, length))
+            {
+                question.dueNs = System.nanoTime() + REPEAT_NS;
+            }
         }
     }
 
