@@ -16,7 +16,8 @@ class NameLookupsTest
 {
     /** These ask on a thread of their own, or before anything runs. */
     private static final Set<String> MAY_WAIT = Set.of(
-        "GroupMember.java", "HostAddress.java", "HostLookup.java", "KnownHost.java", "OwnEndpoint.java", "PatientNames.java");
+        "DoctorCommand.java", "GroupMember.java", "HostAddress.java", "HostLookup.java", "KnownHost.java", "OwnEndpoint.java",
+        "PatientNames.java", "WebServer.java");
 
     /** An address in hand is none. */
     private static final Pattern LOOKUP = Pattern.compile(
