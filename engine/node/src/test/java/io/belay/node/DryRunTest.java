@@ -154,7 +154,7 @@ class DryRunTest
         startNodes();
         Await.until("the coordinator knows the pair, and beta knows it", () ->
             "c1".equals(beta.status().coordinators().leader()) &&
-            CommandRun.of("cluster", "status", "--config", cluster.file(ALPHA).toString()).out().contains(BTC));
+            CommandRun.of("cluster", "keepers", "--config", cluster.file(ALPHA).toString()).out().contains(BTC));
         alpha.crash();
         beta.awaitState(BTC, "OWNER_SILENT");
         assertDone("promote --node beta --market BTC-USD", BETA, 1, "if the coordinators let it");

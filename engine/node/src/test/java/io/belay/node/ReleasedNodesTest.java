@@ -59,7 +59,7 @@ class ReleasedNodesTest
 
     private static CommandRun group(final Cluster cluster)
     {
-        return CommandRun.of("cluster", "status", "--config", cluster.file(BETA).toString());
+        return CommandRun.of("cluster", "keepers", "--config", cluster.file(BETA).toString());
     }
 
     @Test
