@@ -72,7 +72,7 @@ public final class Node implements AutoCloseable
         history = new NodeHistory(config, err);
         this.onFailure = (failure) ->
         {
-            history.onFailure(failure.isPassing() ? failure.message().replaceFirst("; [^;]*$", "") : failure.message());
+            history.onFailure(failure.withoutRestart());
             onFailure.accept(failure);
         };
         this.coordinator = coordinator;

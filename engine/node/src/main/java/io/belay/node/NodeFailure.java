@@ -17,6 +17,14 @@ public record NodeFailure(Kind kind, String message, Throwable cause)
         return Kind.DRIVER_LOST == kind || Kind.NOT_RUN == kind;
     }
 
+    /**
+     * @return the message of a passing failure without its last part, the advice to start the node; any other one whole.
+     */
+    public String withoutRestart()
+    {
+        return isPassing() ? message.replaceFirst("; [^;]*$", "") : message;
+    }
+
     /** Kinds of failure, with the exit code of the process. */
     public enum Kind
     {

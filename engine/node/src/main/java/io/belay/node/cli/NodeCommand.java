@@ -173,10 +173,8 @@ public final class NodeCommand implements Callable<Integer>
     {
         if (null != failure)
         {
-            final String message = failure.message();
-            spec.commandLine().getErr().println("belay: " + (failure.isPassing() ?
-                message.substring(0, message.lastIndexOf("; ")) +
-                "; the node begins again by itself as soon as a driver runs there" : message));
+            spec.commandLine().getErr().println("belay: " + failure.withoutRestart() +
+                (failure.isPassing() ? "; the node begins again by itself as soon as a driver runs there" : ""));
         }
     }
 
