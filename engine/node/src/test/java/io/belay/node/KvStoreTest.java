@@ -136,7 +136,7 @@ class KvStoreTest
         assertRefused(wrong, "cannot be empty", () -> store.put("", "value"));
         assertRefused(wrong, "cannot be empty", () -> store.get(""));
         assertRefused(wrong, "501 bytes is too long: the limit is 500", () -> store.delete("x".repeat(501)));
-        assertRefused(wrong, "502 bytes is too long: the limit is 500", () -> store.exists(new byte[251]));
+        assertRefused(wrong, "502 bytes is too long: the limit is 500", () -> store.exists(new byte[502]));
         assertRefused(wrong, "the limit is 1048576, which belay.frame.length.max sets",
             () -> store.put(bytes("long"), new byte[Cluster.FRAME_LENGTH_MAX]));
         assertRefused(wrong, "cannot live for", () -> store.put(bytes("brief"), new byte[1], Duration.ZERO));

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** What can be read of a store. A key has 1 to 500 bytes, of which 0 and 1 count twice; text is taken as UTF-8. */
+/** What can be read of a store. A key has 1 to 500 bytes; text is taken as UTF-8. */
 public abstract class Reads
 {
     Reads()

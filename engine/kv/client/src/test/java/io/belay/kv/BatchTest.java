@@ -52,7 +52,7 @@ class BatchTest
     void shouldRefuseWhatIsNoKey()
     {
         assertThrows(IllegalArgumentException.class, () -> batch.put("", "v"));
-        assertThrows(IllegalArgumentException.class, () -> batch.expect(new byte[251], 0));
+        assertThrows(IllegalArgumentException.class, () -> batch.expect(new byte[501], 0));
         assertThrows(IllegalArgumentException.class, () -> batch.delete(new byte[0]));
         assertThrows(IllegalArgumentException.class, () -> batch.expire(new byte[0], null));
         assertThrows(IllegalArgumentException.class, () -> batch.deletePrefix(new byte[502], null));

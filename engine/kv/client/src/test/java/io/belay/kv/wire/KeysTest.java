@@ -18,30 +18,22 @@ class KeysTest
         return new UnsafeBuffer(text.getBytes(ISO_8859_1));
     }
 
-    private static String escaped(final String key)
-    {
-        final byte[] bytes = new byte[Keys.LENGTH_MAX + 1];
-
-        return new String(bytes, 0, Keys.escape(key(key), new UnsafeBuffer(bytes)), ISO_8859_1);
-    }
-
     @Test
-    void shouldRefuseAKeyThatIsEmptyOrTooLongOnceEscaped()
+    void shouldRefuseAKeyThatIsEmptyOrTooLong()
     {
-        for (final String key : List.of("", "k".repeat(501), "\0".repeat(251), "\1".repeat(251), "k".repeat(499) + '\1'))
+        for (final String key : List.of("", "k".repeat(501), "\0".repeat(501)))
         {
             assertThrows(IllegalArgumentException.class, () -> Keys.require(key(key)));
         }
 
-        for (final String key : List.of("\2".repeat(500), "\377".repeat(500), "\0".repeat(250), "k".repeat(498) + '\1'))
+        for (final String key : List.of("k", "\377".repeat(500), "\0".repeat(500)))
         {
             assertTrue(Keys.isKey(key(key)));
-            assertEquals(Keys.LENGTH_MAX + 1, escaped(key).length());
         }
     }
 
     @Test
-    void shouldKeepTheOrderOfKeysAndLetNoEscapedOneBeginWithAnother()
+    void shouldOrderKeysByTheirBytesWithoutSign()
     {
         final List<String> keys = new ArrayList<>(List.of(""));
         for (int i = 0; keys.get(i).length() < 3; i++)
@@ -53,11 +45,6 @@ class KeysTest
         }
 
         keys.forEach((one) -> keys.forEach((other) ->
-        {
-            final int order = Integer.signum(one.compareTo(other));
-            assertEquals(order, Integer.signum(Keys.compare(key(one), key(other))));
-            assertEquals(order, Integer.signum(escaped(one).compareTo(escaped(other))));
-            assertEquals(0 == order, escaped(one).startsWith(escaped(other)));
-        }));
+            assertEquals(Integer.signum(one.compareTo(other)), Integer.signum(Keys.compare(key(one), key(other))))));
     }
 }

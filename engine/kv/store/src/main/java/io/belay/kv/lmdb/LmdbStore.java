@@ -26,6 +26,7 @@ import org.lmdbjava.DbiFlags;
 import org.lmdbjava.DirectBufferProxy;
 import org.lmdbjava.Env;
 import org.lmdbjava.EnvFlags;
+import org.lmdbjava.GetOp;
 import org.lmdbjava.LmdbException;
 import org.lmdbjava.LmdbNativeException;
 import org.lmdbjava.PutFlags;
@@ -61,6 +62,8 @@ public final class LmdbStore implements OrderedStore, AutoCloseable
     private final int pageBytes;
     private final Map<Table, Dbi<DirectBuffer>> tables = new EnumMap<>(Table.class);
     private final Map<Table, LmdbCursor> cursors = new EnumMap<>(Table.class);
+    /** For gets and puts: a cursor looks on its page first, so a key that is read and then written is searched once. */
+    private final Map<Table, org.lmdbjava.Cursor<DirectBuffer>> fingers = new EnumMap<>(Table.class);
     private Txn<DirectBuffer> transaction;
     private Txn<DirectBuffer> storedPin;
     private Txn<DirectBuffer> nextPin;
@@ -200,7 +203,21 @@ public final class LmdbStore implements OrderedStore, AutoCloseable
     @Override
     public DirectBuffer get(final Table table, final DirectBuffer key)
     {
-        return tables.get(table).get(transaction(), key);
+        final org.lmdbjava.Cursor<DirectBuffer> finger = finger(table);
+
+        return finger.get(key, GetOp.MDB_SET_KEY) ? finger.val() : null;
+    }
+
+    private org.lmdbjava.Cursor<DirectBuffer> finger(final Table table)
+    {
+        org.lmdbjava.Cursor<DirectBuffer> finger = fingers.get(table);
+        if (null == finger)
+        {
+            finger = tables.get(table).openCursor(transaction());
+            fingers.put(table, finger);
+        }
+
+        return finger;
     }
 
     @Override
@@ -209,7 +226,7 @@ public final class LmdbStore implements OrderedStore, AutoCloseable
         note(table, key.capacity() + value.capacity());
         try
         {
-            tables.get(table).put(transaction(), key, value, putFlags);
+            finger(table).put(key, value, putFlags);
         }
         catch (final Env.MapFullException ex)
         {
@@ -233,7 +250,7 @@ public final class LmdbStore implements OrderedStore, AutoCloseable
 
     private void note(final Table table, final int length)
     {
-        scatteredCount += Table.ANSWERS == table || Table.REPLACED == table ? 0 : 1;
+        scatteredCount += Table.ANSWERS == table || Table.HISTORY == table ? 0 : 1;
         writtenBytes += length + Long.BYTES;
     }
 
@@ -355,6 +372,8 @@ public final class LmdbStore implements OrderedStore, AutoCloseable
     {
         CloseHelper.quietCloseAll(cursors.values());
         cursors.clear();
+        CloseHelper.quietCloseAll(fingers.values());
+        fingers.clear();
     }
 
     /** What was not committed is lost. Waits for who still reads or syncs: they would end the process otherwise. */

@@ -17,7 +17,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 /** Answers a read with one page, in a bounded time. */
 final class PageWriter
 {
-    /** Of keys that are looked at for one page, with a value or not. */
+    /** Of keys that are looked at for one page, with a value or not, and of the old versions on the way to theirs. */
     private static final int VISITS_MAX = 2048;
     private static final int ROW_BYTES = KvPageEncoder.ItemsEncoder.sbeBlockLength();
     private static final int ROW_LENGTH = 5;
@@ -36,6 +36,7 @@ final class PageWriter
     private int count;
     private int length;
     private int visitCount;
+    private long historyVisitsBefore;
     private int resumeLength;
 
     PageWriter(final VersionedStore store)
@@ -79,13 +80,16 @@ final class PageWriter
         count = 0;
         length = 0;
         visitCount = 0;
+        historyVisitsBefore = store.historyVisitCount();
         resumeLength = 0;
     }
 
     private boolean onKey(final DirectBuffer key, final DirectBuffer version)
     {
         final boolean isAlive = Version.isAlive(version, at);
-        if (visitCount++ == VISITS_MAX || (isAlive && count > 0 && key.capacity() + valueLength(version) > room()))
+        final boolean isOver = visitCount > 0 && visitCount + store.historyVisitCount() - historyVisitsBefore >= VISITS_MAX;
+        visitCount++;
+        if (isOver || (isAlive && count > 0 && key.capacity() + valueLength(version) > room()))
         {
             resume.putBytes(0, key, 0, key.capacity());
             resume.putByte(key.capacity(), (byte)0);

@@ -14,7 +14,7 @@ final class Judge
 
     private static final long REPLACED_BYTES_MIN = 2 << 20;
     private static final long REPLACED_BYTES_MAX = 16 << 20;
-    /** What a write adds beside its key and value: the head of its version, notes for compaction, a share of the answer. */
+    /** What a write adds beside its key and value: the head of its version, its place in the history, a share of the answer. */
     private static final int WRITE_OVERHEAD = 128;
 
     private final VersionedStore store;

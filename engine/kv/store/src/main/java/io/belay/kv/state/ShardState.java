@@ -21,6 +21,8 @@ public final class ShardState
     /** Of its encoding. */
     public static final int LENGTH = MessageHeaderEncoder.ENCODED_LENGTH + KvStateEncoder.BLOCK_LENGTH;
 
+    /** Of the tables: the key of the state, and the end of the name of their stream. */
+    static final byte FORM = 2;
     /** As it is stored: the digest covers all other entries, and a CRC32C behind it this one. */
     static final int STORED_LENGTH = LENGTH + Integer.BYTES;
 

@@ -26,7 +26,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 public final class StoreStream
 {
-    private static final byte[] MAGIC = "BELAYKV1".getBytes(US_ASCII);
+    private static final byte[] MAGIC = ("BELAYKV" + ShardState.FORM).getBytes(US_ASCII);
     private static final int END = 0xFF;
     private static final int BUFFER_BYTES = 1 << 16;
     private static final List<Table> IN_ORDER = Stream.of(Table.values()).sorted(Comparator.comparingInt(Table::number)).toList();
@@ -41,7 +41,7 @@ public final class StoreStream
         final Tables.Cursor cursor = tables.cursor(Table.STATE);
         if (cursor.first())
         {
-            return stateIn(cursor.value(), marketId);
+            return stateIn(cursor.key(), cursor.value(), marketId);
         }
 
         final ShardState state = new ShardState();
@@ -50,13 +50,13 @@ public final class StoreStream
         return state;
     }
 
-    private static ShardState stateIn(final DirectBuffer value, final long marketId)
+    private static ShardState stateIn(final DirectBuffer key, final DirectBuffer value, final long marketId)
     {
-        final ShardState state = ShardState.decode(value);
+        final ShardState state = ShardState.FORM == key.getByte(0) ? ShardState.decode(value) : null;
         if (null == state || marketId != state.marketId)
         {
             throw new DamagedStoreException(
-                null == state ? "its state is damaged, or of a later version" : "it was made from another market");
+                null == state ? "its state is damaged, or of another version" : "it was made from another market");
         }
 
         return state;
@@ -155,7 +155,7 @@ public final class StoreStream
         final DataInputStream in = new DataInputStream(new BufferedInputStream(source, BUFFER_BYTES));
         if (!Arrays.equals(MAGIC, in.readNBytes(MAGIC.length)))
         {
-            throw new DamagedStoreException("it is no snapshot of a store, or one of a later version");
+            throw new DamagedStoreException("it is no snapshot of a store, or one of another version");
         }
 
         try
@@ -192,7 +192,7 @@ public final class StoreStream
             in.readFully(bytes, 0, keyLength + valueLength);
             keyRoom.room.putBytes(0, bytes, 0, keyLength);
             valueRoom.room.putBytes(0, bytes, keyLength, valueLength);
-            state = null == state ? stateIn(valueRoom.first(valueLength), marketId) : state;
+            state = null == state ? stateIn(keyRoom.first(keyLength), valueRoom.first(valueLength), marketId) : state;
             if (null == target)
             {
                 return state;

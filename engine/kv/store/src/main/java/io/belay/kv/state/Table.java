@@ -5,15 +5,13 @@ public enum Table
 {
     /** Key: its newest {@link Version}. A key that has old versions has one here. */
     CURRENT(1),
-    /** Escaped key and inverted timestamp: an old version. */
+    /** Timestamp and key: the version before that timestamp, which can go once the limit is there. */
     HISTORY(2),
-    /** Timestamp and key: the version before that timestamp can go once the limit is there. */
-    REPLACED(3),
     /** Expiry and key: the newest version can go once the limit is there. */
-    EXPIRIES(4),
+    EXPIRIES(3),
     /** Start, client and sequence of a command: code, timestamp, count and key of its answer. */
-    ANSWERS(5),
-    /** One entry, a KvState. It counts the entries of all others. */
+    ANSWERS(4),
+    /** One entry: the form of all tables, and a KvState. It counts the entries of all others. */
     STATE(0);
 
     private final int number;

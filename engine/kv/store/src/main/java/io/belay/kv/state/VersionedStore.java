@@ -15,8 +15,8 @@ public final class VersionedStore
 
     private final OrderedStore tables;
     private final ShardState state;
+    private final History history;
     private final Scratch key = new Scratch(Scratch.KEY_BYTES);
-    private final Scratch historyKey = new Scratch(Scratch.KEY_BYTES);
     private final Scratch dueKey = new Scratch(Scratch.KEY_BYTES);
     private final Scratch oldVersion = new Scratch(Scratch.VALUE_BYTES);
     private final Scratch newVersion = new Scratch(Scratch.VALUE_BYTES);
@@ -40,6 +40,7 @@ public final class VersionedStore
     {
         this.tables = tables;
         state = StoreStream.stateOf(tables, marketId);
+        history = new History(this);
     }
 
     public ShardState state()
@@ -51,7 +52,7 @@ public final class VersionedStore
     public void commit()
     {
         state.encode(newVersion.room);
-        key.room.putByte(0, (byte)0);
+        key.room.putByte(0, ShardState.FORM);
         tables.put(Table.STATE, key.first(STATE_KEY_LENGTH), newVersion.first(ShardState.seal(newVersion.room)));
         tables.commit();
     }
@@ -59,37 +60,13 @@ public final class VersionedStore
     /** The newest version of a key up to a timestamp, alive or not; null when none is kept. */
     public DirectBuffer get(final DirectBuffer wanted, final long at)
     {
-        final DirectBuffer current = tables.get(Table.CURRENT, key.copy(0, wanted));
-
-        return null == current || Version.timestamp(current) <= at ? current : old(wanted, at);
+        return history.find(wanted, tables.get(Table.CURRENT, key.copy(0, wanted)), at);
     }
 
-    private DirectBuffer old(final DirectBuffer wanted, final long at)
+    /** How often an old version was looked up, since this was made. */
+    public long historyVisitCount()
     {
-        final DirectBuffer sought = historyKey(wanted, at);
-        final Tables.Cursor cursor = tables.cursor(Table.HISTORY);
-        if (!cursor.seek(sought) || cursor.key().capacity() != sought.capacity())
-        {
-            return null;
-        }
-
-        for (int i = sought.capacity() - Long.BYTES - 1; i >= 0; i--)
-        {
-            if (cursor.key().getByte(i) != sought.getByte(i))
-            {
-                return null;
-            }
-        }
-
-        return cursor.value();
-    }
-
-    private DirectBuffer historyKey(final DirectBuffer of, final long timestamp)
-    {
-        final int length = Keys.escape(of, historyKey.room);
-        historyKey.room.putLong(length, ~timestamp, ByteOrder.BIG_ENDIAN);
-
-        return historyKey.first(length + Long.BYTES);
+        return history.visitCount();
     }
 
     /**
@@ -114,9 +91,8 @@ public final class VersionedStore
         while (isAtKey)
         {
             final DirectBuffer found = cursor.key();
-            final DirectBuffer current = cursor.value();
             isAtKey = (0 == end.capacity() || isReverse == (Keys.compare(found, end) >= 0)) &&
-                visitor.onKey(found, Version.timestamp(current) <= at ? current : old(found, at)) &&
+                visitor.onKey(found, history.find(found, cursor.value(), at)) &&
                 (isReverse ? cursor.previous() : cursor.next());
         }
     }
@@ -129,11 +105,13 @@ public final class VersionedStore
         final DirectBuffer version = newVersion.copy(Version.HEAD_LENGTH, value);
         final DirectBuffer own = key.copy(0, written);
         final DirectBuffer current = tables.get(Table.CURRENT, own);
-        if (null != current)
+        final DirectBuffer replaced = null == current ? null : oldVersion.copy(0, current);
+        if (null != replaced)
         {
-            retire(own, oldVersion.copy(0, current), timestamp);
+            retire(own, replaced);
         }
 
+        history.replace(own, replaced, newVersion.room);
         insert(Table.CURRENT, own, version);
         state.keys += Version.isTombstone(version) ? 0 : 1;
         if (Version.NEVER != expiry)
@@ -143,20 +121,13 @@ public final class VersionedStore
     }
 
     /** It is overwritten in a moment. */
-    private void retire(final DirectBuffer own, final DirectBuffer version, final long timestamp)
+    private void retire(final DirectBuffer own, final DirectBuffer version)
     {
         state.count(-1, Table.CURRENT, own, version);
         state.keys -= Version.isTombstone(version) ? 0 : 1;
         if (Version.NEVER != Version.expiry(version))
         {
             remove(Table.EXPIRIES, dueKey.timed(Version.expiry(version), own), nothing);
-        }
-
-        if (Version.timestamp(version) != timestamp) // Else it is of the same command, and nobody has seen it.
-        {
-            insert(Table.HISTORY, historyKey(own, Version.timestamp(version)), version);
-            insert(Table.REPLACED, dueKey.timed(timestamp, own), nothing);
-            state.oldVersions++;
         }
     }
 
@@ -183,7 +154,7 @@ public final class VersionedStore
     /** The lowest limit at which a version can go; {@link Version#NEVER} when none can. */
     long firstDue()
     {
-        return Math.min(firstDue(Table.REPLACED), firstDue(Table.EXPIRIES));
+        return Math.min(firstDue(Table.HISTORY), firstDue(Table.EXPIRIES));
     }
 
     long firstDue(final Table table)
@@ -205,33 +176,27 @@ public final class VersionedStore
     /** Removes a version that no read at the limit or above needs, if there is one. Old ones first: a newest one hides them. */
     boolean sweep()
     {
-        final Table due = firstDue(Table.REPLACED) <= state.compacted ? Table.REPLACED :
-            firstDue(Table.EXPIRIES) <= state.compacted ? Table.EXPIRIES : null;
-        if (null == due)
+        return history.sweep() || sweepExpired();
+    }
+
+    private boolean sweepExpired()
+    {
+        if (firstDue(Table.EXPIRIES) > state.compacted)
         {
             return false;
         }
 
-        final DirectBuffer note = dueKey.copy(0, tables.cursor(due).key());
-        remove(due, note, nothing);
+        final DirectBuffer note = dueKey.copy(0, tables.cursor(Table.EXPIRIES).key());
+        remove(Table.EXPIRIES, note, nothing);
         part.wrap(note, Long.BYTES, note.capacity() - Long.BYTES);
-        final DirectBuffer version =
-            Table.REPLACED == due ? old(part, note.getLong(0, ByteOrder.BIG_ENDIAN) - 1) : tables.get(Table.CURRENT, part);
+        final DirectBuffer version = tables.get(Table.CURRENT, part);
         if (null == version)
         {
-            throw new DamagedStoreException("a version is missing that table " + due + " names");
+            throw new DamagedStoreException("a version is missing that is noted to expire");
         }
 
-        if (Table.REPLACED == due)
-        {
-            state.oldVersions--;
-            remove(Table.HISTORY, historyKey(part, Version.timestamp(version)), version);
-        }
-        else
-        {
-            state.keys -= Version.isTombstone(version) ? 0 : 1;
-            remove(Table.CURRENT, part, version);
-        }
+        state.keys -= Version.isTombstone(version) ? 0 : 1;
+        remove(Table.CURRENT, part, version);
 
         return true;
     }

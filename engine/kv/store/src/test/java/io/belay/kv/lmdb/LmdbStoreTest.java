@@ -12,6 +12,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 import java.util.Random;
@@ -238,6 +239,23 @@ class LmdbStoreTest
         }
 
         assertTrue(file.mayCommit());
+    }
+
+    @Test
+    void shouldWriteFewPagesForPutsHoweverLongTheHistoryIs() throws IOException
+    {
+        final Runnable round = () -> IntStream.range(0, 200).forEach((i) -> shard.put("k" + i, "v".repeat(50)));
+        IntStream.range(0, 50).forEach((i) -> round.run());
+        shard.store.commit();
+        final byte[] before = Files.readAllBytes(directory.resolve(LmdbStore.DATA_FILE));
+
+        round.run();
+        shard.store.commit();
+
+        final byte[] after = Files.readAllBytes(directory.resolve(LmdbStore.DATA_FILE));
+        final long changed = IntStream.range(0, after.length >> 12)
+            .filter((page) -> !Arrays.equals(before, page << 12, (page + 1) << 12, after, page << 12, (page + 1) << 12)).count();
+        assertTrue(changed < 100, changed + " pages of 4 KiB for 200 puts");
     }
 
     @Test

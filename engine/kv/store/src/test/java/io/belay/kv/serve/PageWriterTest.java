@@ -114,6 +114,20 @@ class PageWriterTest
     }
 
     @Test
+    void shouldEndAPageOfThePastSoonerWhereKeysHaveManyVersions()
+    {
+        final TestCommand command = new TestCommand();
+        IntStream.range(0, 1_000).forEach((i) -> command.put("k" + i, ""));
+        final long first = shard.apply(command).timestamp();
+        IntStream.range(0, 3).forEach((i) -> shard.apply(command));
+        final KvReadDecoder all = new KvReadDecoder()
+            .wrapAndApplyHeader(TestPage.read(ReadKind.SCAN, "", "").buffer(), 0, new MessageHeaderDecoder());
+
+        assertEquals(1_000, TestPage.of(out, 0, writer.write(out, all, shard.state.clock())).items().size());
+        assertEquals(2_048 / 4, TestPage.of(out, 0, writer.write(out, all, first)).items().size());
+    }
+
+    @Test
     void shouldGiveEachKeyOnceOverItsPages()
     {
         FuzzRun.of("pages", 10, (random) ->

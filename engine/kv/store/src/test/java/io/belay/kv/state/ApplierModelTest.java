@@ -35,7 +35,7 @@ class ApplierModelTest
     private static final List<String> KEYS = List.of(
         "\0", "\0\0", "\0\1", "\1", "\1\1", "\1\2", "\2", "a", "a\0", "a\0\0", "a\0\377", "a\1", "a\1\1", "aa", "ab", "a\377",
         "a" + "\377".repeat(8), "b", "\177", "\200", "\377", "\377\0", "\377\377", "k".repeat(499), "k".repeat(500),
-        "\0".repeat(250), "\377".repeat(500));
+        "\0".repeat(500), "\377".repeat(500));
 
     @TempDir
     private Path directory;

@@ -83,7 +83,7 @@ class ApplierTest
         Stream.of(
             TestCommand.putting("a", "2").put("", "empty"),
             TestCommand.putting("a", "2").delete("k".repeat(501)),
-            TestCommand.putting("a", "2").expect("\1".repeat(251), 0),
+            TestCommand.putting("a", "2").expect("\1".repeat(501), 0),
             TestCommand.putting("a", "2").add(OpKind.DELETE_RANGE, "a", "k".repeat(502), 0),
             TestCommand.putting("a", "2").add(OpKind.PUT, "b", "", -1),
             TestCommand.putting("a", "2").add(OpKind.EXPIRE, "b", "", Duration.ofDays(36_500).toMillis() + 1))

@@ -86,6 +86,14 @@ class StoreStreamTest
     }
 
     @Test
+    void shouldRefuseTablesOfAnotherForm()
+    {
+        tables.put(Table.STATE, TestCommand.bytes("\0"), tables.get(Table.STATE, TestCommand.bytes("\2")));
+
+        assertThrows(DamagedStoreException.class, () -> new TestShard(tables));
+    }
+
+    @Test
     void shouldRefuseAStreamThatIsCutShort()
     {
         for (int length = 0; length < stream.length; length += length < 16 || length > stream.length - 16 ? 1 : 7)
@@ -107,7 +115,7 @@ class StoreStreamTest
     @Test
     void shouldRefuseAKeyOutOfItsOrderBeforeLmdbDoes(@TempDir final Path directory) throws IOException
     {
-        stream[new String(stream, ISO_8859_1).indexOf("\1\0\1\0\0\0\20c") + 7] = 'a';
+        stream[new String(stream, ISO_8859_1).indexOf("\1\0\1\0\0\0\32c") + 7] = 'a';
 
         try (LmdbStore file = LmdbStore.open(directory, 1 << 20, Runnable::run))
         {
@@ -172,7 +180,7 @@ class StoreStreamTest
     @Test
     void shouldWriteTheBytesThatWereAgreed() throws NoSuchAlgorithmException
     {
-        assertEquals("49501a667370904601759dbea7e1b6a2a65366d5847d1a735a93ded127351dc4",
+        assertEquals("380db0e988cdfdecac8fd47ef1f64848003269be1808f5b1d3adcca377640515",
             HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(stream)));
     }
 }
