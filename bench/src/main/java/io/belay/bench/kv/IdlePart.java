@@ -2,6 +2,7 @@ package io.belay.bench.kv;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.DoubleStream;
 
 import io.belay.bench.process.RunException;
@@ -17,6 +18,9 @@ import io.belay.bench.run.Part;
  */
 record IdlePart(Turns turns, int keys) implements Part<StoreSite>
 {
+    /** A copy that has just begun makes a checkpoint, and compiles. */
+    private static final long START_NS = TimeUnit.SECONDS.toNanos(2);
+
     @Override
     public String name()
     {
@@ -57,7 +61,7 @@ record IdlePart(Turns turns, int keys) implements Part<StoreSite>
         site.serve();
         try (StoreClient store = new StoreClient(site, keys))
         {
-            site.awaitRest(store);
+            site.awaitRest(store, START_NS);
         }
     }
 

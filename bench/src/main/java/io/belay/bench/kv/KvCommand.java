@@ -25,7 +25,7 @@ import picocli.CommandLine.Option;
         "Measures the key-value store, with keys of 16 bytes drawn at random and values of 100. Two nodes and two 'belay kv " +
             "serve' are real processes. The sides of a ratio take turns.",
         "put: p50 of a put, against a plain append of as many bytes in another market.",
-        "rate: puts a second with 64 in flight, against etcd with one member and with three.",
+        "rate: puts a second with 64 in flight, against etcd with one member and with three; plain appends beside them.",
         "txn: p50 of a transaction with one get and two puts, against etcd's with one comparison and two puts.",
         "scan: the present of a store with 10 versions a key, against a raw LMDB cursor. No nodes.",
         "size: time per put and get, and memory, against a store of a tenth of the versions. Both begin with 10 versions a " +
@@ -45,21 +45,24 @@ public final class KvCommand implements Callable<Integer>
     @Option(names = "--only", split = ",", paramLabel = "PART", description = "put, rate, txn, scan, size or idle. Default: all.")
     private List<String> only = PARTS;
 
-    @Option(names = "--warmup", paramLabel = "TIME", defaultValue = "5s", converter = Duration.class,
+    @Option(names = "--warmup", paramLabel = "TIME", defaultValue = "15s", converter = Duration.class,
         description = "64 in flight on each system at first, so that the JVMs have compiled. Default: ${DEFAULT-VALUE}.")
     private Duration warmup;
 
     @Option(names = "--duration", paramLabel = "TIME", defaultValue = "1s", converter = Duration.class,
-        description = "Of each side in a round, in 10 slices. rate: three times as long and in one piece, so that it holds " +
-            "a checkpoint. Default: ${DEFAULT-VALUE}.")
+        description = "All but rate: of each side in a round, in 10 slices. Default: ${DEFAULT-VALUE}.")
     private Duration duration;
+
+    @Option(names = "--turn", paramLabel = "TIME", defaultValue = "11s", converter = Duration.class,
+        description = "rate: of each side in a round. Below 11s it holds no checkpoint of the store. Default: ${DEFAULT-VALUE}.")
+    private Duration turn;
 
     @Option(names = "--keys", paramLabel = "N", defaultValue = "100000",
         description = "All but size: how many the store has. Default: ${DEFAULT-VALUE}.")
     private int keys;
 
     @Option(names = "--versions", paramLabel = "N", defaultValue = "10000000",
-        description = "size: of the larger store. Each takes 2.5 KiB of the disk. Default: ${DEFAULT-VALUE}.")
+        description = "size: of the larger store. Each takes 1.8 KiB of the disk. Default: ${DEFAULT-VALUE}.")
     private int versions;
 
     @Mixin
@@ -73,7 +76,7 @@ public final class KvCommand implements Callable<Integer>
 
     private int measure(final Findings found) throws RunException, IOException, InterruptedException
     {
-        if (keys < 2 || versions < VERSIONS_MIN || 0 == warmup.ns() || 0 == duration.ns())
+        if (keys < 2 || versions < VERSIONS_MIN || 0 == warmup.ns() || 0 == duration.ns() || 0 == turn.ns())
         {
             throw new LoadException("times must be above 0, --keys at least 2, and --versions at least " + VERSIONS_MIN);
         }
@@ -88,7 +91,7 @@ public final class KvCommand implements Callable<Integer>
         return switch (name)
         {
             case "put" -> new PutPart(turns, keys);
-            case "rate" -> new RatePart(turns, keys);
+            case "rate" -> new RatePart(turns, keys, turn.ns());
             case "txn" -> new TxnPart(turns, keys);
             case "scan" -> new ScanPart(turns, keys);
             case "size" -> new SizePart(turns, versions);

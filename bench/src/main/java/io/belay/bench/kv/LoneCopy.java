@@ -105,7 +105,7 @@ final class LoneCopy
     {
         final long txid = store.state().txid() + 1;
         if (!file.hasRoom() ||
-            (0 == txid % FRAMES_A_LOOK && System.nanoTime() - committedNs >= StoreSite.COMMIT_NS && file.mayCommit()))
+            (0 == txid % FRAMES_A_LOOK && System.nanoTime() - committedNs >= LmdbStore.COMMIT_NS && file.mayCommit()))
         {
             commit();
         }

@@ -1,6 +1,10 @@
 package io.belay.bench.kv;
 
+import java.util.function.Consumer;
+
+import io.belay.bench.load.AnswerListener;
 import io.belay.bench.load.LoadException;
+import io.belay.bench.load.Target;
 import io.belay.bench.process.NodeFile;
 import io.belay.client.BelayClient;
 import io.belay.client.Market;
@@ -13,14 +17,17 @@ final class PlainAppends implements AutoCloseable
     static final String LABEL = "plain append of " + StoreClient.PUT_BYTES + " bytes";
 
     private final UnsafeBuffer payload = new UnsafeBuffer(new byte[StoreClient.PUT_BYTES]);
+    private final StoreSite site;
     private final BelayClient client;
     private final Market market;
+    private Consumer<Outcome> outcomeHandler = (outcome) -> { };
 
     PlainAppends(final StoreSite site)
     {
+        this.site = site;
         client = Calls.guarded(() -> BelayClient.connect(new BelayClient.Context().aeronDirectoryName(site.driverDirectory())
             .node(NodeFile.OWNER).clientName("belay-bench").connectTimeoutNs(StoreSite.TIMEOUT_NS)
-            .outcomeTimeoutNs(StoreSite.TIMEOUT_NS)));
+            .outcomeTimeoutNs(StoreSite.TIMEOUT_NS).outcomeHandler((outcome) -> outcomeHandler.accept(outcome))));
         market = client.market(StoreSite.PLAIN_MARKET);
     }
 
@@ -33,9 +40,57 @@ final class PlainAppends implements AutoCloseable
         }
     }
 
+    /** Appends that do not wait for each other. */
+    Turns.Loaded appends()
+    {
+        return Calls.of(site, Pipeline::new);
+    }
+
     @Override
     public void close()
     {
+        outcomeHandler = (outcome) -> { };
         client.close();
+    }
+
+    private final class Pipeline implements Target
+    {
+        private long sequenceOfIdZero;
+
+        Pipeline(final AnswerListener listener)
+        {
+            outcomeHandler = (outcome) ->
+            {
+                if (outcome.isDurable())
+                {
+                    listener.onAnswered(outcome.clientSequence() - sequenceOfIdZero);
+                }
+                else
+                {
+                    listener.onFailed(outcome.clientSequence() - sequenceOfIdZero, "a plain append has ended " + outcome);
+                }
+            };
+        }
+
+        @Override
+        public boolean send(final long id)
+        {
+            final long sequence = market.append(payload, 0, payload.capacity());
+            sequenceOfIdZero = Market.TRY_LATER == sequence ? sequenceOfIdZero : sequence - id;
+
+            return Market.TRY_LATER != sequence;
+        }
+
+        @Override
+        public int poll()
+        {
+            return client.poll();
+        }
+
+        @Override
+        public void await(final long timeoutNs)
+        {
+            client.await(timeoutNs);
+        }
     }
 }

@@ -13,11 +13,13 @@ import io.belay.bench.result.KvGoals;
 import io.belay.bench.run.Findings;
 import io.belay.bench.run.Notes;
 import io.belay.bench.run.Part;
+import io.belay.kv.lmdb.LmdbStore;
 
 /** Puts with many in flight. A turn is long: in short ones the store's checkpoints would fall into those of etcd. */
-record RatePart(Turns turns, int keys) implements Part<StoreSite>
+record RatePart(Turns turns, int keys, long turnNs) implements Part<StoreSite>
 {
-    private static final int DURATIONS = 3;
+    /** No copy tells of its commits. */
+    private static final long REST_NS = LmdbStore.COMMIT_NS + LmdbStore.COMMIT_NS / 10;
 
     @Override
     public String name()
@@ -29,19 +31,22 @@ record RatePart(Turns turns, int keys) implements Part<StoreSite>
     public void measure(final StoreSite site, final Notes notes, final int rounds)
         throws RunException, IOException, InterruptedException
     {
-        final LoadPlan plan =
-            LoadPlan.closed(Turns.IN_FLIGHT, Workload.VALUE_BYTES, turns.sliceNs(), DURATIONS * turns.durationNs());
+        final LoadPlan plan = LoadPlan.closed(Turns.IN_FLIGHT, Workload.VALUE_BYTES, turns.sliceNs(), turnNs);
+        final LoadPlan brief = LoadPlan.closed(Turns.IN_FLIGHT, Workload.VALUE_BYTES, turns.sliceNs(), turnNs / 4);
         notes.found().describe(name(), site.start(keys, turns.warmupNs() + rounds * plan.lengthNs()), turns.warmUp());
-        try (StoreClient store = new StoreClient(site, keys))
+        try (StoreClient store = new StoreClient(site, keys); PlainAppends plain = new PlainAppends(site))
         {
             store.warmAndFill(turns);
             final Map<Integer, Loader> clusters = Etcd.start(site, notes, turns, keys, false);
             final Turns.Loaded puts = store.puts();
+            final Turns.Loaded appends = plain.appends();
             final List<Turns.Side> sides = new ArrayList<>();
+            sides.add(new Turns.Side(name() + KvGoals.FLOOR, "/s", PlainAppends.LABEL + ", 64 in flight",
+                () -> rate(site, appends, brief)));
             sides.add(new Turns.Side(name() + KvGoals.BELAY, "/s", "puts, 64 in flight", () ->
             {
                 final double rate = rate(site, puts, plan);
-                site.awaitRest(store);
+                site.awaitRest(store, REST_NS);
 
                 return rate;
             }));

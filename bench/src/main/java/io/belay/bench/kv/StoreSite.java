@@ -26,10 +26,8 @@ final class StoreSite
     static final String STORE = "bench";
     static final String PLAIN_MARKET = BelaySystem.marketName(0);
     static final long TIMEOUT_NS = TimeUnit.MINUTES.toNanos(1);
-    /** A copy commits its file so long after the last time. */
-    static final long COMMIT_NS = TimeUnit.SECONDS.toNanos(2);
     /** Of a copy's file for each version: it may fill a quarter. */
-    static final long FILE_BYTES_A_VERSION = 1280;
+    static final long FILE_BYTES_A_VERSION = 896;
     static final long FILE_BYTES_MIN = 64 << 20;
 
     private static final String KEYS = "belay.kv." + STORE;
@@ -88,8 +86,8 @@ final class StoreSite
         processes().requireAlive(copies.toArray(ChildProcess[]::new));
     }
 
-    /** Waits until the copies have applied all and committed it: no other side is to pay for that. */
-    void awaitRest(final StoreClient client) throws RunException, IOException, InterruptedException
+    /** Waits until the copies have applied all, and so long for what they do then: no other side is to pay for that. */
+    void awaitRest(final StoreClient client, final long restNs) throws RunException, IOException, InterruptedException
     {
         final boolean isInTime = Until.holds(20, TIMEOUT_NS, client::areCopiesLevel);
         requireServing();
@@ -98,7 +96,7 @@ final class StoreSite
             throw new LoadException("the copies of the store do not catch up; see " + site.directories().out());
         }
 
-        TimeUnit.NANOSECONDS.sleep(COMMIT_NS + COMMIT_NS / 10); // No copy tells of its commits.
+        TimeUnit.NANOSECONDS.sleep(restNs);
         awaitQuietDisk();
     }
 

@@ -26,12 +26,13 @@ record TxnPart(Turns turns, int keys) implements Part<StoreSite>
     public void measure(final StoreSite site, final Notes notes, final int rounds)
         throws RunException, IOException, InterruptedException
     {
-        notes.found().describe(name(), site.start(keys, turns.warmupNs() + rounds * turns.durationNs() / 2), turns.warmUp());
-        try (StoreClient store = new StoreClient(site, keys))
+        notes.found().describe(name(), site.start(keys, turns.warmupNs() + rounds * turns.durationNs()), turns.warmUp());
+        try (StoreClient store = new StoreClient(site, keys); PlainAppends plain = new PlainAppends(site))
         {
             store.warmAndFill(turns);
             final Map<Integer, Loader> clusters = Etcd.start(site, notes, turns, keys, true);
             final List<Turns.Side> sides = new ArrayList<>(List.of(
+                turns.latency(name() + KvGoals.FLOOR, PlainAppends.LABEL, Calls.oneByOne(site, plain::append)),
                 turns.latency("txn.expect", "batch: one expect, two puts", Calls.oneByOne(site, store::expectAndPut)),
                 turns.latency(name() + KvGoals.BELAY, "transaction: one get, two puts",
                     Calls.oneByOne(site, store::transaction))));

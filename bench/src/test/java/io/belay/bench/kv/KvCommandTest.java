@@ -42,7 +42,7 @@ class KvCommandTest
     private BenchFile measure(final String parts) throws IOException
     {
         final Path json = directory.resolve("kv.json");
-        final int code = bench("--rounds 1 --warmup 100ms --duration 2s --keys 250 --versions 2000 --only " + parts,
+        final int code = bench("--rounds 1 --warmup 100ms --duration 2s --turn 2s --keys 250 --versions 2000 --only " + parts,
             "--json", json.toString());
         assertTrue(code <= 1, said::toString);
 
@@ -52,7 +52,8 @@ class KvCommandTest
     @Test
     void shouldRefuseWrongOptionsBeforeAnythingIsStarted()
     {
-        for (final String options : List.of("--only get", "--rounds 0", "--keys 1", "--versions 999", "--duration 0s"))
+        for (final String options : List.of("--only get", "--rounds 0", "--keys 1", "--versions 999", "--duration 0s",
+            "--turn 0s"))
         {
             assertEquals(2, bench(options), said::toString);
         }
@@ -93,7 +94,8 @@ class KvCommandTest
     {
         final BenchFile found = measure("rate,txn,idle");
 
-        for (final String name : List.of("rate.belay", "txn.belay", "txn.expect", "idle.belay", "idle.floor"))
+        for (final String name : List.of(
+            "rate.belay", "rate.floor", "txn.belay", "txn.expect", "txn.floor", "idle.belay", "idle.floor"))
         {
             assertTrue(figure(found, name) > 0, said::toString);
         }

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 
 import io.belay.kv.state.DamagedStoreException;
 import io.belay.kv.state.OrderedStore;
@@ -44,6 +45,8 @@ public final class LmdbStore implements OrderedStore, AutoCloseable
 {
     /** Name of the data in the store's folder. */
     public static final String DATA_FILE = "data.mdb";
+    /** Between two commits. So much of the log is applied again after a kill, and a page in use is copied and written once. */
+    public static final long COMMIT_NS = TimeUnit.SECONDS.toNanos(10);
 
     private static final String LOCK_FILE = "lock.mdb";
     /** Two checkpoints and a snapshot read at once. */
@@ -326,6 +329,7 @@ public final class LmdbStore implements OrderedStore, AutoCloseable
     {
         try
         {
+            NativeCode.trickle(folder.resolve(DATA_FILE), (env.info().lastPageNumber + 1) * pageBytes);
             env.sync(true);
             Checkpoint.store(folder, taken);
         }

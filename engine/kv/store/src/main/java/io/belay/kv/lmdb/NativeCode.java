@@ -7,6 +7,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 import jnr.ffi.LibraryLoader;
@@ -14,12 +15,16 @@ import jnr.ffi.Platform;
 import org.agrona.IoUtil;
 import org.lmdbjava.Meta;
 
-/** Loads LMDB, which its jar unpacks into a folder first, and reserves the blocks of files. */
+/** Loads LMDB, which its jar unpacks into a folder first, and does to files what Java cannot. */
 public final class NativeCode
 {
     private static final List<String> FOLDER_PROPERTIES = List.of("lmdbjava.extract.dir", "jffi.extract.dir");
     private static final int O_WRONLY = 1;
     private static final int ENOSPC = 28;
+    private static final int WRITE_AND_WAIT = 7;
+    private static final long PIECE_BYTES_MIN = 256 << 10;
+    private static final long PIECES_MAX = 1 << 15;
+    private static final long TRICKLE_NS = TimeUnit.SECONDS.toNanos(3);
 
     private static LibC libC;
 
@@ -30,6 +35,9 @@ public final class NativeCode
 
         @SuppressWarnings("checkstyle:MethodName")
         int posix_fallocate(int descriptor, long offset, long length);
+
+        @SuppressWarnings("checkstyle:MethodName")
+        int sync_file_range(int descriptor, long offset, long length, int flags);
 
         int close(int descriptor);
     }
@@ -95,6 +103,30 @@ public final class NativeCode
         throw new IOException("LMDB is native code, and none can be written and run in " +
             places.stream().map(Path::toString).collect(Collectors.joining(" or ")) + " (mounted noexec?). Name a folder that " +
             "allows it: JAVA_OPTS=-D" + FOLDER_PROPERTIES.get(0) + "=FOLDER");
+    }
+
+    /**
+     * Writes what is dirty in a file piece by piece, so that the syncs of a journal on the same disk get in between. It promises
+     * nothing, and gives up on a slow disk: the sync that follows writes the rest, and tells of errors.
+     */
+    static void trickle(final Path file, final long length)
+    {
+        final int descriptor = libC.open(file.toString(), O_WRONLY);
+        if (descriptor < 0)
+        {
+            return;
+        }
+
+        final long startNs = System.nanoTime();
+        final long piece = Math.max(PIECE_BYTES_MIN, length / PIECES_MAX);
+        long offset = 0;
+        while (offset < length && System.nanoTime() - startNs < TRICKLE_NS &&
+            0 == libC.sync_file_range(descriptor, offset, piece, WRITE_AND_WAIT))
+        {
+            offset += piece;
+        }
+
+        libC.close(descriptor);
     }
 
     /** Without this a write into the map would end the process once the disk is full. */

@@ -41,13 +41,12 @@ import org.agrona.concurrent.YieldingIdleStrategy;
 final class ServingCopy implements StoreServer.Self, AutoCloseable
 {
     private static final int FRAMES_MAX = 256;
-    /** So much of the log is applied again after a kill. */
-    private static final long COMMIT_NS = TimeUnit.SECONDS.toNanos(2);
     private static final long CHORES_NS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final long READER_RETRY_NS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final long CONNECT_NS = TimeUnit.SECONDS.toNanos(1);
     /** A standby does not wake its copy: so long that sleeps while frames come, or a client waits. */
     private static final long NAP_NS = TimeUnit.MILLISECONDS.toNanos(5);
+    private static final long NAPS_NS = TimeUnit.SECONDS.toNanos(2);
     private static final int YIELD_COUNT = 5_000;
 
     private final ProcessConfig process;
@@ -179,7 +178,7 @@ final class ServingCopy implements StoreServer.Self, AutoCloseable
         }
         else
         {
-            final boolean isToNap = !isOwner && (isAwaited || nowNs - framesNs < COMMIT_NS);
+            final boolean isToNap = !isOwner && (isAwaited || nowNs - framesNs < NAPS_NS);
             idle.idle(Math.min(patienceNs, isToNap ? NAP_NS : CHORES_NS));
         }
     }
@@ -270,7 +269,7 @@ final class ServingCopy implements StoreServer.Self, AutoCloseable
             commit();
             shard.snapshots.store(file.freeze(), store.state().used());
         }
-        else if (committedTxid != store.state().txid() && nowNs - committedNs >= COMMIT_NS)
+        else if (committedTxid != store.state().txid() && nowNs - committedNs >= LmdbStore.COMMIT_NS)
         {
             commit();
         }
