@@ -24,6 +24,7 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ObjIntConsumer;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 import io.belay.kv.Answer;
 import io.belay.kv.Batch;
@@ -184,6 +185,35 @@ class KvRecoveryTest
         store.compact(Long.MAX_VALUE);
         assertFails(Result.UNKNOWN, "compaction has removed its answer", () -> store.resend(command));
         assertEquals("second", store.get("sent").text());
+    }
+
+    private CommandRun belayKv(final String command, final Object... args)
+    {
+        return Site.belay(Stream.concat(Stream.of("kv", command, "--config", kv.cluster.file(ALPHA)), Stream.of(args)).toArray());
+    }
+
+    @Test
+    void shouldSettleATransactionOfTheCommandLineOnceWhoseEndWasNotKnown() throws IOException
+    {
+        kv = new KvSite(directory, STORE).start();
+        awaitEqual(kv.connect(STORE));
+        kv.site.beta.close();
+        final List<Path> kept = new ArrayList<>();
+        Await.until("a write is in doubt", () -> Stream.of(belayKv("txn", "add cash 5", "--timeout", "2s"))
+            .filter((run) -> 5 == run.code())
+            .anyMatch((run) -> kept.add(Path.of(run.err().strip().replaceFirst("(?s).*kv resend --store limits ", "")))));
+        final Path file = Files.move(kept.get(0), directory.resolve("doubt"));
+        final String content = Files.readString(file, ISO_8859_1);
+        kv.cluster.start(BETA);
+
+        for (final String wrong : List.of("", "other" + content.substring(STORE.length()), content.substring(0, 60)))
+        {
+            expect(2, "no command of", belayKv("resend", Files.writeString(directory.resolve("wrong"), wrong, ISO_8859_1)));
+        }
+
+        final String first = expect(0, "timestamp=", belayKv("resend", file, "--timeout", "60s")).out();
+        assertEquals(first, belayKv("resend", file, "--timeout", "60s").out());
+        assertEquals("5", kv.connect(STORE).get("cash").text());
     }
 
     @Test

@@ -18,6 +18,7 @@ import io.belay.journal.tools.base.Line;
 import io.belay.journal.tools.base.TerminalText;
 import io.belay.kv.BelayStore;
 import io.belay.kv.Item;
+import io.belay.kv.StoreException;
 import io.belay.kv.Timestamps;
 import io.belay.kv.wire.Keys;
 import io.belay.kv.wire.StoreStreams;
@@ -74,6 +75,12 @@ abstract class KvAction implements Callable<Integer>
     /** Reads the command line, so that nothing is connected to in vain. */
     abstract Action prepare() throws IOException;
 
+    /** Whether {@link KvResend} can settle all that it does. */
+    boolean isOneWrite()
+    {
+        return false;
+    }
+
     /** What is done with the store. */
     @FunctionalInterface
     interface Action
@@ -98,6 +105,18 @@ abstract class KvAction implements Callable<Integer>
         {
             throw new ConfigException(ex.getMessage());
         }
+        catch (final StoreException ex)
+        {
+            if (null == ex.command() || !isOneWrite())
+            {
+                throw ex;
+            }
+
+            warn(ex.getMessage());
+            warn(KvResend.keep(store, ex.command()));
+
+            return ExitCodes.NOT_DURABLE;
+        }
     }
 
     private BelayStore.Context context()
@@ -106,7 +125,8 @@ abstract class KvAction implements Callable<Integer>
         final String directory =
             SavedDefaults.isGiven(spec, SavedDefaults.DRIVER_OPTION) ? aeronDirectory : settings.driverDirectory();
         final long timeoutNs = ChangeOptions.timeoutNs(spec, timeout, "leaves no time");
-        final BelayStore.Context context = new BelayStore.Context(null != store ? store : onlyStore(settings, directory))
+        store = null != store ? store : onlyStore(settings, directory);
+        final BelayStore.Context context = new BelayStore.Context(store)
             .copy(copy).timeoutNs(timeoutNs).connectTimeoutNs(Math.min(timeoutNs, TimeUnit.SECONDS.toNanos(5)));
         final List<String> remote = null == addresses ? settings.addresses() : addresses;
         remote.forEach(context::remote);
@@ -138,6 +158,12 @@ abstract class KvAction implements Callable<Integer>
         }
 
         return names.get(0);
+    }
+
+    /** Once it is connected. */
+    final String storeName()
+    {
+        return store;
     }
 
     final boolean isJson()

@@ -28,7 +28,7 @@ import picocli.CommandLine.Spec;
             "can be read for belay.kv.NAME.history."},
     subcommands = {
         KvCommand.Serve.class, KvReads.Get.class, KvWrites.Put.class, KvWrites.Delete.class, KvReads.Scan.class,
-        KvTransaction.class, KvWrites.Compact.class, KvStatus.class},
+        KvTransaction.class, KvResend.class, KvWrites.Compact.class, KvStatus.class},
     mixinStandardHelpOptions = true)
 public final class KvCommand implements Callable<Integer>
 {
@@ -40,7 +40,8 @@ public final class KvCommand implements Callable<Integer>
     @Override
     public Integer call()
     {
-        throw new ParameterException(spec.commandLine(), "say what to do: serve, get, put, del, scan, txn, compact, or status");
+        throw new ParameterException(spec.commandLine(),
+            "say what to do: serve, get, put, del, scan, txn, resend, compact, or status");
     }
 
     /** Runs the process. */

@@ -75,6 +75,12 @@ final class KvTransaction extends KvAction
     }
 
     @Override
+    boolean isOneWrite()
+    {
+        return true;
+    }
+
+    @Override
     Action prepare() throws IOException
     {
         if ((null == given) == (null == file))

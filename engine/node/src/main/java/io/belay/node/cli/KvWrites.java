@@ -20,7 +20,7 @@ final class KvWrites
     static final String EXIT_CODES = "5 not known whether it is applied, 6 the store is full.";
 
     /** That of a frame. */
-    private static final int BYTES_MAX = 1 << 20;
+    static final int BYTES_MAX = 1 << 20;
 
     private KvWrites()
     {
@@ -29,6 +29,11 @@ final class KvWrites
     /** Reads no more than one command can hold. */
     static byte[] contentOf(final Path file) throws IOException
     {
+        return contentOf(file, BYTES_MAX);
+    }
+
+    static byte[] contentOf(final Path file, final int bytesMax) throws IOException
+    {
         if (Files.isDirectory(file))
         {
             throw new IllegalArgumentException(file + " is a folder: name a file");
@@ -36,8 +41,8 @@ final class KvWrites
 
         try (InputStream in = Files.newInputStream(file))
         {
-            final byte[] bytes = in.readNBytes(BYTES_MAX + 1);
-            if (bytes.length > BYTES_MAX)
+            final byte[] bytes = in.readNBytes(bytesMax + 1);
+            if (bytes.length > bytesMax)
             {
                 throw new IllegalArgumentException(file + " is too long: the limit of a command is " + BYTES_MAX + " bytes");
             }
@@ -67,6 +72,12 @@ final class KvWrites
 
         @Option(names = "--ttl", paramLabel = "DURATION", order = 2, description = "After which the key has no value, as in 90s.")
         private String ttl;
+
+        @Override
+        boolean isOneWrite()
+        {
+            return true;
+        }
 
         @Override
         Action prepare() throws IOException
@@ -123,6 +134,13 @@ final class KvWrites
 
         @Option(names = "--except", paramLabel = "PREFIX", order = 3, description = "Of those, keys that begin so stay.")
         private String except;
+
+        /** Many keys may go piece by piece. */
+        @Override
+        boolean isOneWrite()
+        {
+            return null != name;
+        }
 
         @Override
         Action prepare()
