@@ -98,6 +98,8 @@ final class SimStoreCopy implements StoreServer.Self
         {
             server.poll(requests, true, world.nowNs());
             follow();
+            store.settle();
+            shard.checkState(this, store.state());
             server.answer(world.nowNs());
             upkeep.doWork(isOwner, world.nowNs(), world.wallMs());
         }

@@ -157,6 +157,7 @@ final class ServingCopy implements StoreServer.Self, AutoCloseable
             (null == remoteRequests ? 0 : server.poll(remoteRequests, false, nowNs));
         final int frameCount = follow(nowNs);
         sleeper.ring();
+        store.settle();
         final boolean isAwaited = server.answer(nowNs);
         upkeep.doWork(isOwner, nowNs, System.currentTimeMillis());
         if (nowNs - choresNs >= CHORES_NS)

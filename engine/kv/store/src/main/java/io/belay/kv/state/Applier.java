@@ -15,7 +15,7 @@ import org.agrona.DirectBuffer;
 
 /**
  * Applies the committed frames of a shard, in their order. Whatever it decides follows from the frames alone, so all copies
- * decide alike, also one that applies a frame again after a crash. It does not commit the store: its caller does, between frames.
+ * decide alike, also one that applies a frame again after a crash. Its caller settles and commits the store, between frames.
  */
 public final class Applier
 {
@@ -115,7 +115,7 @@ public final class Applier
             return;
         }
 
-        final long usedBefore = state.used;
+        final long usedBefore = store.isAbove(state.capacity) ? state.used : 0;
         judge.judge(ops);
         conflictCount += KvCode.CONFLICT == verdict.code ? 1 : 0;
         for (ops.rewind(); KvCode.DONE == verdict.code && ops.next();)
@@ -176,7 +176,7 @@ public final class Applier
     private void makeRoom(final long usedBefore)
     {
         final long usedMax = Math.max(usedBefore, state.capacity + state.capacity / 8);
-        while (0 != state.capacity && state.used > usedMax && firstDue() <= state.clock)
+        while (0 != state.capacity && store.isAbove(usedMax) && firstDue() <= state.clock)
         {
             state.compacted = Math.max(state.compacted, firstDue());
             sweep();

@@ -58,14 +58,17 @@ final class Judge
                     putCount++;
                     putLengthMax = Math.max(putLengthMax, ops.value.capacity());
                     added += ShardState.cost(2 * ops.key.capacity(), ops.value.capacity() + WRITE_OVERHEAD);
-                    replace(ops.key, 0);
+                    if (ops.count() > 1) // No value alone is too large, so such a command need not wait for a read.
+                    {
+                        replace(ops.key, 0);
+                    }
                 }
                 case EXPIRE -> added += replace(ops.key, putLengthMax);
                 default -> replace(ops.key, 0);
             }
         }
 
-        if (KvCode.DONE == verdict.code && added > 0 && 0 != state.capacity && state.used + added > state.capacity)
+        if (KvCode.DONE == verdict.code && added > 0 && 0 != state.capacity && store.isAbove(state.capacity - added))
         {
             verdict.code = KvCode.FULL;
         }

@@ -73,6 +73,11 @@ final class Ops
         return true;
     }
 
+    int count()
+    {
+        return row.count();
+    }
+
     OpKind kind()
     {
         return row.kind();

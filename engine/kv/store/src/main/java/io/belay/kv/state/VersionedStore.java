@@ -16,6 +16,7 @@ public final class VersionedStore
     private final OrderedStore tables;
     private final ShardState state;
     private final History history;
+    private final WaitingPuts waiting = new WaitingPuts(this::write);
     private final Scratch key = new Scratch(Scratch.KEY_BYTES);
     private final Scratch dueKey = new Scratch(Scratch.KEY_BYTES);
     private final Scratch oldVersion = new Scratch(Scratch.VALUE_BYTES);
@@ -43,14 +44,36 @@ public final class VersionedStore
         history = new History(this);
     }
 
+    /** What it counts of the tables lacks the puts that wait for {@link #settle}. */
     public ShardState state()
     {
         return state;
     }
 
+    /**
+     * Writes the puts that were decided since it was last called, as each read and each commit does. So their answers can leave
+     * first, and the tables are written while the next commands are on their way to the disks.
+     */
+    public void settle()
+    {
+        waiting.writeAll();
+    }
+
+    /** Whether more than so many bytes are used, with the puts that wait: that must not depend on when they are written. */
+    boolean isAbove(final long bytes)
+    {
+        if (state.used + waiting.costMax() > bytes)
+        {
+            settle();
+        }
+
+        return state.used > bytes;
+    }
+
     /** With the state, and so with the position: what a crash leaves is the store as of one frame. */
     public void commit()
     {
+        settle();
         state.encode(newVersion.room);
         key.room.putByte(0, ShardState.FORM);
         tables.put(Table.STATE, key.first(STATE_KEY_LENGTH), newVersion.first(ShardState.seal(newVersion.room)));
@@ -60,6 +83,7 @@ public final class VersionedStore
     /** The newest version of a key up to a timestamp, alive or not; null when none is kept. */
     public DirectBuffer get(final DirectBuffer wanted, final long at)
     {
+        settle();
         return history.find(wanted, tables.get(Table.CURRENT, key.copy(0, wanted)), at);
     }
 
@@ -79,6 +103,7 @@ public final class VersionedStore
     public void scan(
         final DirectBuffer from, final DirectBuffer to, final boolean isReverse, final long at, final Visitor visitor)
     {
+        settle();
         final Tables.Cursor cursor = tables.cursor(Table.CURRENT);
         final DirectBuffer start = isReverse ? to : from;
         final DirectBuffer end = isReverse ? from : to;
@@ -99,6 +124,11 @@ public final class VersionedStore
 
     /** The timestamp of this write and of the following ones is not below that of any version. */
     void put(final DirectBuffer written, final DirectBuffer value, final long timestamp, final long expiry)
+    {
+        waiting.add(written, value, timestamp, expiry);
+    }
+
+    private void write(final DirectBuffer written, final DirectBuffer value, final long timestamp, final long expiry)
     {
         newVersion.room.putLong(0, timestamp, LITTLE_ENDIAN);
         newVersion.room.putLong(Long.BYTES, expiry, LITTLE_ENDIAN);
@@ -159,6 +189,7 @@ public final class VersionedStore
 
     long firstDue(final Table table)
     {
+        settle();
         final Tables.Cursor cursor = tables.cursor(table);
 
         return cursor.first() ? cursor.key().getLong(0, ByteOrder.BIG_ENDIAN) : Version.NEVER;
@@ -167,6 +198,7 @@ public final class VersionedStore
     /** When the next key expires; {@link Version#NEVER} when none will. */
     public long nextExpiry()
     {
+        settle();
         final Tables.Cursor cursor = tables.cursor(Table.EXPIRIES);
 
         return cursor.seek(dueKey.timed(state.clock + 1, nothing)) ?
@@ -176,6 +208,7 @@ public final class VersionedStore
     /** Removes a version that no read at the limit or above needs, if there is one. Old ones first: a newest one hides them. */
     boolean sweep()
     {
+        settle();
         return history.sweep() || sweepExpired();
     }
 

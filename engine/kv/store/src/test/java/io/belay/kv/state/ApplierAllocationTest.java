@@ -34,6 +34,8 @@ class ApplierAllocationTest
         {
             final VersionedStore store = new VersionedStore(file, TestShard.MARKET_ID);
             final Applier applier = new Applier(store, (verdict) -> assertEquals(KvCode.DONE, verdict.code()));
+            final UnsafeBuffer capacity = new UnsafeBuffer(TestCommand.upkeep(UpkeepKind.CAPACITY, 2 << 20));
+            applier.apply(1, 1, 1, TestShard.FIRST_HLC, capacity, 0, capacity.capacity());
             long least = Long.MAX_VALUE;
             for (int round = 0; round < ROUNDS_MAX && least > 0; round++) // The first ones compile.
             {

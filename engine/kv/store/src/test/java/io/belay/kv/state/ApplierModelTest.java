@@ -251,7 +251,8 @@ class ApplierModelTest
             StoreStream.verify(tables, TestShard.MARKET_ID);
             final TestShard shard = new TestShard(tables);
             log.subList((int)shard.state.txid, log.size())
-                .forEach((logged) -> assertEquals(logged.told, shard.apply(logged.frame.byteArray(), logged.hlc)));
+                .forEach((logged) -> assertEquals(logged.told, shard.decide(logged.frame.byteArray(), logged.hlc)));
+            shard.store.settle();
 
             return shard;
         }

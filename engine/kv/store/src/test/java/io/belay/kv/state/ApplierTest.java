@@ -260,6 +260,41 @@ class ApplierTest
     }
 
     @Test
+    void shouldAnswerAPutBeforeItIsWrittenAndShowItToTheNextRead()
+    {
+        shard.upkeep(UpkeepKind.CAPACITY, 1 << 20);
+        final long first = shard.decide(TestCommand.putting("a", "1").frame(8, 0), TestShard.FIRST_HLC).timestamp();
+        shard.decide(TestCommand.putting("a", "2").frame(9, 0), TestShard.FIRST_HLC);
+
+        assertNull(tables.get(Table.CURRENT, TestCommand.bytes("a")));
+        assertEquals(List.of("1", "2"), List.of(shard.get("a", first), shard.get("a")));
+    }
+
+    @Test
+    void shouldDecideAlikeUpToAFullStoreWheneverPutsAreWritten()
+    {
+        FuzzRun.of("puts that wait", 10, (random) ->
+        {
+            final TestShard early = new TestShard(new MemoryStore());
+            final TestShard late = new TestShard(new MemoryStore());
+            final long capacity = 200_000 + random.nextLong(200_000);
+            List.of(early, late).forEach((each) -> each.upkeep(UpkeepKind.CAPACITY, capacity));
+            for (int i = 1; 0 == early.state.compacted(); i++) // Until refusals have made it give up history.
+            {
+                final int length = List.of(0, 1_960, 2_000, 4_060, 33_000).get(random.nextInt(random.nextInt(5) + 1));
+                final byte[] frame = new TestCommand().add(OpKind.PUT, "k".repeat(1 + random.nextInt(20)),
+                    "v".repeat(length + random.nextInt(20)), random.nextInt(2)).frame(i, early.state.clock());
+                assertEquals(early.apply(frame), late.decide(frame, TestShard.FIRST_HLC));
+            }
+
+            late.store.settle();
+            assertEquals(early.summary(), late.summary());
+
+            return false;
+        });
+    }
+
+    @Test
     void shouldStayWholeWhateverAFrameHolds()
     {
         shard.upkeep(UpkeepKind.CAPACITY, 1 << 20);

@@ -64,6 +64,15 @@ public final class TestShard
     /** Null when the frame is passed over. */
     public Told apply(final byte[] frame, final long at)
     {
+        final Told answer = decide(frame, at);
+        store.settle();
+
+        return answer;
+    }
+
+    /** Its puts may still wait. */
+    Told decide(final byte[] frame, final long at)
+    {
         told = null;
         applier.apply(1, state.txid + 2, state.txid + 1, at, new UnsafeBuffer(frame), 0, frame.length);
 

@@ -1,0 +1,75 @@
+package io.belay.kv.state;
+
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/** Puts that are decided, and not in the tables yet. In their order. */
+final class WaitingPuts
+{
+    private static final int BYTES_MAX = 32 << 10;
+    private static final int EXPIRY_OFFSET = Long.BYTES;
+    private static final int KEY_LENGTH_OFFSET = EXPIRY_OFFSET + Long.BYTES;
+    private static final int VALUE_LENGTH_OFFSET = KEY_LENGTH_OFFSET + Integer.BYTES;
+    private static final int KEY_OFFSET = VALUE_LENGTH_OFFSET + Integer.BYTES;
+    /** Beside its bytes: its key again, and the new version and the old one may each be rounded up to pages. */
+    private static final int COST_MAX = 10_000;
+
+    private final UnsafeBuffer bytes = new Scratch(BYTES_MAX).room;
+    private final UnsafeBuffer key = new UnsafeBuffer(0, 0);
+    private final UnsafeBuffer value = new UnsafeBuffer(0, 0);
+    private final Writer writer;
+    private int length;
+    private int count;
+
+    /** Brings a put into the tables. */
+    @FunctionalInterface
+    interface Writer
+    {
+        void write(DirectBuffer key, DirectBuffer value, long timestamp, long expiry);
+    }
+
+    WaitingPuts(final Writer writer)
+    {
+        this.writer = writer;
+    }
+
+    /** One that finds no room is written at once, behind the others. */
+    void add(final DirectBuffer putKey, final DirectBuffer putValue, final long timestamp, final long expiry)
+    {
+        final int end = length + KEY_OFFSET + putKey.capacity() + putValue.capacity();
+        if (end > BYTES_MAX)
+        {
+            writeAll();
+            writer.write(putKey, putValue, timestamp, expiry);
+            return;
+        }
+
+        bytes.putLong(length, timestamp);
+        bytes.putLong(length + EXPIRY_OFFSET, expiry);
+        bytes.putInt(length + KEY_LENGTH_OFFSET, putKey.capacity());
+        bytes.putInt(length + VALUE_LENGTH_OFFSET, putValue.capacity());
+        bytes.putBytes(length + KEY_OFFSET, putKey, 0, putKey.capacity());
+        bytes.putBytes(end - putValue.capacity(), putValue, 0, putValue.capacity());
+        length = end;
+        count++;
+    }
+
+    void writeAll()
+    {
+        for (int offset = 0; offset < length; offset += KEY_OFFSET + key.capacity() + value.capacity())
+        {
+            key.wrap(bytes, offset + KEY_OFFSET, bytes.getInt(offset + KEY_LENGTH_OFFSET));
+            value.wrap(bytes, offset + KEY_OFFSET + key.capacity(), bytes.getInt(offset + VALUE_LENGTH_OFFSET));
+            writer.write(key, value, bytes.getLong(offset), bytes.getLong(offset + EXPIRY_OFFSET));
+        }
+
+        length = 0;
+        count = 0;
+    }
+
+    /** They add no more than this to what the store counts as used. */
+    long costMax()
+    {
+        return length + (long)count * COST_MAX;
+    }
+}
