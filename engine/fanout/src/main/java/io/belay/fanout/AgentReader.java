@@ -45,7 +45,7 @@ public final class AgentReader implements AutoCloseable
     }
 
     /**
-     * @return how long the thread may sleep after a poll without frames; 0 while a commit is so near that it should only yield.
+     * @return how long the thread may sleep after a poll without frames.
      */
     public long patienceNs()
     {

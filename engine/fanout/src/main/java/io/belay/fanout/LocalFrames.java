@@ -257,11 +257,6 @@ final class LocalFrames implements FrameSource
     /** So long the caller's own sleep may last. */
     long patienceNs()
     {
-        if (null != log && System.nanoTime() - commitDueNs < 0 && frames.isOwned())
-        {
-            return 0;
-        }
-
         return isBehind() ? BEHIND_PARK_NS : Long.MAX_VALUE;
     }
 

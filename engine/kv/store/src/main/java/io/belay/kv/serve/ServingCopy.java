@@ -35,12 +35,13 @@ import io.belay.wake.WakeIdleStrategy;
 import io.belay.wire.lock.LifeLocks;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.BackoffIdleStrategy;
-import org.agrona.concurrent.YieldingIdleStrategy;
+import org.agrona.concurrent.SystemNanoClock;
 
 /** A copy at work, for one life of its file and of the media driver: follows the log, applies, answers, commits, and sleeps. */
 final class ServingCopy implements StoreServer.Self, AutoCloseable
 {
     private static final int FRAMES_MAX = 256;
+    private static final int PUTS_A_TURN = 4;
     private static final long CHORES_NS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final long READER_RETRY_NS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final long CONNECT_NS = TimeUnit.SECONDS.toNanos(1);
@@ -61,6 +62,7 @@ final class ServingCopy implements StoreServer.Self, AutoCloseable
     private final ClientLog log;
     private final Upkeep upkeep;
     private final StoreServer server;
+    private final Courtesy courtesy = new Courtesy(Thread::yield, SystemNanoClock.INSTANCE);
     private final FrameHandler onFrame = this::onFrame;
     private LifeLocks.Held sign;
     private InboundStream localRequests;
@@ -157,7 +159,11 @@ final class ServingCopy implements StoreServer.Self, AutoCloseable
             (null == remoteRequests ? 0 : server.poll(remoteRequests, false, nowNs));
         final int frameCount = follow(nowNs);
         sleeper.ring();
-        store.settle();
+        while (store.settleSome(PUTS_A_TURN))
+        {
+            courtesy.letOthersRun();
+        }
+
         final boolean isAwaited = server.answer(nowNs);
         upkeep.doWork(isOwner, nowNs, System.currentTimeMillis());
         if (nowNs - choresNs >= CHORES_NS)
@@ -171,11 +177,6 @@ final class ServingCopy implements StoreServer.Self, AutoCloseable
         if (requestCount > 0 || (frameCount > 0 && isOwner) || FRAMES_MAX == frameCount)
         {
             idle.idle(1);
-        }
-        else if (0 == patienceNs)
-        {
-            sleeper.ring();
-            YieldingIdleStrategy.INSTANCE.idle();
         }
         else
         {

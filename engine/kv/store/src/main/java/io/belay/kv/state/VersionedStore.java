@@ -59,6 +59,12 @@ public final class VersionedStore
         waiting.writeAll();
     }
 
+    /** As {@link #settle}, for so many puts at the most. Answers whether more wait. */
+    public boolean settleSome(final int count)
+    {
+        return waiting.write(count);
+    }
+
     /** Whether more than so many bytes are used, with the puts that wait: that must not depend on when they are written. */
     boolean isAbove(final long bytes)
     {

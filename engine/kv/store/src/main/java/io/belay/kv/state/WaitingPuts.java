@@ -18,6 +18,7 @@ final class WaitingPuts
     private final UnsafeBuffer key = new UnsafeBuffer(0, 0);
     private final UnsafeBuffer value = new UnsafeBuffer(0, 0);
     private final Writer writer;
+    private int offset;
     private int length;
     private int count;
 
@@ -56,15 +57,28 @@ final class WaitingPuts
 
     void writeAll()
     {
-        for (int offset = 0; offset < length; offset += KEY_OFFSET + key.capacity() + value.capacity())
+        write(count);
+    }
+
+    /** The oldest ones. Answers whether more wait. */
+    boolean write(final int countMax)
+    {
+        for (int left = Math.min(count, countMax); left > 0; left--)
         {
             key.wrap(bytes, offset + KEY_OFFSET, bytes.getInt(offset + KEY_LENGTH_OFFSET));
             value.wrap(bytes, offset + KEY_OFFSET + key.capacity(), bytes.getInt(offset + VALUE_LENGTH_OFFSET));
             writer.write(key, value, bytes.getLong(offset), bytes.getLong(offset + EXPIRY_OFFSET));
+            offset += KEY_OFFSET + key.capacity() + value.capacity();
+            count--;
         }
 
-        length = 0;
-        count = 0;
+        if (0 == count)
+        {
+            offset = 0;
+            length = 0;
+        }
+
+        return count > 0;
     }
 
     /** They add no more than this to what the store counts as used. */

@@ -1,0 +1,46 @@
+package io.belay.kv.serve;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import org.junit.jupiter.api.Test;
+
+class CourtesyTest
+{
+    private static final long WORK_NS = 20_000;
+
+    private long nowNs;
+    private long yieldCount;
+
+    /** Answers for how long others have run meanwhile. */
+    private long work(final int pieces, final long turnNs)
+    {
+        final Courtesy courtesy = new Courtesy(() ->
+        {
+            yieldCount++;
+            nowNs += turnNs;
+        }, () -> nowNs);
+        for (int i = 0; i < pieces; i++)
+        {
+            courtesy.letOthersRun();
+            nowNs += WORK_NS;
+        }
+
+        return nowNs - pieces * WORK_NS;
+    }
+
+    @Test
+    void shouldLoseATenthOfItsTimeBesideAThreadThatNeverRests()
+    {
+        final long lostNs = work(100_000, 3 * Courtesy.LATE_NS);
+
+        assertEquals(0.1, (double)lostNs / nowNs, 0.005);
+    }
+
+    @Test
+    void shouldGiveWayEachTimeToThoseWhoAreSoonDone()
+    {
+        work(1_000, Courtesy.LATE_NS - 1);
+
+        assertEquals(1_000, yieldCount);
+    }
+}
