@@ -30,7 +30,7 @@ import picocli.CommandLine.Option;
         "scan: the present of a store with 10 versions a key, against a raw LMDB cursor. No nodes.",
         "size: time per put and get, and memory, against a store of a tenth of the versions. Both begin with 10 versions a " +
             "key, so the larger has 10 times the keys. After each round compaction removes as many as were put. No nodes.",
-        "idle: p50 of plain appends, with idle store processes beside both nodes against none.",
+        "idle: p50 of plain appends, at a pair of nodes with idle store processes against a pair without.",
         "etcd is the one on the PATH (apt install etcd-server), on loopback; its client is jetcd, by gRPC."},
     footerHeading = "%nExit codes:%n",
     footer = {

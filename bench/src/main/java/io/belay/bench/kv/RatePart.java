@@ -13,14 +13,10 @@ import io.belay.bench.result.KvGoals;
 import io.belay.bench.run.Findings;
 import io.belay.bench.run.Notes;
 import io.belay.bench.run.Part;
-import io.belay.kv.lmdb.LmdbStore;
 
 /** Puts with many in flight. A turn is long: in short ones the store's checkpoints would fall into those of etcd. */
 record RatePart(Turns turns, int keys, long turnNs) implements Part<StoreSite>
 {
-    /** No copy tells of its commits. */
-    private static final long REST_NS = LmdbStore.COMMIT_NS + LmdbStore.COMMIT_NS / 10;
-
     @Override
     public String name()
     {
@@ -46,7 +42,7 @@ record RatePart(Turns turns, int keys, long turnNs) implements Part<StoreSite>
             sides.add(new Turns.Side(name() + KvGoals.BELAY, "/s", "puts, 64 in flight", () ->
             {
                 final double rate = rate(site, puts, plan);
-                site.awaitRest(store, REST_NS);
+                site.awaitRest(store);
 
                 return rate;
             }));

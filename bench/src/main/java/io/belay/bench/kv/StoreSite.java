@@ -19,6 +19,7 @@ import io.belay.bench.process.Until;
 import io.belay.bench.system.BelaySettings;
 import io.belay.bench.system.BelaySystem;
 import io.belay.bench.system.Site;
+import io.belay.kv.lmdb.LmdbStore;
 
 /** The processes of one part: a pair of nodes with a store, the etcd beside them, or a lone copy. All ends with the site. */
 final class StoreSite
@@ -58,7 +59,7 @@ final class StoreSite
     }
 
     /** Starts {@code belay kv serve} beside both nodes. */
-    void serve() throws RunException, InterruptedException
+    private void serve() throws RunException, InterruptedException
     {
         for (final String node : List.of(NodeFile.OWNER, NodeFile.STANDBY))
         {
@@ -72,12 +73,12 @@ final class StoreSite
         }
     }
 
-    void endServing() throws RunException, InterruptedException
+    /** Starts a pair of nodes like these on an empty site, and no store. */
+    StoreSite withoutStore(final Site empty) throws RunException, IOException, InterruptedException
     {
-        requireServing();
-        copies.forEach(ChildProcess::terminate);
-        copies.forEach(ChildProcess::close);
-        copies.clear();
+        final BelaySystem unused = new BelaySystem(empty, settings);
+
+        return new StoreSite(empty, settings);
     }
 
     /** A store that has lost a copy is another one than was to be measured. */
@@ -86,8 +87,8 @@ final class StoreSite
         processes().requireAlive(copies.toArray(ChildProcess[]::new));
     }
 
-    /** Waits until the copies have applied all, and so long for what they do then: no other side is to pay for that. */
-    void awaitRest(final StoreClient client, final long restNs) throws RunException, IOException, InterruptedException
+    /** Waits until the copies have applied all and committed it: no other side is to pay for that. */
+    void awaitRest(final StoreClient client) throws RunException, IOException, InterruptedException
     {
         final boolean isInTime = Until.holds(20, TIMEOUT_NS, client::areCopiesLevel);
         requireServing();
@@ -96,7 +97,7 @@ final class StoreSite
             throw new LoadException("the copies of the store do not catch up; see " + site.directories().out());
         }
 
-        TimeUnit.NANOSECONDS.sleep(restNs);
+        TimeUnit.NANOSECONDS.sleep(LmdbStore.COMMIT_NS + LmdbStore.COMMIT_NS / 10); // No copy tells of its commits.
         awaitQuietDisk();
     }
 
