@@ -117,7 +117,7 @@ final class SimShard
             final List<SimEntry> committed = market.committed(world);
             Property.MODEL.check(txid <= committed.size() && committed.get((int)txid - 1) == market.frame(frame.epoch(), txid),
                 () -> copy + " answers " + market.frame(frame.epoch(), txid) + ", which is not committed");
-            store.settle(); // The first copy is judged by each frame; the others write their puts later, and must agree.
+            store.flush(); // The first copy is judged by each frame; the others write their puts later, and must agree.
             follow(committed.get((int)txid - 1), told, store.state());
             checkKeys(copy, store, clock);
             checkKeys(copy, store, limit);

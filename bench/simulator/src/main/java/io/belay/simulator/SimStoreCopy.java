@@ -98,7 +98,7 @@ final class SimStoreCopy implements StoreServer.Self
         {
             server.poll(requests, true, world.nowNs());
             follow();
-            store.settle();
+            store.flush();
             shard.checkState(this, store.state());
             server.answer(world.nowNs());
             upkeep.doWork(isOwner, world.nowNs(), world.wallMs());

@@ -159,7 +159,7 @@ final class ServingCopy implements StoreServer.Self, AutoCloseable
             (null == remoteRequests ? 0 : server.poll(remoteRequests, false, nowNs));
         final int frameCount = follow(nowNs);
         sleeper.ring();
-        while (store.settleSome(PUTS_A_TURN))
+        while (store.flushSome(PUTS_A_TURN))
         {
             courtesy.letOthersRun();
         }

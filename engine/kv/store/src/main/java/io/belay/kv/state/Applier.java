@@ -15,7 +15,7 @@ import org.agrona.DirectBuffer;
 
 /**
  * Applies the committed frames of a shard, in their order. Whatever it decides follows from the frames alone, so all copies
- * decide alike, also one that applies a frame again after a crash. Its caller settles and commits the store, between frames.
+ * decide alike, also one that applies a frame again after a crash. Its caller flushes and commits the store, between frames.
  */
 public final class Applier
 {

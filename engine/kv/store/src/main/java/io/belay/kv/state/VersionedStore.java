@@ -44,7 +44,7 @@ public final class VersionedStore
         history = new History(this);
     }
 
-    /** What it counts of the tables lacks the puts that wait for {@link #settle}. */
+    /** What it counts of the tables lacks the puts that wait for {@link #flush}. */
     public ShardState state()
     {
         return state;
@@ -54,13 +54,13 @@ public final class VersionedStore
      * Writes the puts that were decided since it was last called, as each read and each commit does. So their answers can leave
      * first, and the tables are written while the next commands are on their way to the disks.
      */
-    public void settle()
+    public void flush()
     {
         waiting.writeAll();
     }
 
-    /** As {@link #settle}, for so many puts at the most. Answers whether more wait. */
-    public boolean settleSome(final int count)
+    /** As {@link #flush}, for so many puts at the most. Answers whether more wait. */
+    public boolean flushSome(final int count)
     {
         return waiting.write(count);
     }
@@ -70,7 +70,7 @@ public final class VersionedStore
     {
         if (state.used + waiting.costMax() > bytes)
         {
-            settle();
+            flush();
         }
 
         return state.used > bytes;
@@ -79,7 +79,7 @@ public final class VersionedStore
     /** With the state, and so with the position: what a crash leaves is the store as of one frame. */
     public void commit()
     {
-        settle();
+        flush();
         state.encode(newVersion.room);
         key.room.putByte(0, ShardState.FORM);
         tables.put(Table.STATE, key.first(STATE_KEY_LENGTH), newVersion.first(ShardState.seal(newVersion.room)));
@@ -89,7 +89,7 @@ public final class VersionedStore
     /** The newest version of a key up to a timestamp, alive or not; null when none is kept. */
     public DirectBuffer get(final DirectBuffer wanted, final long at)
     {
-        settle();
+        flush();
         return history.find(wanted, tables.get(Table.CURRENT, key.copy(0, wanted)), at);
     }
 
@@ -109,7 +109,7 @@ public final class VersionedStore
     public void scan(
         final DirectBuffer from, final DirectBuffer to, final boolean isReverse, final long at, final Visitor visitor)
     {
-        settle();
+        flush();
         final Tables.Cursor cursor = tables.cursor(Table.CURRENT);
         final DirectBuffer start = isReverse ? to : from;
         final DirectBuffer end = isReverse ? from : to;
@@ -195,7 +195,7 @@ public final class VersionedStore
 
     long firstDue(final Table table)
     {
-        settle();
+        flush();
         final Tables.Cursor cursor = tables.cursor(table);
 
         return cursor.first() ? cursor.key().getLong(0, ByteOrder.BIG_ENDIAN) : Version.NEVER;
@@ -204,7 +204,7 @@ public final class VersionedStore
     /** When the next key expires; {@link Version#NEVER} when none will. */
     public long nextExpiry()
     {
-        settle();
+        flush();
         final Tables.Cursor cursor = tables.cursor(Table.EXPIRIES);
 
         return cursor.seek(dueKey.timed(state.clock + 1, nothing)) ?
@@ -214,7 +214,7 @@ public final class VersionedStore
     /** Removes a version that no read at the limit or above needs, if there is one. Old ones first: a newest one hides them. */
     boolean sweep()
     {
-        settle();
+        flush();
         return history.sweep() || sweepExpired();
     }
 

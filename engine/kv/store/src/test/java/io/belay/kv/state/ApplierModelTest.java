@@ -252,7 +252,7 @@ class ApplierModelTest
             final TestShard shard = new TestShard(tables);
             log.subList((int)shard.state.txid, log.size())
                 .forEach((logged) -> assertEquals(logged.told, shard.decide(logged.frame.byteArray(), logged.hlc)));
-            shard.store.settle();
+            shard.store.flush();
 
             return shard;
         }

@@ -285,10 +285,10 @@ class ApplierTest
                 final byte[] frame = new TestCommand().add(OpKind.PUT, "k".repeat(1 + random.nextInt(20)),
                     "v".repeat(length + random.nextInt(20)), random.nextInt(2)).frame(i, early.state.clock());
                 assertEquals(early.apply(frame), late.decide(frame, TestShard.FIRST_HLC));
-                late.store.settleSome(random.nextInt(2));
+                late.store.flushSome(random.nextInt(2));
             }
 
-            late.store.settle();
+            late.store.flush();
             assertEquals(early.summary(), late.summary());
 
             return false;

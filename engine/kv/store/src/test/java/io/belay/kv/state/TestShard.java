@@ -65,7 +65,7 @@ public final class TestShard
     public Told apply(final byte[] frame, final long at)
     {
         final Told answer = decide(frame, at);
-        store.settle();
+        store.flush();
 
         return answer;
     }
