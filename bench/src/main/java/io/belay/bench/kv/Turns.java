@@ -108,7 +108,7 @@ record Turns(long warmupNs, long durationNs)
         }
     }
 
-    static void note(final Notes notes, final int round, final Side side, final double... slices)
+    private static void note(final Notes notes, final int round, final Side side, final double... slices)
     {
         final double median = PerRound.median(DoubleStream.of(slices).filter(Double::isFinite).toArray());
         if (!Double.isNaN(median))

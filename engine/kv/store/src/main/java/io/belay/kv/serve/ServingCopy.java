@@ -47,6 +47,7 @@ final class ServingCopy implements StoreServer.Self, AutoCloseable
     private static final long CONNECT_NS = TimeUnit.SECONDS.toNanos(1);
     /** A standby does not wake its copy: so long that sleeps while frames come, or a client waits. */
     private static final long NAP_NS = TimeUnit.MILLISECONDS.toNanos(5);
+    /** Behind the last frame. */
     private static final long NAPS_NS = TimeUnit.SECONDS.toNanos(2);
     private static final int YIELD_COUNT = 5_000;
 

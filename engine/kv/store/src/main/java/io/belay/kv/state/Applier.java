@@ -115,7 +115,7 @@ public final class Applier
             return;
         }
 
-        final long usedBefore = store.isAbove(state.capacity) ? state.used : 0;
+        final long usedBefore = store.isAbove(state.capacity) ? state.used : 0; // It matters only there, and is exact then.
         judge.judge(ops);
         conflictCount += KvCode.CONFLICT == verdict.code ? 1 : 0;
         for (ops.rewind(); KvCode.DONE == verdict.code && ops.next();)
