@@ -220,6 +220,15 @@ class ApplierTest
         assertEquals(2, shard.apply(new TestCommand().delete("a").delete("b")).count());
     }
 
+    @Test
+    void shouldReplaceTheLongestValueAloneButNotTwoOfThem()
+    {
+        List.of("a", "b").forEach((key) -> shard.put(key, "v".repeat((1 << 20) - 100)));
+
+        assertEquals(KvCode.TOO_LARGE, shard.apply(TestCommand.putting("a", "").put("b", "")).code());
+        assertEquals(KvCode.DONE, shard.apply(TestCommand.putting("a", "")).code());
+    }
+
     private int fillUp(final long capacity)
     {
         shard.upkeep(UpkeepKind.CAPACITY, capacity);
