@@ -293,9 +293,11 @@ public final class OwnerAgent implements Agent
     private int step()
     {
         int work = 0;
+        // A slow cycle asks again for each market that opens. If it read fewer answers, they would bury the heartbeats.
+        final int answerLimit = ACK_LIMIT + 2 * markets.unsettledCount();
         for (int i = ackStreams.size() - 1; i >= 0; i--)
         {
-            work += ackStreams.get(i).poll(ackAdapter, ACK_LIMIT);
+            work += ackStreams.get(i).poll(ackAdapter, answerLimit);
         }
 
         for (int i = peerStreams.size() - 1; i >= 0; i--)

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
+import java.util.stream.IntStream;
 
 import io.belay.replication.log.OwnerState;
 import io.belay.sbe.wal.MarketOpenDecoder;
@@ -56,6 +57,39 @@ class StandbyLossTest
         cluster.run(10);
 
         assertEquals(opens, ear.waiting(MarketOpenDecoder.TEMPLATE_ID), "a dead standby is opened");
+    }
+
+    @Test
+    void shouldTakeAStatementForASignOfLifeWhileHeartbeatsQueueBehindIt()
+    {
+        final TestCluster cluster = new TestCluster(2);
+        cluster.startAlpha();
+        cluster.startBeta();
+        openStandby(cluster);
+
+        cluster.nowNs += TestCluster.REPLICA_TIMEOUT_NS + 1;
+        cluster.beta.doWork();
+        cluster.lastBetaAcks().dropHeartbeats();
+        cluster.owner.doWork();
+
+        assertEquals(List.of(), cluster.errors);
+    }
+
+    /** As on a machine that is overloaded while the node starts. */
+    @Test
+    void shouldOpenAThousandMarketsThoughEachDutyCycleTakesAsLongAsTwoHeartbeats()
+    {
+        final TestNodes nodes = new TestNodes(2, IntStream.range(0, 1000).mapToObj((i) -> "M" + i).toArray(String[]::new));
+        final TestNode alpha = nodes.node(TestNodes.ALPHA);
+        nodes.nodes.forEach(TestNode::start);
+        for (int cycle = 0; cycle < 50; cycle++)
+        {
+            nodes.nowNs += 2 * TestCluster.HEARTBEAT_NS;
+            nodes.step();
+        }
+
+        assertEquals(List.of(), alpha.errors);
+        assertEquals(1000, nodes.markets.stream().filter((each) -> OwnerState.LIVE == alpha.view(each.name()).state()).count());
     }
 
     @Test

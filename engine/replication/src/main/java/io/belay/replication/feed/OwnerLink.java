@@ -56,7 +56,7 @@ public final class OwnerLink
         return isNew;
     }
 
-    /** An ack, or an entry, of an open session: the standby lives, though its heartbeats may queue behind others. */
+    /** An ack, an entry or a statement of its session: the standby lives, though its heartbeats may queue behind those. */
     public void heardInSession(final long nowNs)
     {
         lastHeardNs = nowNs;

@@ -160,6 +160,12 @@ public final class OwnerMarkets
         }
     }
 
+    /** How many are looked at in each step. */
+    public int unsettledCount()
+    {
+        return unsettled.size();
+    }
+
     public int step(final long nowNs)
     {
         int work = departure.step(nowNs) + leaving.step(nowNs);

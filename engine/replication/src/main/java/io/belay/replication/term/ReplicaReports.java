@@ -51,6 +51,11 @@ public final class ReplicaReports
             return; // Of a session that is over: what it says was dealt with, or is asked again.
         }
 
+        if (slot != quorum.own())
+        {
+            quorum.standby().link().heardInSession(nowNs);
+        }
+
         if (StateReason.GAP == said.reason || StateReason.NO_SESSION == said.reason)
         {
             // A node that takes the market over follows itself from now on.
