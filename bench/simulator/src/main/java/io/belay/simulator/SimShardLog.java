@@ -9,6 +9,7 @@ import org.agrona.DirectBuffer;
 
 import io.belay.client.Market;
 import io.belay.kv.wire.ShardLog;
+import io.belay.sbe.client.OutcomeKind;
 
 /** The way of one process into a shard: by any node that takes itself for the owner. It sends nothing again. */
 final class SimShardLog implements ShardLog
@@ -79,7 +80,8 @@ final class SimShardLog implements ShardLog
             {
                 open.remove(sent);
                 node = sent.append.isDurable() ? node : null;
-                listener.onOutcome(sent.append.sequence, sent.append.isDurable() ? sent.append.entry.txid : 0);
+                listener.onOutcome(sent.append.sequence,
+                    sent.append.isDurable() ? sent.append.entry.txid : OutcomeKind.REFUSED == sent.append.outcome ? REFUSED : 0);
             }
         }
     }

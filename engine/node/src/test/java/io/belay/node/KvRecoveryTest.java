@@ -132,6 +132,10 @@ class KvRecoveryTest
         kv.cluster.start(ALPHA);
         assertEquals("1", store.get("a").text(), "by the standby's copy alone");
         store.put("a", "3");
+
+        kv.serve(ALPHA);
+        kv.site.beta.close();
+        awaitFailure(Result.NO_OWNER, "NO_QUORUM", () -> hasty.put("a", "4"));
     }
 
     /** Answers the command, which is on its way when its client ends. */
@@ -195,8 +199,9 @@ class KvRecoveryTest
     @Test
     void shouldSettleATransactionOfTheCommandLineOnceWhoseEndWasNotKnown() throws IOException
     {
-        kv = new KvSite(directory, STORE).start();
-        awaitEqual(kv.connect(STORE));
+        kv = new KvSite(directory, STORE);
+        kv.cluster.with("belay.replica.timeout", "1m"); // An owner that misses its standby refuses, which leaves no doubt.
+        awaitEqual(kv.start().connect(STORE));
         kv.site.beta.close();
         final List<Path> kept = new ArrayList<>();
         Await.until("a write is in doubt", () -> Stream.of(belayKv("txn", "add cash 5", "--timeout", "2s"))

@@ -59,6 +59,7 @@ final class Commands implements ShardLog.Listener
         private boolean isOpen;
         private boolean isDue;
         private boolean isTimeless;
+        private boolean wasRefused;
     }
 
     Commands(final ShardLog log, final long session, final long timeoutNs, final Consumer<Answer> handler)
@@ -140,6 +141,7 @@ final class Commands implements ShardLog.Listener
         slot.sinceNs = nowNs;
         slot.attempts = attempts;
         slot.isTimeless = isTimeless;
+        slot.wasRefused = false;
         slot.isOpen = true;
         openCount++;
         again(slot);
@@ -184,7 +186,7 @@ final class Commands implements ShardLog.Listener
     void doWork(final long nowNs)
     {
         log.poll(this);
-        while (waitedNs(nowNs) >= timeoutNs)
+        while (waitedNs(nowNs) - timeoutNs >= graceNs(slot(oldest)))
         {
             giveUp(slot(oldest), Result.NO_OWNER);
         }
@@ -192,7 +194,13 @@ final class Commands implements ShardLog.Listener
         send();
     }
 
-    /** @param ofUnsent how those end that were never appended. */
+    /** One more refusal would prove that the command has changed nothing: that is worth a moment. */
+    private long graceNs(final Slot slot)
+    {
+        return slot.wasRefused && 1 == slot.attempts ? timeoutNs / 10 : 0;
+    }
+
+    /** @param ofUnsent how those end that cannot be in the log. */
     void giveUpAll(final Result ofUnsent)
     {
         while (openCount > 0)
@@ -216,7 +224,13 @@ final class Commands implements ShardLog.Listener
             final Slot slot = slot(ticket);
             slot.sequence = 0;
             slot.txid = txid;
-            if (0 == txid)
+            if (ShardLog.REFUSED == txid)
+            {
+                slot.wasRefused = true;
+                slot.attempts--;
+            }
+
+            if (txid <= 0)
             {
                 again(slot);
             }

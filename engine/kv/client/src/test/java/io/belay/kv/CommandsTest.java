@@ -131,6 +131,23 @@ class CommandsTest implements ShardLog
     }
 
     @Test
+    void shouldKnowThatACommandHasChangedNothingWhenEachOfItsAppendsWasRefused()
+    {
+        IntStream.range(0, 3).forEach((i) -> commands.add(put, START, 0));
+        commands.onOutcome(1, REFUSED);
+        commands.onOutcome(2, 0);
+        commands.onOutcome(3, REFUSED);
+        commands.doWork(0);
+        commands.doWork(TIMEOUT_NS);
+        assertEquals(List.of(), results(), "the last appends are on their way");
+
+        commands.onOutcome(4, REFUSED);
+        commands.onOutcome(5, REFUSED);
+        commands.doWork(TIMEOUT_NS + TIMEOUT_NS / 10);
+        assertEquals(List.of(Result.NO_OWNER, Result.UNKNOWN, Result.UNKNOWN), results());
+    }
+
+    @Test
     void shouldTakeOnlyTheFirstAnswerThatIsMeantForTheCommand()
     {
         commands.add(put, START, 0);

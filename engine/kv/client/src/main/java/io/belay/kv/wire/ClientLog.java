@@ -91,7 +91,7 @@ public final class ClientLog implements ShardLog, AutoCloseable
     private void onOutcome(final Outcome outcome)
     {
         trouble = outcome.isDurable() ? "" : "an append has ended " + outcome;
-        listener.onOutcome(outcome.clientSequence(), outcome.isDurable() ? outcome.txid() : 0);
+        listener.onOutcome(outcome.clientSequence(), outcome.isDurable() ? outcome.txid() : outcome.isRefused() ? REFUSED : 0);
     }
 
     @Override

@@ -6,11 +6,14 @@ import org.agrona.DirectBuffer;
 /** The way into the market of a shard. Of one thread. */
 public interface ShardLog
 {
+    /** In place of a txid: this append is certainly not in the log. */
+    long REFUSED = -1;
+
     /** Hears how appends end. */
     @FunctionalInterface
     interface Listener
     {
-        /** @param txid of the frame; 0 when it is not known to be durable. */
+        /** @param txid of the frame; or {@link #REFUSED}; or 0 when it is in doubt. */
         void onOutcome(long sequence, long txid);
     }
 
