@@ -23,6 +23,7 @@ public final class Crc32c
     private final CRC32C crc = new CRC32C();
     private final ByteBuffer[] sources = new ByteBuffer[VIEW_COUNT];
     private final ByteBuffer[] views = new ByteBuffer[VIEW_COUNT];
+    private int viewCount;
     private int nextView;
     private int lastView;
     private byte[] scratch;
@@ -115,9 +116,8 @@ public final class Crc32c
     private ByteBuffer viewOf(final ByteBuffer source)
     {
         // Consecutive messages mostly stand in one term: the search begins where the last one ended.
-        for (int i = 0; i < VIEW_COUNT; i++)
+        for (int i = 0, at = lastView; i < viewCount; i++, at = at + 1 < viewCount ? at + 1 : 0)
         {
-            final int at = (lastView + i) & (VIEW_COUNT - 1);
             if (sources[at] == source)
             {
                 lastView = at;
@@ -128,6 +128,7 @@ public final class Crc32c
 
         lastView = nextView;
         nextView = (nextView + 1) & (VIEW_COUNT - 1);
+        viewCount = Math.max(viewCount, lastView + 1);
         sources[lastView] = source;
         views[lastView] = source.duplicate();
 
