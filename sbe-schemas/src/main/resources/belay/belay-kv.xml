@@ -154,4 +154,11 @@
     <field name="foreignCount" id="13" type="int64" description="Frames that were no commands"/>
     <field name="foreignTxid" id="14" type="int64" description="The last of them"/>
   </sbe:message>
+  <!-- 0xA098 -->
+  <sbe:message name="KvBundle" id="41112" description="The bytes of a frame in a shard: commands that count as a frame each">
+    <group name="parts" id="20" dimensionType="groupSizeEncoding">
+      <field name="length" id="21" type="uint16"/>
+    </group>
+    <data name="bytes" id="30" type="bytesEncoding" description="The KvCommand of each part"/>
+  </sbe:message>
 </sbe:messageSchema>

@@ -2,6 +2,7 @@ package io.belay.wire;
 
 import io.belay.sbe.kv.BooleanType;
 import io.belay.sbe.kv.KvAnswerEncoder;
+import io.belay.sbe.kv.KvBundleEncoder;
 import io.belay.sbe.kv.KvCode;
 import io.belay.sbe.kv.KvCommandEncoder;
 import io.belay.sbe.kv.KvHelloEncoder;
@@ -52,6 +53,7 @@ final class KvSamples
             .hlc(samples.nextLong()).clock(samples.nextLong()).compacted(samples.nextLong()).capacity(samples.nextLong())
             .used(samples.nextLong()).keys(samples.nextLong()).oldVersions(samples.nextLong()).digest(samples.nextLong())
             .foreignCount(samples.nextLong()).foreignTxid(samples.nextLong()).limit());
+        samples.add("kv/KvBundle", this::bundle);
     }
 
     private long unsigned()
@@ -68,6 +70,14 @@ final class KvSamples
             .next().number(60_000).valueLength(6).keyLength(4).kind(OpKind.PUT);
 
         return command.putBytes(SampleMessages.bytes(13), 0, 13).limit();
+    }
+
+    private int bundle(final MutableDirectBuffer buffer)
+    {
+        final KvBundleEncoder bundle = new KvBundleEncoder().wrapAndApplyHeader(buffer, 0, header);
+        bundle.partsCount(2).next().length(3).next().length(6);
+
+        return bundle.putBytes(SampleMessages.bytes(9), 0, 9).limit();
     }
 
     private int page(final MutableDirectBuffer buffer)

@@ -93,7 +93,8 @@ class LayoutTest
         Map.entry("kv/KvStatus", 0xA094),
         Map.entry("kv/KvRead", 0xA095),
         Map.entry("kv/KvPage", 0xA096),
-        Map.entry("kv/KvState", 0xA097));
+        Map.entry("kv/KvState", 0xA097),
+        Map.entry("kv/KvBundle", 0xA098));
 
     @Test
     void shouldUseEachOpcodeOnceOverAllSchemas()

@@ -41,7 +41,7 @@ final class SimClient
     private final SimWorld world;
     private final SimChannel channel;
     private final SimStream requests;
-    private final UnsafeBuffer buffer = new UnsafeBuffer(new byte[512]);
+    private final UnsafeBuffer buffer = new UnsafeBuffer(new byte[2 * SimNode.FRAME_LENGTH_MAX]);
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
     private SimStream response;
     private long sessionId;

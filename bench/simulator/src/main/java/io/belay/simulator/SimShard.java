@@ -6,13 +6,17 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.IntStream;
 
 import org.agrona.concurrent.UnsafeBuffer;
 
 import io.belay.fanout.CommittedFrame;
 import io.belay.kv.state.ShardState;
+import io.belay.kv.state.Verdict;
 import io.belay.kv.state.Version;
 import io.belay.kv.state.VersionedStore;
+import io.belay.kv.wire.Bundle;
+import io.belay.kv.wire.Keys;
 import io.belay.sbe.kv.KvCode;
 import io.belay.sbe.kv.KvCommandDecoder;
 import io.belay.sbe.kv.KvUpkeepDecoder;
@@ -71,8 +75,13 @@ final class SimShard
         }
     }
 
-    /** The answer is null for a frame that is no command. */
-    private record Applied(Told told, String state)
+    /** An answer, and the copy behind it. */
+    record Step(Told told, long clock, long limit, long capacity, long used)
+    {
+    }
+
+    /** A frame has an answer for each of its commands. */
+    private record Applied(List<Told> told, String state)
     {
     }
 
@@ -108,8 +117,22 @@ final class SimShard
         return world.dice().any(commands.subList(world.dice().oneIn(3) ? 0 : Math.max(0, commands.size() - 8), commands.size()));
     }
 
-    void onApplied(final SimStoreCopy copy, final CommittedFrame frame, final Told told, final VersionedStore store)
+    Step stepOf(final Verdict verdict, final VersionedStore store)
     {
+        final ShardState state = store.state();
+        final Told told = new Told(
+            verdict.code(), verdict.timestamp(), verdict.count(), SimKeys.text(verdict.key(), 0, verdict.key().capacity()));
+        if (state.txid() > applied.size())
+        {
+            store.flush(); // The first copy is judged by each command; the others write their puts later, and must agree.
+        }
+
+        return new Step(told, state.clock(), state.compacted(), state.capacity(), state.used());
+    }
+
+    void onApplied(final SimStoreCopy copy, final CommittedFrame frame, final List<Step> steps, final VersionedStore store)
+    {
+        final List<Told> told = steps.stream().map(Step::told).toList();
         final long txid = frame.txid();
         if (txid > applied.size())
         {
@@ -117,8 +140,8 @@ final class SimShard
             final List<SimEntry> committed = market.committed(world);
             Property.MODEL.check(txid <= committed.size() && committed.get((int)txid - 1) == market.frame(frame.epoch(), txid),
                 () -> copy + " answers " + market.frame(frame.epoch(), txid) + ", which is not committed");
-            store.flush(); // The first copy is judged by each frame; the others write their puts later, and must agree.
-            follow(committed.get((int)txid - 1), told, store.state());
+            follow(committed.get((int)txid - 1), steps);
+            store.flush();
             checkKeys(copy, store, clock);
             checkKeys(copy, store, limit);
             applied.add(new Applied(told, describe(store.state())));
@@ -151,27 +174,43 @@ final class SimShard
         Property.MODEL.checkEqual(keys.scan("", "", at), items, () -> "the keys of " + copy + " at " + at);
     }
 
-    private void follow(final SimEntry frame, final Told told, final ShardState state)
+    /** The commands of a frame, or its upkeep; none when it is foreign. */
+    private static List<byte[]> messagesOf(final byte[] payload)
     {
-        final byte[] bytes = frame.payload();
-        final UnsafeBuffer buffer = new UnsafeBuffer(bytes);
-        final int template = bytes.length < MessageHeaderDecoder.ENCODED_LENGTH ? 0 : Entry.templateId(buffer, 0);
-        final boolean isOwn = KvCommandDecoder.TEMPLATE_ID == template || KvUpkeepDecoder.TEMPLATE_ID == template;
-        Property.MODEL.check(isOwn == (null != told), () -> frame + " is answered " + told);
-        clock = isOwn ? Math.max(frame.hlc, clock + 1) : clock;
-        if (KvCommandDecoder.TEMPLATE_ID == template)
+        final UnsafeBuffer buffer = new UnsafeBuffer(payload);
+        final int template = payload.length < MessageHeaderDecoder.ENCODED_LENGTH ? 0 : Entry.templateId(buffer, 0);
+        final Bundle bundle = new Bundle();
+        if (bundle.decode(buffer, 0, payload.length))
         {
-            onCommand(bytes, told);
-            limit = isNearlyFull() ? Math.max(limit, Math.min(state.compacted(), clock)) : limit;
-        }
-        else if (isOwn)
-        {
-            onUpkeep(new KvUpkeepDecoder().wrapAndApplyHeader(buffer, 0, new MessageHeaderDecoder()));
+            return IntStream.range(0, bundle.count()).mapToObj((i) -> Keys.copy(bundle.part(i))).toList();
         }
 
-        Property.MODEL.checkEqual(List.of(clock, limit, capacity), List.of(state.clock(), state.compacted(), state.capacity()),
-            () -> "clock, limit and capacity behind " + frame);
-        used = state.used();
+        return KvCommandDecoder.TEMPLATE_ID == template || KvUpkeepDecoder.TEMPLATE_ID == template ? List.of(payload) : List.of();
+    }
+
+    private void follow(final SimEntry frame, final List<Step> steps)
+    {
+        final List<byte[]> messages = messagesOf(frame.payload());
+        Property.MODEL.checkEqual(messages.size(), steps.size(), () -> "the number of answers to " + frame);
+        for (int i = 0; i < steps.size(); i++)
+        {
+            final Step step = steps.get(i);
+            final UnsafeBuffer buffer = new UnsafeBuffer(messages.get(i));
+            clock = Math.max(frame.hlc, clock + 1);
+            if (KvCommandDecoder.TEMPLATE_ID == Entry.templateId(buffer, 0))
+            {
+                onCommand(messages.get(i), step.told);
+                limit = isNearlyFull() ? Math.max(limit, Math.min(step.limit, clock)) : limit;
+            }
+            else
+            {
+                onUpkeep(new KvUpkeepDecoder().wrapAndApplyHeader(buffer, 0, new MessageHeaderDecoder()));
+            }
+
+            Property.MODEL.checkEqual(List.of(clock, limit, capacity), List.of(step.clock, step.limit, step.capacity),
+                () -> "clock, limit and capacity behind " + frame);
+            used = step.used;
+        }
     }
 
     private boolean isNearlyFull()

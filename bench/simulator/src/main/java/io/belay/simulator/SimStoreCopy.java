@@ -4,6 +4,8 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
 
 import io.belay.fanout.CommittedFrame;
 import io.belay.fanout.CommittedFrames;
@@ -38,10 +40,10 @@ final class SimStoreCopy implements StoreServer.Self
     private final StoreServer server;
     private final SimEar requests;
     private final CommittedFrames frames = new CommittedFrames();
+    private final List<SimShard.Step> steps = new ArrayList<>();
 
     private JournalLog journal;
     private long instance;
-    private SimShard.Told told;
     private boolean hasCaughtUp;
     private boolean isOwner;
     private long pauseEndNs;
@@ -130,15 +132,14 @@ final class SimStoreCopy implements StoreServer.Self
 
     private void onFrame(final CommittedFrame frame)
     {
-        told = null;
+        steps.clear();
         applier.apply(frame);
-        shard.onApplied(this, frame, told, store);
+        shard.onApplied(this, frame, steps, store);
     }
 
     private void onVerdict(final Verdict verdict)
     {
-        told = new SimShard.Told(
-            verdict.code(), verdict.timestamp(), verdict.count(), SimKeys.text(verdict.key(), 0, verdict.key().capacity()));
+        steps.add(shard.stepOf(verdict, store));
         server.onVerdict(verdict);
         upkeep.onVerdict(verdict);
     }

@@ -146,6 +146,7 @@ class KvRecoveryTest
         {
             client.put("the way", "is open");
             client.submit(batch);
+            client.await(0);
             final BelayStore other = kv.connect(STORE);
             Await.until("it is applied", () -> other.exists("sent"));
         }

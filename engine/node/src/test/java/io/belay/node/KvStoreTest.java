@@ -315,6 +315,20 @@ class KvStoreTest
     }
 
     @Test
+    void shouldSendWhatWasSubmittedInOneFrameAlsoWhenItIsClosed()
+    {
+        final List<String> keys = List.of("closed/a", "closed/b", "closed/c");
+        try (BelayStore leaving = kv.connect(STORE))
+        {
+            keys.forEach((key) -> leaving.submit(new Batch().put(key, "1")));
+        }
+
+        Await.until("they are applied", () -> store.exists("closed/c"));
+        final long first = store.get("closed/a").timestamp();
+        assertEquals(List.of(first, first + 1, first + 2), keys.stream().map((key) -> store.get(key).timestamp()).toList());
+    }
+
+    @Test
     void shouldShowAStandbysReaderWhatOthersHaveWrittenAndWhatItHasItself()
     {
         final BelayStore standby = kv.connect(kv.context(STORE).copy(BETA));

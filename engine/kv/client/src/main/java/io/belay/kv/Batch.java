@@ -30,6 +30,7 @@ public final class Batch
     private int count;
     private int length;
     private boolean hasRanges;
+    private boolean deletesRanges;
 
     /** An empty one. */
     public Batch()
@@ -44,6 +45,7 @@ public final class Batch
         count = 0;
         length = 0;
         hasRanges = false;
+        deletesRanges = false;
 
         return this;
     }
@@ -125,6 +127,8 @@ public final class Batch
 
     Batch deleteRange(final byte[] from, final byte[] to)
     {
+        deletesRanges = true;
+
         return add(OpKind.DELETE_RANGE, from, to, 0);
     }
 
@@ -139,6 +143,12 @@ public final class Batch
     boolean isTimeless()
     {
         return !hasRanges;
+    }
+
+    /** Whether it names each of its keys, so that a copy has little work with it. */
+    boolean isLight()
+    {
+        return !hasRanges && !deletesRanges;
     }
 
     boolean isEmpty()

@@ -249,8 +249,9 @@ public final class BelayStore extends Reads implements AutoCloseable
     }
 
     /**
-     * Sends a batch, and does not wait for its answer, which comes by {@link #await}. Batches that are on their way together are
-     * applied in their order, unless one has to be sent again. Waits only to connect, or after a pause for a word of the store.
+     * Takes a batch, and does not wait for its answer. <b>Call {@link #await} next:</b> that sends all that was submitted, in few
+     * frames, and brings answers. Each batch is a command of its own. They are applied in their order, unless one has to be sent
+     * again. Waits only to connect, or after a pause for a word of the store.
      *
      * @param batch that may be changed afterwards.
      * @return the ticket by which its answer is known, or {@link #TRY_LATER}.
@@ -261,7 +262,8 @@ public final class BelayStore extends Reads implements AutoCloseable
     }
 
     /**
-     * Hands answers to {@link Context#answerHandler}, as each call does that waits. Each submitted batch gets exactly one.
+     * Sends what was submitted, and hands answers to {@link Context#answerHandler}, as each call does that waits. Each submitted
+     * batch gets exactly one.
      *
      * @param waitNs for the first one; 0 for not at all.
      * @return how many were handed over since this was last called.

@@ -4,6 +4,7 @@ import java.util.Arrays;
 import java.util.function.Consumer;
 
 import io.belay.client.Market;
+import io.belay.kv.wire.Bundle;
 import io.belay.kv.wire.ShardLog;
 import io.belay.sbe.kv.KvAnswerDecoder;
 import io.belay.sbe.kv.KvCode;
@@ -32,7 +33,10 @@ final class Commands implements ShardLog.Listener
     private static final int KEPT_BYTES_MAX = 16 << 10;
 
     private final Slot[] slots = new Slot[WINDOW];
+    /** The first one in each append that has no outcome yet. */
     private final Long2LongHashMap ticketsBySequence = new Long2LongHashMap(0);
+    private final Bundle bundle = new Bundle();
+    private final ExpandableArrayBuffer frame = new ExpandableArrayBuffer();
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
     private final KvCommandEncoder encoder = new KvCommandEncoder();
     private final Answer answer = new Answer();
@@ -44,6 +48,7 @@ final class Commands implements ShardLog.Listener
     private long next = 1;
     private int openCount;
     private int dueCount;
+    private int lengthMax;
 
     private static final class Slot
     {
@@ -59,6 +64,7 @@ final class Commands implements ShardLog.Listener
         private boolean isOpen;
         private boolean isDue;
         private boolean isTimeless;
+        private boolean isLight;
         private boolean wasRefused;
     }
 
@@ -98,7 +104,7 @@ final class Commands implements ShardLog.Listener
         batch.encode(encoder.wrapAndApplyHeader(slot(next).bytes, 0, header).session(session).ticket(next).client(session)
             .sequence(next).start(start));
 
-        return open(encoder.limit(), start, batch.isTimeless(), 0, nowNs);
+        return open(encoder.limit(), start, batch, 0, nowNs);
     }
 
     long addAgain(final byte[] command, final long nowNs)
@@ -114,7 +120,7 @@ final class Commands implements ShardLog.Listener
         encoder.wrapAndApplyHeader(bytes, 0, header).session(session).ticket(next);
         final long start = new KvCommandDecoder().wrapAndApplyHeader(bytes, 0, new MessageHeaderDecoder()).start();
 
-        return open(command.length, start, false, 1, nowNs);
+        return open(command.length, start, null, 1, nowNs);
     }
 
     long addCompaction(final long limit, final long nowNs)
@@ -122,16 +128,18 @@ final class Commands implements ShardLog.Listener
         final KvUpkeepEncoder upkeep = new KvUpkeepEncoder().wrapAndApplyHeader(slot(next).bytes, 0, header).session(session)
             .ticket(next).number(limit).kind(UpkeepKind.COMPACT);
 
-        return open(upkeep.limit(), 0, false, 0, nowNs);
+        return open(upkeep.limit(), 0, null, 0, nowNs);
     }
 
-    private long open(final int length, final long start, final boolean isTimeless, final int attempts, final long nowNs)
+    /** @param batch null when there are only its bytes. */
+    private long open(final int length, final long start, final Batch batch, final int attempts, final long nowNs)
     {
         final Slot slot = slot(next);
-        if (length > log.lengthMax())
+        lengthMax = log.lengthMax();
+        if (length > lengthMax)
         {
             slot.bytes = new ExpandableArrayBuffer(0);
-            throw new IllegalArgumentException("a command of " + length + " bytes is too long: the limit is " + log.lengthMax() +
+            throw new IllegalArgumentException("a command of " + length + " bytes is too long: the limit is " + lengthMax +
                 ", which belay.frame.length.max sets, up to 1m. Split it, or store less under one key");
         }
 
@@ -140,47 +148,77 @@ final class Commands implements ShardLog.Listener
         slot.start = start;
         slot.sinceNs = nowNs;
         slot.attempts = attempts;
-        slot.isTimeless = isTimeless;
+        slot.isTimeless = null != batch && batch.isTimeless();
+        slot.isLight = null != batch && batch.isLight();
         slot.wasRefused = false;
         slot.isOpen = true;
         openCount++;
         again(slot);
         next++;
-        send();
+        if (0 == dueCount % Bundle.COUNT_MAX) // Else it waits for company, until the next doWork.
+        {
+            send();
+        }
 
         return slot.ticket;
     }
 
     private void again(final Slot slot)
     {
-        ticketsBySequence.remove(slot.sequence);
         slot.sequence = 0;
         slot.txid = 0;
         dueCount += slot.isDue ? 0 : 1;
         slot.isDue = true;
     }
 
-    /** Appends what is due, in order. */
-    private void send()
+    /** Appends what is due, in order. Light commands that follow each other share a frame. */
+    void send()
     {
-        for (long ticket = 1 == dueCount && slot(next - 1).isDue ? next - 1 : oldest; dueCount > 0 && ticket < next; ticket++)
+        for (long ticket = oldest; dueCount > 0 && ticket < next; ticket++)
         {
-            final Slot slot = slot(ticket);
-            if (slot.isDue)
+            if (slot(ticket).isDue && !append(ticket))
             {
-                final long sequence = log.append(slot.bytes, slot.length);
-                if (Market.TRY_LATER == sequence)
-                {
-                    return;
-                }
-
-                ticketsBySequence.put(sequence, ticket);
-                slot.sequence = sequence;
-                slot.attempts++;
-                slot.isDue = false;
-                dueCount--;
+                return;
             }
         }
+    }
+
+    private boolean append(final long first)
+    {
+        final int count = gather(first);
+        final long sequence =
+            1 == count ? log.append(slot(first).bytes, slot(first).length) : log.append(frame, bundle.encode(frame));
+        if (Market.TRY_LATER == sequence)
+        {
+            return false;
+        }
+
+        ticketsBySequence.put(sequence, first);
+        for (long ticket = first; ticket < first + count; ticket++)
+        {
+            slot(ticket).sequence = sequence;
+            slot(ticket).attempts++;
+            slot(ticket).isDue = false;
+            dueCount--;
+        }
+
+        return true;
+    }
+
+    /** Answers how many go with this one, itself included. */
+    private int gather(final long first)
+    {
+        bundle.clear();
+        for (long ticket = first; dueCount > 1 && ticket < next; ticket++)
+        {
+            final Slot slot = slot(ticket);
+            if (!slot.isDue || !slot.isLight || !bundle.add(slot.bytes, slot.length, lengthMax))
+            {
+                break;
+            }
+        }
+
+        return Math.max(1, bundle.count());
     }
 
     void doWork(final long nowNs)
@@ -218,22 +256,29 @@ final class Commands implements ShardLog.Listener
     @Override
     public void onOutcome(final long sequence, final long txid)
     {
-        final long ticket = ticketsBySequence.remove(sequence);
-        if (0 != ticket)
+        final long first = ticketsBySequence.remove(sequence);
+        for (long ticket = Math.max(first, oldest); 0 != first && ticket < Math.min(next, first + Bundle.COUNT_MAX); ticket++)
         {
-            final Slot slot = slot(ticket);
-            slot.sequence = 0;
-            slot.txid = txid;
-            if (ShardLog.REFUSED == txid)
+            if (slot(ticket).sequence == sequence)
             {
-                slot.wasRefused = true;
-                slot.attempts--;
+                onOutcome(slot(ticket), txid);
             }
+        }
+    }
 
-            if (txid <= 0)
-            {
-                again(slot);
-            }
+    private void onOutcome(final Slot slot, final long txid)
+    {
+        slot.sequence = 0;
+        slot.txid = txid;
+        if (ShardLog.REFUSED == txid)
+        {
+            slot.wasRefused = true;
+            slot.attempts--;
+        }
+
+        if (txid <= 0)
+        {
+            again(slot);
         }
     }
 
@@ -287,7 +332,6 @@ final class Commands implements ShardLog.Listener
             answer.command(Arrays.copyOf(slot.bytes.byteArray(), slot.length));
         }
 
-        ticketsBySequence.remove(slot.sequence);
         slot.sequence = 0;
         dueCount -= slot.isDue ? 1 : 0;
         slot.isDue = false;

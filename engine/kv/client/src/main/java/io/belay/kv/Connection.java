@@ -350,9 +350,15 @@ final class Connection implements Copies.Listener, AutoCloseable
             throw new IllegalStateException("a handler of answers must not close its store");
         }
 
+        final boolean mayAppend = null == end;
         end = "";
         try
         {
+            if (mayAppend)
+            {
+                commands.send();
+            }
+
             commands.giveUpAll(Result.NO_OWNER);
         }
         finally

@@ -16,6 +16,7 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
 import io.belay.client.Market;
+import io.belay.kv.wire.Bundle;
 import io.belay.kv.wire.Keys;
 import io.belay.kv.wire.ShardLog;
 import io.belay.sbe.kv.KvAnswerDecoder;
@@ -40,6 +41,8 @@ class CommandsTest implements ShardLog
     private final Commands commands = new Commands(this, SESSION, TIMEOUT_NS, (answer) -> answers.add(answer.copy()));
     private final Batch put = new Batch().put("a", "1");
     private boolean isOpen = true;
+    /** So two commands never share a frame. */
+    private int lengthMax = 100;
 
     @Override
     public boolean open()
@@ -52,8 +55,7 @@ class CommandsTest implements ShardLog
     {
         if (isOpen)
         {
-            appended.add(new KvCommandDecoder().wrapAndApplyHeader(
-                new UnsafeBuffer(Arrays.copyOf(Keys.copy(buffer), length)), 0, new MessageHeaderDecoder()));
+            appended.add(decode(new UnsafeBuffer(Arrays.copyOf(Keys.copy(buffer), length))));
         }
 
         return isOpen ? appended.size() : Market.TRY_LATER;
@@ -68,7 +70,7 @@ class CommandsTest implements ShardLog
     @Override
     public int lengthMax()
     {
-        return 200;
+        return lengthMax;
     }
 
     @Override
@@ -83,6 +85,30 @@ class CommandsTest implements ShardLog
         new KvAnswerEncoder().wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder()).ticket(ticket).start(start)
             .timestamp(start + 50).count(1).code(code).putKey(key.getBytes(UTF_8), 0, key.length());
         commands.onAnswer(new KvAnswerDecoder().wrapAndApplyHeader(buffer, 0, new MessageHeaderDecoder()));
+    }
+
+    private long add(final Batch batch, final long start, final long nowNs)
+    {
+        final long ticket = commands.add(batch, start, nowNs);
+        commands.send();
+
+        return ticket;
+    }
+
+    /** The tickets in each frame. */
+    private String frames()
+    {
+        commands.doWork(0);
+        final Bundle bundle = new Bundle();
+
+        return appended.stream().map((frame) -> bundle.decode(frame.buffer(), 0, frame.buffer().capacity()) ?
+            IntStream.range(0, bundle.count()).mapToObj((i) -> decode(bundle.part(i)).ticket()).toList() :
+            List.of(frame.ticket())).toList().toString();
+    }
+
+    private static KvCommandDecoder decode(final DirectBuffer command)
+    {
+        return new KvCommandDecoder().wrap(command, MessageHeaderDecoder.ENCODED_LENGTH, KvCommandDecoder.BLOCK_LENGTH, 0);
     }
 
     private List<Long> tickets()
@@ -100,22 +126,22 @@ class CommandsTest implements ShardLog
     @Test
     void shouldRefuseWhatIsTooLongOrNoCommand()
     {
-        assertThrows(IllegalArgumentException.class, () -> commands.add(new Batch().put("a", "v".repeat(200)), START, 0));
+        assertThrows(IllegalArgumentException.class, () -> add(new Batch().put("a", "v".repeat(200)), START, 0));
         assertThrows(IllegalArgumentException.class, () -> commands.addAgain(new byte[0], 0));
         assertThrows(IllegalArgumentException.class, () -> commands.addAgain("no command at all".getBytes(UTF_8), 0));
 
         assertEquals(0, commands.count());
-        assertEquals(1, commands.add(put, START, 0));
+        assertEquals(1, add(put, START, 0));
         assertEquals(List.of(1L), tickets());
     }
 
     @Test
     void shouldTellWhatWasNeverAppendedFromWhatIsUnknown()
     {
-        commands.add(put, START, 0);
+        add(put, START, 0);
         isOpen = false;
-        commands.add(put, START, 1);
-        commands.add(put, START, 2);
+        add(put, START, 1);
+        add(put, START, 2);
 
         commands.doWork(TIMEOUT_NS - 1);
         assertEquals(List.of(), results());
@@ -133,7 +159,7 @@ class CommandsTest implements ShardLog
     @Test
     void shouldKnowThatACommandHasChangedNothingWhenEachOfItsAppendsWasRefused()
     {
-        IntStream.range(0, 3).forEach((i) -> commands.add(put, START, 0));
+        IntStream.range(0, 3).forEach((i) -> add(put, START, 0));
         commands.onOutcome(1, REFUSED);
         commands.onOutcome(2, 0);
         commands.onOutcome(3, REFUSED);
@@ -150,7 +176,7 @@ class CommandsTest implements ShardLog
     @Test
     void shouldTakeOnlyTheFirstAnswerThatIsMeantForTheCommand()
     {
-        commands.add(put, START, 0);
+        add(put, START, 0);
         answer(1 + Commands.WINDOW, START, KvCode.DONE, "");
         answer(1, START + 1, KvCode.DONE, "");
         answer(1, START, KvCode.CONFLICT, "a");
@@ -162,7 +188,7 @@ class CommandsTest implements ShardLog
     @Test
     void shouldBeFullUntilTheOldestIsAnswered()
     {
-        LongStream.range(0, Commands.WINDOW).forEach((i) -> commands.add(put, START, i));
+        LongStream.range(0, Commands.WINDOW).forEach((i) -> add(put, START, i));
         answer(2, START, KvCode.DONE, "");
         assertTrue(commands.isFull());
 
@@ -174,7 +200,7 @@ class CommandsTest implements ShardLog
     @Test
     void shouldAppendTheSameBytesAgainInTheirOrderWhenAppendsFail()
     {
-        IntStream.range(0, 3).forEach((i) -> commands.add(put, START, 0));
+        IntStream.range(0, 3).forEach((i) -> add(put, START, 0));
         isOpen = false;
         commands.onOutcome(3, 0);
         commands.onOutcome(2, 9);
@@ -182,15 +208,56 @@ class CommandsTest implements ShardLog
         commands.doWork(0);
 
         isOpen = true;
-        commands.add(put, START, 0);
+        add(put, START, 0);
         assertEquals(List.of(1L, 2L, 3L, 1L, 3L, 4L), tickets());
         assertEquals(appended.get(0).buffer(), appended.get(3).buffer());
     }
 
     @Test
+    void shouldLetLightCommandsShareAFrameAsFarAsItsLengthAllows()
+    {
+        lengthMax = 250;
+        IntStream.range(0, 4).forEach((i) -> commands.add(put, START, 0));
+        commands.add(new Batch().deletePrefix(new byte[0], null), START, 0);
+        commands.add(put, START, 0);
+        commands.addCompaction(START, 0);
+        IntStream.range(0, 2).forEach((i) -> commands.add(put, START, 0));
+        assertEquals(List.of(), appended);
+
+        assertEquals("[[1, 2, 3], [4], [5], [6], [7], [8, 9]]", frames());
+    }
+
+    @Test
+    void shouldSendAFullBundleAtOnce()
+    {
+        lengthMax = 1 << 20;
+        IntStream.rangeClosed(0, Bundle.COUNT_MAX).forEach((i) -> commands.add(put, START, 0));
+        assertEquals(1, appended.size());
+
+        assertTrue(frames().endsWith(", 63, 64], [65]]"), this::frames);
+    }
+
+    @Test
+    void shouldAppendAgainThoseOfABundleThatHaveNoAnswer()
+    {
+        lengthMax = 1 << 20;
+        IntStream.range(0, 4).forEach((i) -> commands.add(put, START, 0));
+        commands.send();
+        add(put, START, 0);
+        answer(1, START, KvCode.DONE, "");
+        commands.onOutcome(1, 0);
+        assertEquals("[[1, 2, 3, 4], [5], [2, 3, 4]]", frames());
+
+        commands.onOutcome(3, 21);
+        answer(3, START, KvCode.DONE, "");
+        commands.onApplied(21);
+        assertEquals("[[1, 2, 3, 4], [5], [2, 3, 4], [2], [4]]", frames());
+    }
+
+    @Test
     void shouldAppendAgainWhatTheCopyHasAppliedWithoutAnAnswer()
     {
-        commands.add(put, START, 0);
+        add(put, START, 0);
         commands.onApplied(20);
         commands.onOutcome(1, 21);
         commands.onApplied(20);
@@ -205,11 +272,11 @@ class CommandsTest implements ShardLog
     @Test
     void shouldGiveANewStartOnlyToACommandThatHasReadNoRangeAndCannotBeApplied()
     {
-        commands.add(put, START, 0);
-        commands.add(put, START, 0);
+        add(put, START, 0);
+        add(put, START, 0);
         commands.onOutcome(2, 0);
         put.readRange(new byte[0], new byte[0]);
-        commands.add(put, START, 0);
+        add(put, START, 0);
 
         LongStream.rangeClosed(1, 3).forEach((ticket) -> answer(ticket, START, KvCode.COMPACTED, ""));
         assertEquals(List.of(Result.UNKNOWN, Result.COMPACTED), results());
@@ -224,12 +291,13 @@ class CommandsTest implements ShardLog
     @Test
     void shouldKeepTheIdOfACommandThatAnotherClientSendsAgain()
     {
-        commands.add(put, START, 0);
-        commands.add(put, START, 0);
+        add(put, START, 0);
+        add(put, START, 0);
         commands.giveUpAll(Result.NO_STORE);
         final Commands other = new Commands(this, SESSION + 1, TIMEOUT_NS, (answer) -> answers.add(answer.copy()));
 
         other.addAgain(answers.get(1).command(), 0);
+        other.send();
         final KvCommandDecoder again = appended.get(2);
         assertEquals(List.of(SESSION + 1, 1L, SESSION, 2L, START),
             List.of(again.session(), again.ticket(), again.client(), again.sequence(), again.start()));

@@ -3,6 +3,7 @@ package io.belay.kv.state;
 import java.util.function.Consumer;
 
 import io.belay.fanout.CommittedFrame;
+import io.belay.kv.wire.Bundle;
 import io.belay.sbe.kv.KvCode;
 import io.belay.sbe.kv.KvCommandDecoder;
 import io.belay.sbe.kv.KvUpkeepDecoder;
@@ -27,6 +28,7 @@ public final class Applier
     private final Consumer<Verdict> listener;
     private final Verdict verdict = new Verdict();
     private final Ops ops = new Ops();
+    private final Bundle bundle = new Bundle();
     private final Judge judge;
     private final KeptAnswers answers;
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
@@ -36,7 +38,7 @@ public final class Applier
     private DirectBuffer found;
     private long conflictCount;
 
-    /** @param listener told what became of each frame that is a command or upkeep, once it is applied. */
+    /** @param listener told what became of each command and each upkeep, once it is applied. */
     public Applier(final VersionedStore store, final Consumer<Verdict> listener)
     {
         this.store = store;
@@ -67,12 +69,7 @@ public final class Applier
             throw new UnfitLogException(false, "it has applied txid " + state.txid + ", and the next one at its node is " + txid);
         }
 
-        final long timestamp = Math.max(hlc, state.clock + 1);
-        final int template = Defect.NONE == MessageGuard.check(buffer, offset, length) ? Entry.templateId(buffer, offset) : 0;
-        final boolean isCommand = KvCommandDecoder.TEMPLATE_ID == template && ops.wrap(buffer, offset) &&
-            ops.command.start() >= 0 && ops.command.start() < timestamp;
-        final boolean isOwn = isCommand || KvUpkeepDecoder.TEMPLATE_ID == template;
-        if (!isOwn && 0 == state.txid)
+        if (0 == state.txid && 0 == ownTemplate(buffer, offset, length, hlc))
         {
             throw new UnfitLogException(true, "its first frame is no command of a store");
         }
@@ -81,15 +78,44 @@ public final class Applier
         state.position = position;
         state.txid = txid;
         state.hlc = hlc;
-        if (!isOwn)
+        if (!bundle.decode(buffer, offset, length))
+        {
+            onMessage(buffer, offset, length);
+
+            return;
+        }
+
+        for (int i = 0; i < bundle.count(); i++)
+        {
+            final DirectBuffer part = bundle.part(i);
+            onMessage(part, 0, part.capacity());
+        }
+    }
+
+    /** 0 for what is neither a sound command nor upkeep. The ops are those of a command afterwards. */
+    private int ownTemplate(final DirectBuffer buffer, final int offset, final int length, final long timestamp)
+    {
+        final int template = Defect.NONE == MessageGuard.check(buffer, offset, length) ? Entry.templateId(buffer, offset) : 0;
+        final boolean isCommand = KvCommandDecoder.TEMPLATE_ID == template && ops.wrap(buffer, offset) &&
+            ops.command.start() >= 0 && ops.command.start() < timestamp;
+
+        return isCommand || KvUpkeepDecoder.TEMPLATE_ID == template ? template : 0;
+    }
+
+    private void onMessage(final DirectBuffer buffer, final int offset, final int length)
+    {
+        final long timestamp = Math.max(state.hlc, state.clock + 1);
+        final int template = ownTemplate(buffer, offset, length, timestamp);
+        if (0 == template)
         {
             state.foreignCount++;
-            state.foreignTxid = txid;
+            state.foreignTxid = state.txid;
+
             return;
         }
 
         state.clock = timestamp;
-        if (isCommand)
+        if (KvCommandDecoder.TEMPLATE_ID == template)
         {
             onCommand(ops.command);
         }

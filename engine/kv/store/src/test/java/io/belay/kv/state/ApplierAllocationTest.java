@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
+import java.util.List;
 
 import com.sun.management.ThreadMXBean;
 import io.belay.kv.lmdb.LmdbStore;
@@ -26,7 +27,9 @@ class ApplierAllocationTest
     @Test
     void shouldAllocateNothingForAPutOrItsCompaction(@TempDir final Path directory) throws IOException
     {
-        final UnsafeBuffer put = new UnsafeBuffer(TestCommand.putting("key", "v".repeat(100)).frame(0, 0));
+        final byte[] lone = TestCommand.putting("key", "v".repeat(100)).frame(0, 0);
+        final UnsafeBuffer bundle = new UnsafeBuffer(TestCommand.bundle(List.of(lone)));
+        final UnsafeBuffer put = new UnsafeBuffer(bundle, bundle.capacity() - lone.length, lone.length);
         final UnsafeBuffer compaction = new UnsafeBuffer(TestCommand.upkeep(UpkeepKind.COMPACT, Long.MAX_VALUE));
         final KvCommandEncoder command = new KvCommandEncoder().wrapAndApplyHeader(put, 0, new MessageHeaderEncoder());
 
@@ -43,7 +46,7 @@ class ApplierAllocationTest
                 for (int i = 1; i <= FRAMES; i++)
                 {
                     final long txid = store.state().txid() + 1;
-                    final UnsafeBuffer frame = 0 == i % 100 ? compaction : put;
+                    final UnsafeBuffer frame = 0 == i % 100 ? compaction : 0 == i % 2 ? bundle : put;
                     command.sequence(txid).start(store.state().clock());
                     applier.apply(1, txid, txid, TestShard.FIRST_HLC, frame, 0, frame.capacity());
                 }

@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -70,6 +71,22 @@ class ApplierTest
     }
 
     @Test
+    void shouldDecideEachCommandOfABundleByItself()
+    {
+        final long clock = shard.put("a", "0");
+        final byte[] first = new TestCommand().expect("a", clock).put("a", "1").frame(7, clock);
+        final List<String> answers = new ArrayList<>();
+        shard.tell((verdict) -> answers.add(verdict.code() + "+" + (verdict.timestamp() - clock)));
+
+        shard.apply(TestCommand.bundle(List.of(first, new TestCommand().expect("a", clock).put("a", "2").frame(8, clock),
+            FOREIGN, new byte[0], first, TestCommand.putting("b", "3").frame(9, clock))));
+
+        assertEquals(List.of("DONE+1", "CONFLICT+2", "DONE+1", "DONE+4"), answers);
+        assertEquals(Arrays.asList("1", null, "3"), Arrays.asList(shard.get("a"), shard.get("b", clock + 3), shard.get("b")));
+        assertEquals(List.of(2L, 2L), List.of(shard.state.txid(), shard.state.foreignCount()));
+    }
+
+    @Test
     void shouldPassOverAllOfAFrameThatMakesNoSense()
     {
         final long clock = shard.put("a", "1");
@@ -80,6 +97,11 @@ class ApplierTest
         final List<byte[]> frames = new ArrayList<>(List.of(FOREIGN, new byte[0], newer, Arrays.copyOf(sound, sound.length - 1),
             SampleMessages.of("kv/KvRead"), TestCommand.putting("a", "2").frame(9, -1),
             TestCommand.putting("a", "2").frame(9, clock + 1)));
+        final byte[] overlong = TestCommand.bundle(List.of(sound));
+        overlong[12]++;
+        frames.addAll(List.of(overlong, TestCommand.bundle(List.of()), TestCommand.bundle(Collections.nCopies(65, sound)),
+            TestCommand.bundle(List.of(TestCommand.putting("a", "v".repeat(16 << 10)).frame(9, clock))),
+            TestCommand.bundle(List.of(TestCommand.bundle(List.of(sound))))));
         Stream.of(
             TestCommand.putting("a", "2").put("", "empty"),
             TestCommand.putting("a", "2").delete("k".repeat(501)),
@@ -324,7 +346,8 @@ class ApplierTest
                     command.frame(i, fuzzed.state.clock());
                 final long digest = fuzzed.state.digest();
                 fuzzed.passMs(random.nextInt(2));
-                assertTrue(null != fuzzed.apply(damage.of(frame)) || digest == fuzzed.state.digest());
+                final byte[] sent = random.nextBoolean() ? frame : TestCommand.bundle(List.of(frame, frame));
+                assertTrue(null != fuzzed.apply(damage.of(sent)) || digest == fuzzed.state.digest());
                 assertNotNull(fuzzed.apply(frame));
             }
 

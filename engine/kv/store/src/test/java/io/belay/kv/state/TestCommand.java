@@ -2,11 +2,13 @@ package io.belay.kv.state;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
 import io.belay.kv.wire.Keys;
+import io.belay.sbe.kv.KvBundleEncoder;
 import io.belay.sbe.kv.KvCommandEncoder;
 import io.belay.sbe.kv.KvUpkeepEncoder;
 import io.belay.sbe.kv.MessageHeaderEncoder;
@@ -78,6 +80,24 @@ public final class TestCommand
             .session(SESSION).number(number).kind(kind);
 
         return frame;
+    }
+
+    /** Of any parts, and any number of them. */
+    public static byte[] bundle(final List<byte[]> parts)
+    {
+        final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
+        final KvBundleEncoder bundle = new KvBundleEncoder().wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder());
+        final KvBundleEncoder.PartsEncoder rows = bundle.partsCount(parts.size());
+        final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        for (final byte[] part : parts)
+        {
+            rows.next().length(part.length);
+            bytes.writeBytes(part);
+        }
+
+        bundle.putBytes(bytes.toByteArray(), 0, bytes.size());
+
+        return Arrays.copyOf(buffer.byteArray(), bundle.limit());
     }
 
     public static DirectBuffer bytes(final String text)
