@@ -28,6 +28,9 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -312,6 +315,35 @@ class KvStoreTest
         assertEquals(tickets, answers.stream().filter(Answer::isDone).map(Answer::ticket).sorted().toList());
         assertEquals(0, store.inFlight());
         assertEquals(3000, store.scan(Range.prefix("submit/")).size());
+    }
+
+    @Test
+    void shouldGiveEachOfTheThreadsThatShareItItsOwnAnswers()
+    {
+        final ExecutorService threads = Executors.newCachedThreadPool();
+        try
+        {
+            IntStream.range(0, 4).mapToObj((i) -> CompletableFuture.runAsync(() -> writeAndRead("shared/" + i), threads)).toList()
+                .forEach(CompletableFuture::join);
+        }
+        finally
+        {
+            threads.shutdown();
+        }
+
+        assertEquals(4 * 40, store.get("shared/count").value().length);
+    }
+
+    private void writeAndRead(final String key)
+    {
+        for (int i = 0; i < 40; i++)
+        {
+            final long written = store.put(key, key + i);
+            assertEquals(List.of(key + '=' + key + i), texts(store.applied().scan(Range.prefix(key))));
+            assertEquals(written, store.get(key).timestamp());
+            store.transaction((writes) -> writes.put(bytes("shared/count"),
+                new byte[writes.exists("shared/count") ? writes.get("shared/count").value().length + 1 : 1]));
+        }
     }
 
     @Test

@@ -9,7 +9,6 @@ import io.belay.kv.wire.Keys;
 import io.belay.sbe.kv.KvCommandEncoder;
 import io.belay.sbe.kv.OpKind;
 import org.agrona.ExpandableArrayBuffer;
-import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Writes that take effect together, in their order and under one timestamp, or not at all. A batch that is cleared and used
@@ -24,7 +23,6 @@ public final class Batch
     private static final Duration LIFE_MAX = Duration.ofDays(36_500);
     private static final int ROW_LENGTH = 4;
 
-    private final UnsafeBuffer checked = new UnsafeBuffer(NONE);
     private final ExpandableArrayBuffer bytes = new ExpandableArrayBuffer();
     private long[] rows = new long[4 * ROW_LENGTH];
     private int count;
@@ -59,7 +57,7 @@ public final class Batch
      */
     public Batch expect(final byte[] key, final long timestamp)
     {
-        return add(OpKind.EXPECT, checked(key), NONE, timestamp);
+        return add(OpKind.EXPECT, Keys.checked(key), NONE, timestamp);
     }
 
     /**
@@ -69,7 +67,7 @@ public final class Batch
      */
     public Batch put(final byte[] key, final byte[] value)
     {
-        return add(OpKind.PUT, checked(key), value, 0);
+        return add(OpKind.PUT, Keys.checked(key), value, 0);
     }
 
     /**
@@ -90,7 +88,7 @@ public final class Batch
      */
     public Batch put(final byte[] key, final byte[] value, final Duration life)
     {
-        return add(OpKind.PUT, checked(key), value, millis(life));
+        return add(OpKind.PUT, Keys.checked(key), value, millis(life));
     }
 
     /**
@@ -102,7 +100,7 @@ public final class Batch
      */
     public Batch expire(final byte[] key, final Duration life)
     {
-        return add(OpKind.EXPIRE, checked(key), NONE, millis(life));
+        return add(OpKind.EXPIRE, Keys.checked(key), NONE, millis(life));
     }
 
     /**
@@ -111,7 +109,7 @@ public final class Batch
      */
     public Batch delete(final byte[] key)
     {
-        return add(OpKind.DELETE, checked(key), NONE, 0);
+        return add(OpKind.DELETE, Keys.checked(key), NONE, 0);
     }
 
     /**
@@ -164,14 +162,6 @@ public final class Batch
         }
 
         return null == life ? 0 : life.toMillis();
-    }
-
-    private byte[] checked(final byte[] key)
-    {
-        checked.wrap(key);
-        Keys.require(checked);
-
-        return key;
     }
 
     private Batch add(final OpKind kind, final byte[] key, final byte[] value, final long number)

@@ -10,9 +10,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -30,7 +28,9 @@ import org.agrona.ErrorHandler;
  * <p>
  * The reads of this class are {@link #current}. A call waits through the loss of a node or of a store process, up to
  * {@link Context#timeoutNs}, and then throws {@link StoreException}. What is too long is refused before anything is sent, by
- * {@link IllegalArgumentException}. Of one thread.
+ * {@link IllegalArgumentException}.
+ * <p>
+ * Threads that share one take turns, so each waits for the calls of the others: give a thread that must be quick its own.
  */
 public final class BelayStore extends Reads implements AutoCloseable
 {
@@ -40,17 +40,15 @@ public final class BelayStore extends Reads implements AutoCloseable
     /** Milliseconds or microseconds since 1970 lie below it, and would read an empty store. */
     private static final long TIMESTAMP_MIN = Timestamps.of(Instant.parse("1975-01-01T00:00:00Z"));
 
-    private static final long PAUSE_NS_MIN = 200_000;
-    private static final int DOUBLINGS_MAX = 6;
 
     private final Connection connection;
-    private final long timeoutNs;
+    private final Attempts attempts;
     private final Batch single = new Batch();
 
     private BelayStore(final Context context)
     {
         connection = new Connection(context);
-        timeoutNs = context.timeoutNs;
+        attempts = new Attempts(connection, context.timeoutNs);
     }
 
     /**
@@ -80,7 +78,7 @@ public final class BelayStore extends Reads implements AutoCloseable
      */
     public View current()
     {
-        return new View(connection.pages, ReadMode.CURRENT, 0);
+        return new View(connection, ReadMode.CURRENT, 0);
     }
 
     /**
@@ -89,7 +87,7 @@ public final class BelayStore extends Reads implements AutoCloseable
      */
     public View applied()
     {
-        return new View(connection.pages, ReadMode.APPLIED, 0);
+        return new View(connection, ReadMode.APPLIED, 0);
     }
 
     /**
@@ -103,7 +101,7 @@ public final class BelayStore extends Reads implements AutoCloseable
             throw new IllegalArgumentException(timestamp + " is no timestamp: for a time of the clock give an Instant");
         }
 
-        return new View(connection.pages, ReadMode.AT, timestamp);
+        return new View(connection, ReadMode.AT, timestamp);
     }
 
     /**
@@ -155,7 +153,15 @@ public final class BelayStore extends Reads implements AutoCloseable
      */
     public long put(final byte[] key, final byte[] value, final Duration life)
     {
-        return done(send(single.clear().put(key, value, life), 0)).timestamp();
+        connection.turn.lock();
+        try
+        {
+            return done(connection.answerTo(connection.submit(single.clear().put(key, value, life), 0))).timestamp();
+        }
+        finally
+        {
+            connection.turn.unlock();
+        }
     }
 
     /**
@@ -165,7 +171,7 @@ public final class BelayStore extends Reads implements AutoCloseable
      */
     public boolean expire(final byte[] key, final Duration life)
     {
-        return done(send(single.clear().expire(key, life), 0)).count() > 0;
+        return done(send(new Batch().expire(key, life))).count() > 0;
     }
 
     /**
@@ -174,7 +180,7 @@ public final class BelayStore extends Reads implements AutoCloseable
      */
     public boolean delete(final byte[] key)
     {
-        return done(send(single.clear().delete(key), 0)).count() > 0;
+        return done(send(new Batch().delete(key))).count() > 0;
     }
 
     /**
@@ -195,7 +201,7 @@ public final class BelayStore extends Reads implements AutoCloseable
      */
     public long deletePrefix(final byte[] prefix, final byte[] exclusion)
     {
-        final Answer whole = send(single.clear().deletePrefix(prefix, exclusion), 0);
+        final Answer whole = send(new Batch().deletePrefix(prefix, exclusion));
 
         return Result.TOO_LARGE != whole.result() ? done(whole).count() :
             Range.prefixWithout(prefix, exclusion).stream().mapToLong(this::deleteInPieces).sum();
@@ -208,7 +214,7 @@ public final class BelayStore extends Reads implements AutoCloseable
         byte[] to = range.to;
         while (true)
         {
-            final Answer piece = send(single.clear().deleteRange(from, to), 0);
+            final Answer piece = send(new Batch().deleteRange(from, to));
             if (Result.TOO_LARGE == piece.result())
             {
                 to = piece.key();
@@ -234,7 +240,7 @@ public final class BelayStore extends Reads implements AutoCloseable
      */
     public Answer commit(final Batch batch)
     {
-        return decided(send(batch, 0));
+        return decided(send(batch));
     }
 
     /**
@@ -245,7 +251,7 @@ public final class BelayStore extends Reads implements AutoCloseable
      */
     public Answer resend(final byte[] command)
     {
-        return decided(connection.answerTo(connection.submitAgain(command)));
+        return decided(connection.call(() -> connection.submitAgain(command)));
     }
 
     /**
@@ -258,7 +264,15 @@ public final class BelayStore extends Reads implements AutoCloseable
      */
     public long submit(final Batch batch)
     {
-        return connection.isFull() ? TRY_LATER : connection.submit(batch, 0);
+        connection.turn.lock();
+        try
+        {
+            return connection.isFull() ? TRY_LATER : connection.submit(batch, 0);
+        }
+        finally
+        {
+            connection.turn.unlock();
+        }
     }
 
     /**
@@ -270,7 +284,15 @@ public final class BelayStore extends Reads implements AutoCloseable
      */
     public int await(final long waitNs)
     {
-        return connection.answers(waitNs);
+        connection.turn.lock();
+        try
+        {
+            return connection.answers(waitNs);
+        }
+        finally
+        {
+            connection.turn.unlock();
+        }
     }
 
     /**
@@ -278,7 +300,15 @@ public final class BelayStore extends Reads implements AutoCloseable
      */
     public int inFlight()
     {
-        return connection.inFlight();
+        connection.turn.lock();
+        try
+        {
+            return connection.inFlight();
+        }
+        finally
+        {
+            connection.turn.unlock();
+        }
     }
 
     /**
@@ -291,27 +321,7 @@ public final class BelayStore extends Reads implements AutoCloseable
      */
     public long transaction(final Consumer<Transaction> body)
     {
-        final long startNs = System.nanoTime();
-        for (int attempt = 0; ; attempt++)
-        {
-            // An attempt that has failed has proved that what the copy has applied by now is current.
-            final Answer answer = attempt(body, attempt > 0);
-            if (answer.isDone())
-            {
-                return answer.timestamp();
-            }
-
-            if ((Result.CONFLICT != answer.result() && Result.COMPACTED != answer.result()) ||
-                System.nanoTime() - startNs >= timeoutNs)
-            {
-                throw connection.refusal(answer);
-            }
-
-            if (attempt > 0)
-            {
-                LockSupport.parkNanos(ThreadLocalRandom.current().nextLong(PAUSE_NS_MIN << Math.min(attempt, DOUBLINGS_MAX)));
-            }
-        }
+        return attempts.run(body);
     }
 
     /**
@@ -329,43 +339,6 @@ public final class BelayStore extends Reads implements AutoCloseable
         return last.get(0);
     }
 
-    private Answer attempt(final Consumer<Transaction> body, final boolean isCurrent)
-    {
-        final View view = applied();
-        final Transaction transaction = new Transaction(view);
-        try
-        {
-            body.accept(transaction);
-        }
-        catch (final StoreException ex)
-        {
-            transaction.end(false);
-            if (Result.COMPACTED != ex.result())
-            {
-                throw ex;
-            }
-
-            current().timestamp();
-            return new Answer().begin(0, Result.COMPACTED, 0, 0);
-        }
-        catch (final RuntimeException ex)
-        {
-            final Batch conditions = transaction.end(false);
-            final Answer check = isCurrent || conditions.isEmpty() ? null : send(conditions, view.timestamp());
-            if (null == check || (Result.CONFLICT != check.result() && Result.COMPACTED != check.result()))
-            {
-                throw ex;
-            }
-
-            return check;
-        }
-
-        final Batch batch = transaction.end(true);
-
-        return isCurrent && !transaction.hasWritten() ? new Answer().begin(0, Result.DONE, view.timestamp(), 0) :
-            send(batch, batch.isTimeless() ? 0 : view.timestamp());
-    }
-
     /**
      * Removes now what only reads below a timestamp need, in steps between which others write. Such reads are refused from then
      * on.
@@ -380,7 +353,8 @@ public final class BelayStore extends Reads implements AutoCloseable
         Answer step;
         do
         {
-            step = done(connection.answerTo(connection.submitCompaction(limit)));
+            final long wanted = limit;
+            step = done(connection.call(() -> connection.submitCompaction(wanted)));
             limit = step.timestamp();
             count += step.count();
         }
@@ -396,17 +370,17 @@ public final class BelayStore extends Reads implements AutoCloseable
      */
     public Map<String, CopyStatus> status()
     {
-        return connection.status();
+        return connection.inTurn(connection::status);
     }
 
-    private Answer send(final Batch batch, final long start)
+    private Answer send(final Batch batch)
     {
-        return connection.answerTo(connection.submit(batch, start));
+        return connection.call(batch, 0);
     }
 
     private Answer decided(final Answer answer)
     {
-        return (Result.CONFLICT == answer.result() ? answer : done(answer)).copy();
+        return Result.CONFLICT == answer.result() ? answer : done(answer);
     }
 
     private Answer done(final Answer answer)
@@ -423,7 +397,15 @@ public final class BelayStore extends Reads implements AutoCloseable
     @Override
     public void close()
     {
-        connection.close();
+        connection.turn.lock();
+        try
+        {
+            connection.close();
+        }
+        finally
+        {
+            connection.turn.unlock();
+        }
     }
 
     /** What a client of a store is made of. Each setter answers this context; a connect takes a copy. */
@@ -563,7 +545,7 @@ public final class BelayStore extends Reads implements AutoCloseable
         }
 
         /**
-         * @param handler of the answers to what was submitted. It must not call the store.
+         * @param handler of the answers to what was submitted, on any thread that calls the store. It must not call the store.
          * @return this.
          */
         public Context answerHandler(final Consumer<Answer> handler)

@@ -6,7 +6,10 @@ import java.security.SecureRandom;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongPredicate;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 import io.belay.client.BelayClient;
 import io.belay.kv.wire.ClientLog;
@@ -16,7 +19,7 @@ import io.belay.transport.TransportException;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 
-/** All that a client waits for, on the caller's thread: a copy, the log, answers and pages. */
+/** All that a client waits for, on the thread whose turn it is: a copy, the log, answers and pages. */
 final class Connection implements Copies.Listener, AutoCloseable
 {
     /** Nobody wakes this thread for the outcomes of appends, by which a new owner is found. */
@@ -27,6 +30,8 @@ final class Connection implements Copies.Listener, AutoCloseable
     private static final int RESEND_BYTES = 4 << 20;
 
     final Pages pages;
+    /** Held for each call, and for as long as its page or answer is read. Fair, or one busy thread would keep it. */
+    final ReentrantLock turn = new ReentrantLock(true);
     private final BelayStore.Context context;
     private final AeronDialer dialer;
     private final Copies copies;
@@ -51,6 +56,30 @@ final class Connection implements Copies.Listener, AutoCloseable
         log = new ClientLog(this::target, Runnable::run);
         commands = new Commands(log, copies.session, context.timeoutNs, this::onEnd);
         pages = new Pages(this, copies);
+    }
+
+    <T> T inTurn(final Supplier<T> work)
+    {
+        turn.lock();
+        try
+        {
+            return work.get();
+        }
+        finally
+        {
+            turn.unlock();
+        }
+    }
+
+    /** Submits, and answers an answer that is the caller's own. */
+    Answer call(final LongSupplier submission)
+    {
+        return inTurn(() -> answerTo(submission.getAsLong()).copy());
+    }
+
+    Answer call(final Batch batch, final long start)
+    {
+        return call(() -> submit(batch, start));
     }
 
     /** Waits until a copy has said something. */
@@ -323,7 +352,7 @@ final class Connection implements Copies.Listener, AutoCloseable
     StoreException refusal(final Answer answer)
     {
         final String key = new String(answer.key(), UTF_8);
-        final String words = switch (answer.result())
+        final String words = inTurn(() -> switch (answer.result())
         {
             case CONFLICT -> "others have changed what the transaction reads" + within() + ", last the key '" + key + "'";
             case COMPACTED -> "the command began below the limit of compaction, and has changed nothing: make it anew";
@@ -337,7 +366,7 @@ final class Connection implements Copies.Listener, AutoCloseable
                 copies.whyNone(System.nanoTime()) : noOwner());
             case NO_DRIVER -> end;
             default -> noOwner();
-        };
+        });
 
         return new StoreException(answer.result(), words, answer.command(), null);
     }

@@ -3,7 +3,6 @@ package io.belay.kv;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongPredicate;
 
-import io.belay.kv.wire.Keys;
 import io.belay.sbe.kv.BooleanType;
 import io.belay.sbe.kv.KvCode;
 import io.belay.sbe.kv.KvPageDecoder;
@@ -46,14 +45,6 @@ final class Pages
     {
         this.connection = connection;
         this.copies = copies;
-    }
-
-    byte[] checked(final byte[] key)
-    {
-        bytes.wrap(key);
-        Keys.require(bytes);
-
-        return key;
     }
 
     void begin(final ReadKind kind, final long countMax, final boolean isKeysOnly, final int valueOffset)

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 
+import io.belay.kv.wire.Keys;
 import io.belay.sbe.kv.ReadKind;
 import io.belay.sbe.kv.ReadMode;
 import org.agrona.MutableDirectBuffer;
@@ -11,22 +12,24 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * A store as of one timestamp, which its first read settles. It holds nothing at the store, and can be read until compaction
- * has passed that timestamp. Of the store's thread.
+ * has passed that timestamp. Of one thread.
  */
 public final class View extends Reads
 {
     private static final byte[] NONE = {};
 
+    private final Connection connection;
     private final Pages pages;
     private final ReadMode firstMode;
     private ReadMode mode;
     private long timestamp;
 
-    View(final Pages pages, final ReadMode mode, final long timestamp)
+    View(final Connection connection, final ReadMode mode, final long timestamp)
     {
-        this.pages = pages;
+        this.connection = connection;
         this.mode = mode;
         this.timestamp = timestamp;
+        pages = connection.pages;
         firstMode = mode;
     }
 
@@ -35,12 +38,7 @@ public final class View extends Reads
      */
     public long timestamp()
     {
-        if (ReadMode.AT != mode)
-        {
-            ask(ReadKind.GET, NONE, NONE, 0, true);
-        }
-
-        return timestamp;
+        return ReadMode.AT == mode ? timestamp : connection.inTurn(() -> ask(ReadKind.GET, NONE, NONE, 0, true));
     }
 
     /**
@@ -54,11 +52,14 @@ public final class View extends Reads
         return this;
     }
 
-    private void ask(final ReadKind kind, final byte[] from, final byte[] to, final long count, final boolean isKeysOnly)
+    /** Answers the timestamp. The page can be read while the turn lasts. */
+    private long ask(final ReadKind kind, final byte[] from, final byte[] to, final long count, final boolean isKeysOnly)
     {
         pages.begin(kind, count, isKeysOnly, 0);
         timestamp = pages.fetch(mode, timestamp, from, to);
         mode = ReadMode.AT;
+
+        return timestamp;
     }
 
     /**
@@ -70,16 +71,24 @@ public final class View extends Reads
      */
     public int get(final byte[] key, final MutableDirectBuffer target)
     {
-        ask(ReadKind.GET, pages.checked(key), NONE, 1, false);
-        if (!pages.next())
+        connection.turn.lock();
+        try
         {
-            return -1;
+            ask(ReadKind.GET, Keys.checked(key), NONE, 1, false);
+            if (!pages.next())
+            {
+                return -1;
+            }
+
+            final int length = pages.valueLength();
+            complete(key, target, pages.copyPart(target, 0), length);
+
+            return length;
         }
-
-        final int length = pages.valueLength();
-        complete(key, target, pages.copyPart(target, 0), length);
-
-        return length;
+        finally
+        {
+            connection.turn.unlock();
+        }
     }
 
     /** Fetches the rest of a long value, which is the same at the same timestamp. */
@@ -102,22 +111,34 @@ public final class View extends Reads
      */
     public long newestTimestamp(final byte[] key)
     {
-        ask(ReadKind.NEWEST, pages.checked(key), NONE, 1, true);
+        final List<Item> items = new ArrayList<>(1);
+        take(ReadKind.NEWEST, Keys.checked(key), NONE, 1, true, items);
 
-        return pages.next() ? pages.timestamp() : 0;
+        return items.isEmpty() ? 0 : items.get(0).timestamp();
     }
 
     @Override
     Item find(final byte[] key, final boolean isKeyOnly)
     {
-        ask(ReadKind.GET, pages.checked(key), NONE, 1, isKeyOnly);
         final List<Item> items = new ArrayList<>(1);
-        take(items);
+        take(ReadKind.GET, Keys.checked(key), NONE, 1, isKeyOnly, items);
 
         return items.isEmpty() ? null : items.get(0);
     }
 
-    /** Answers where the next page begins. Only the last value of a page may be a part. */
+    /** Answers where the next page begins. */
+    private byte[] take(
+        final ReadKind kind, final byte[] from, final byte[] to, final long count, final boolean isBare, final List<Item> items)
+    {
+        return connection.inTurn(() ->
+        {
+            ask(kind, from, to, count, isBare);
+
+            return take(items);
+        });
+    }
+
+    /** Only the last value of a page may be a part. */
     private byte[] take(final List<Item> items)
     {
         final UnsafeBuffer value = new UnsafeBuffer(NONE);
@@ -143,13 +164,13 @@ public final class View extends Reads
     void walk(final Range range, final boolean isReverse, final Predicate<Item> handler)
     {
         final List<Item> items = new ArrayList<>();
+        final ReadKind kind = isReverse ? ReadKind.REVERSE_SCAN : ReadKind.SCAN;
         byte[] from = range.from;
         byte[] to = range.to;
         for (long left = range.limit; left > 0; left -= items.size())
         {
             items.clear();
-            ask(isReverse ? ReadKind.REVERSE_SCAN : ReadKind.SCAN, from, to, left, range.isKeysOnly);
-            final byte[] resume = take(items);
+            final byte[] resume = take(kind, from, to, left, range.isKeysOnly, items);
             for (final Item item : items)
             {
                 if (!handler.test(item))

@@ -26,7 +26,6 @@ import io.belay.node.ConfigException;
 import io.belay.node.Durations;
 import io.belay.node.KvSettings;
 import io.belay.transport.DriverNodes;
-import org.agrona.concurrent.UnsafeBuffer;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -179,10 +178,7 @@ abstract class KvAction implements Callable<Integer>
 
     final byte[] key(final String text)
     {
-        final byte[] key = bound(text);
-        Keys.require(new UnsafeBuffer(key));
-
-        return key;
+        return Keys.checked(bound(text));
     }
 
     final byte[] value(final String text)

@@ -21,13 +21,15 @@ public final class Keys
     }
 
     /** @throws IllegalArgumentException when it is no key. */
-    public static void require(final DirectBuffer key)
+    public static byte[] checked(final byte[] key)
     {
-        if (!isKey(key))
+        if (0 == key.length || key.length > LENGTH_MAX)
         {
-            throw new IllegalArgumentException(0 == key.capacity() ? "a key cannot be empty" :
-                "a key of " + key.capacity() + " bytes is too long: the limit is " + LENGTH_MAX);
+            throw new IllegalArgumentException(0 == key.length ? "a key cannot be empty" :
+                "a key of " + key.length + " bytes is too long: the limit is " + LENGTH_MAX);
         }
+
+        return key;
     }
 
     /** Of the whole of two buffers. */

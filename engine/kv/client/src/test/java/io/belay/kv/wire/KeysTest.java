@@ -23,7 +23,7 @@ class KeysTest
     {
         for (final String key : List.of("", "k".repeat(501), "\0".repeat(501)))
         {
-            assertThrows(IllegalArgumentException.class, () -> Keys.require(key(key)));
+            assertThrows(IllegalArgumentException.class, () -> Keys.checked(Keys.copy(key(key))));
         }
 
         for (final String key : List.of("k", "\377".repeat(500), "\0".repeat(500)))
