@@ -142,7 +142,7 @@ class KvStoreTest
         assertRefused(wrong, "502 bytes is too long: the limit is 500", () -> store.exists(new byte[502]));
         assertRefused(wrong, "the limit is 1048576, which belay.frame.length.max sets",
             () -> store.put(bytes("long"), new byte[Cluster.FRAME_LENGTH_MAX]));
-        assertRefused(wrong, "cannot live for", () -> store.put(bytes("brief"), new byte[1], Duration.ZERO));
+        assertRefused(wrong, "1 ms to 100 years", () -> store.put(bytes("brief"), new byte[1], Duration.ZERO));
         assertRefused(wrong, "are no command", () -> store.resend(bytes("put a 1")));
         assertRefused(wrong, "are no command", () -> store.resend(new byte[0]));
         assertRefused(wrong, "is no timestamp", () -> store.at(-1));
@@ -577,6 +577,8 @@ class KvStoreTest
             () -> IntStream.range(0, 40).forEach((i) -> small.put(bytes("key" + i), value)));
         final long keys = awaitEqual(small).keys();
         assertTrue(keys >= 30, () -> keys + " keys");
+        kv.awaitSaid("% full. At 100 % it refuses puts");
+        Await.until("people are shown it", () -> String.valueOf(small.status()).contains("% full"), small::status);
         assertFails(Result.FULL, "takes only deletes", () -> small.transaction((writes) -> writes.put(bytes("more"), value)));
 
         assertTrue(small.delete("key0"));

@@ -158,7 +158,7 @@ public final class Batch
     {
         if (null != life && (life.compareTo(LIFE_MAX) > 0 || life.isNegative() || 0 == life.toMillis()))
         {
-            throw new IllegalArgumentException("a key cannot live for " + life + ", only for 1 ms to 100 years");
+            throw new IllegalArgumentException("a key can live for 1 ms to 100 years only");
         }
 
         return null == life ? 0 : life.toMillis();

@@ -110,7 +110,7 @@ public final class BelayStore extends Reads implements AutoCloseable
      */
     public View at(final Instant time)
     {
-        return at(Timestamps.of(time.plusMillis(1)) - 1);
+        return new View(connection, ReadMode.AT, Timestamps.of(time.plusMillis(1)) - 1);
     }
 
     @Override
@@ -196,7 +196,7 @@ public final class BelayStore extends Reads implements AutoCloseable
      * Deletes keys: all at one timestamp, or piece by piece where that is more than one command may replace.
      *
      * @param prefix    of the keys; empty for all.
-     * @param exclusion prefix of keys that stay; null for none.
+     * @param exclusion prefix of keys that stay, from their first byte on; null for none.
      * @return how many had a value.
      */
     public long deletePrefix(final byte[] prefix, final byte[] exclusion)

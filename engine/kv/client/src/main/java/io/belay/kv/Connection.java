@@ -356,14 +356,14 @@ final class Connection implements Copies.Listener, AutoCloseable
         {
             case CONFLICT -> "others have changed what the transaction reads" + within() + ", last the key '" + key + "'";
             case COMPACTED -> "the command began below the limit of compaction, and has changed nothing: make it anew";
-            case FULL -> "store '" + context.store + "' is full, and takes only deletes. What is deleted keeps its room as " +
-                "history: free it by 'belay kv compact', or raise belay.kv." + context.store +
+            case FULL -> "store '" + context.store + "' is full, and takes only deletes. Old and deleted values keep their " +
+                "room as history: end all that by 'belay kv compact --at now', or raise belay.kv." + context.store +
                 ".size at all nodes and restart its copies";
             case TOO_LARGE -> "the command has changed nothing, since at key '" + key + "' its ranges hold too many keys, " +
                 "or it replaces too many bytes: split it";
             case UNKNOWN -> "it is not known whether the command is applied: " + (0 != answer.timestamp() ?
-                "compaction has removed its answer" : null != end ? end : null == copies.chosen() ?
-                copies.whyNone(System.nanoTime()) : noOwner());
+                "compaction has removed its answer. Read its keys to find out" : null != end ? end :
+                null == copies.chosen() ? copies.whyNone(System.nanoTime()) : noOwner());
             case NO_DRIVER -> end;
             default -> noOwner();
         });

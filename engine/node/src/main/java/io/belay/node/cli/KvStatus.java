@@ -18,7 +18,8 @@ import picocli.CommandLine.Command;
 @Command(
     name = "status",
     description = "Shows each copy that can be reached, and what it waits for. Copies with the same txid have the same digest.",
-    footer = {"Exit codes: 0 all are well, 1 one is silent or waits, 3 two differ,", "2 wrong command line, 4 no store there."},
+    footer = {"Exit codes: 0 all are well, 1 one is silent, waits or is nearly full,",
+        "2 wrong command line, 3 two differ, 4 no store there."},
     sortOptions = false,
     mixinStandardHelpOptions = true)
 final class KvStatus extends KvAction

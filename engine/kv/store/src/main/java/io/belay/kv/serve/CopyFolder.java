@@ -234,6 +234,6 @@ final class CopyFolder
         IoUtil.delete(aside.toFile(), true);
         Files.move(folder, aside);
         words.accept("the copy in " + folder + " " + why + ". It is made anew from the newest snapshot and the log. The old " +
-            "one is in " + aside + ": delete that once 'belay kv status' shows this copy ready");
+            "one is in " + aside + ": delete that once 'belay kv status' shows this copy as owner or follower");
     }
 }

@@ -50,6 +50,9 @@ final class ServingCopy implements StoreServer.Self, AutoCloseable
     /** Behind the last frame. */
     private static final long NAPS_NS = TimeUnit.SECONDS.toNanos(2);
     private static final int YIELD_COUNT = 5_000;
+    /** From which on people are warned, and below which they would be warned again. */
+    private static final int FULL_PERCENT = 90;
+    private static final int ROOMY_PERCENT = 75;
 
     private final ProcessConfig process;
     private final StoreConfig config;
@@ -72,6 +75,7 @@ final class ServingCopy implements StoreServer.Self, AutoCloseable
     private String readerTrouble = "";
     private boolean hasCaughtUp;
     private boolean isOwner;
+    private boolean isSaidFull;
     private long committedTxid;
     private long foreignCount;
     private long snapshotTick;
@@ -121,7 +125,8 @@ final class ServingCopy implements StoreServer.Self, AutoCloseable
     /** @throws IOException when another process serves this copy, or its address cannot be listened at. */
     void listen() throws IOException
     {
-        sign = Shard.LOCKS.tryHold(StoreStreams.file(Path.of(process.driverDirectory()), config.name(), process.node()));
+        sign = Shard.LOCKS.tryHold(
+            StoreStreams.file(Path.of(process.driverDirectory()), config.name(), process.node()), CONNECT_NS);
         if (null == sign)
         {
             throw new IOException("another process serves store '" + config.name() + "' beside node '" + process.node() + "'");
@@ -260,6 +265,13 @@ final class ServingCopy implements StoreServer.Self, AutoCloseable
                 config.market() + "'");
         }
 
+        final boolean wasFull = isSaidFull;
+        isSaidFull = isReady() && isFilled(wasFull ? ROOMY_PERCENT : FULL_PERCENT);
+        if (isSaidFull && !wasFull)
+        {
+            shard.say(fullInWords());
+        }
+
         final boolean isSnapshotDue = shard.snapshots.isDue(isOwner && isReady(), nowNs, System.currentTimeMillis());
         snapshotTick = !isSnapshotDue ? 0 : 0 == snapshotTick ? upkeep.askForTick() : snapshotTick;
         if (!file.mayCommit())
@@ -323,8 +335,23 @@ final class ServingCopy implements StoreServer.Self, AutoCloseable
                 "', which 'belay kv serve' appends beside its owner: start it there, and look at 'belay status'";
         }
 
-        return store.state().capacity() > config.capacity() ?
-            "has a smaller file than the owner's copy: raise belay.kv." + config.name() + ".size" : shard.snapshots.trouble();
+        if (store.state().capacity() > config.capacity())
+        {
+            return "has a smaller file than the owner's copy: raise belay.kv." + config.name() + ".size";
+        }
+
+        return isFilled(FULL_PERCENT) ? fullInWords() : shard.snapshots.trouble();
+    }
+
+    private boolean isFilled(final int percent)
+    {
+        return 0 != store.state().capacity() && store.state().used() >= store.state().capacity() / 100 * percent;
+    }
+
+    private String fullInWords()
+    {
+        return "is " + 100 * store.state().used() / store.state().capacity() + " % full. At 100 % it refuses puts, at 112 % " +
+            "its oldest history goes early: raise belay.kv." + config.name() + ".size, shorten its history, or compact it";
     }
 
     @Override

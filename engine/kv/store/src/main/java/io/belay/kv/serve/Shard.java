@@ -216,6 +216,7 @@ final class Shard
         final ReaderException.Code code = failure instanceof ReaderException refusal ? refusal.code() : null;
         if (failure instanceof UnfitLogException unfit && unfit.isForeign())
         {
+            folder.discard(); // It is empty, but its blocks are reserved.
             throw new IOException("market '" + config.market() + "' holds other frames than commands of a store, and nothing " +
                 "was appended to it. Give store '" + config.name() + "' a market of its own: a new name in belay.markets and " +
                 "belay.kv." + config.name() + ".markets, at all nodes");
@@ -224,6 +225,12 @@ final class Shard
         if (ReaderException.Code.ANOTHER_HISTORY == code)
         {
             throw new Outdated(true, "is of a history that its node does not have (" + failure.getMessage() + ")");
+        }
+
+        if (ReaderException.Code.NO_NODE == code)
+        {
+            return onTrouble("waits for its node, which does not run at the media driver in " + process.driverDirectory() +
+                ": start it, or see what 'belay cluster status' advises");
         }
 
         if (null != code && ReaderException.Code.RETIRED != code)
@@ -239,7 +246,7 @@ final class Shard
 
         return onTrouble("waits for a snapshot of market '" + config.market() + "', since retention has deleted the frames " +
             "behind txid " + txid + ". The copy beside the owner stores one at each belay.kv." + config.name() +
-            ".snapshot.interval: hand the market over to a node whose copy is ready");
+            ".snapshot.interval: hand the market over to a node whose copy follows");
     }
 
     /** Says each trouble once. */
