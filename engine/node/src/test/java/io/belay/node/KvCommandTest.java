@@ -22,6 +22,7 @@ import java.util.stream.Stream;
 
 import io.belay.clock.Hlc;
 import io.belay.kv.Timestamps;
+import io.belay.kv.wire.StoreStreams;
 import io.belay.transport.Await;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -102,7 +103,9 @@ class KvCommandTest
         expect(2, "cannot be", kv("scan", "--limit", "-1"));
         expect(2, "say what goes", kv("del"));
         expect(2, "say --all", kv("del", "--prefix", ""));
+        expect(2, "as in p/keep/. Nothing was done", kv("del", "--prefix", "p/", "--except", "keep/"));
         expect(2, "--at", kv("compact"));
+        expect(2, "is yet to come", kv("compact", "--at", Instant.now().plusSeconds(3600)));
         expect(2, "no store can be called", kv("get", "a", "--store", "a b"));
         expect(2, "name its host and port", kv("get", "a", "--from", "there"));
         expect(2, "say --store limits or other", kv("get", "a", "-Dbelay.kv.other.markets=" + BTC));
@@ -118,6 +121,8 @@ class KvCommandTest
         await(4, "stores here: limits", "get", "a", "--store", "other", "--timeout", "500ms");
         expect(4, "belay driver", kv("put", "a", "1", "--aeron-dir", nowhere, "--timeout", "200ms"));
         expect(4, "no store is configured", Site.belay("kv", "status", "--config", empty, "--aeron-dir", nowhere));
+        expect(2, "--from needs the name", Site.belay("kv", "get", "a", "--config", empty, "--from", "127.0.0.1:1"));
+        Files.createFile(StoreStreams.file(Path.of(site.cluster.aeronDirectory()), "ended", ALPHA));
         expect(1, "has no value", Site.belay("kv", "get", "a", "--config", empty, "--aeron-dir", site.cluster.aeronDirectory()));
     }
 
@@ -128,6 +133,7 @@ class KvCommandTest
         final String second = put("time", "2");
 
         assertEquals("2\n", out("get", "time"));
+        assertEquals("2\n", out("get", "time", "--at", "now"));
         assertEquals("2\n", out("get", "time", "--applied"));
         assertEquals("2\n", out("get", "time", "--at", "-0s"));
         final String instant = Timestamps.instant(Hlc.parse(second)).plusNanos(7).toString();
@@ -169,7 +175,7 @@ class KvCommandTest
         expect(1, "has no value", kv("get", "no value", "--out", directory.resolve("no copy")));
         assertFalse(Files.exists(directory.resolve("no copy")));
 
-        put("00Ff", "1B5b324a", "--hex", "--hex-keys");
+        put("00Ff", "0x1B5b324a", "--hex", "--hex-keys");
         assertEquals("1b5b324a\n", out("get", "00ff", "--hex", "--hex-keys"));
         assertFalse(out("scan", "00", "--hex-keys").contains("\u001b"));
     }

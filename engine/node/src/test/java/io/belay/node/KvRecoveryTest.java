@@ -30,6 +30,7 @@ import io.belay.kv.Answer;
 import io.belay.kv.Batch;
 import io.belay.kv.BelayStore;
 import io.belay.kv.Result;
+import io.belay.kv.lmdb.LmdbStore;
 import io.belay.transport.Await;
 import org.agrona.CloseHelper;
 import org.agrona.IoUtil;
@@ -60,7 +61,7 @@ class KvRecoveryTest
     }
 
     @Test
-    void shouldRefuseAMarketThatHoldsOrdersAndAppendNothingToIt()
+    void shouldRefuseAMarketThatHoldsOrdersAndAppendNothingToIt() throws IOException
     {
         kv = new KvSite(directory, STORE);
         kv.cluster.with("belay.kv.limits.markets", BTC);
@@ -73,6 +74,10 @@ class KvRecoveryTest
         }
 
         assertEquals(txid + 1, kv.site.append(ALPHA, 1, 100));
+        try (Stream<Path> files = Files.walk(directory))
+        {
+            assertEquals(List.of(), files.filter((file) -> file.endsWith(LmdbStore.DATA_FILE)).toList());
+        }
     }
 
     @Test
@@ -205,9 +210,9 @@ class KvRecoveryTest
         awaitEqual(kv.start().connect(STORE));
         kv.site.beta.close();
         final List<Path> kept = new ArrayList<>();
-        Await.until("a write is in doubt", () -> Stream.of(belayKv("txn", "add cash 5", "--timeout", "2s"))
-            .filter((run) -> 5 == run.code())
-            .anyMatch((run) -> kept.add(Path.of(run.err().strip().replaceFirst("(?s).*kv resend --store limits ", "")))));
+        Await.until("a write is in doubt", () -> Stream.of(belayKv("txn", "add cash 5", "--timeout", "2s", "--json"))
+            .filter((run) -> 5 == run.code() && run.err().contains("belay kv resend --store limits /"))
+            .anyMatch((run) -> kept.add(Path.of(run.out().strip().replaceFirst(".*\"resend\":\"(.*)\"}", "$1")))));
         final Path file = Files.move(kept.get(0), directory.resolve("doubt"));
         final String content = Files.readString(file, ISO_8859_1);
         kv.cluster.start(BETA);

@@ -21,7 +21,6 @@ import io.belay.kv.Item;
 import io.belay.kv.StoreException;
 import io.belay.kv.Timestamps;
 import io.belay.kv.wire.Keys;
-import io.belay.kv.wire.StoreStreams;
 import io.belay.node.ConfigException;
 import io.belay.node.Durations;
 import io.belay.node.KvSettings;
@@ -35,6 +34,10 @@ import picocli.CommandLine.Spec;
 abstract class KvAction implements Callable<Integer>
 {
     static final String EXIT_CODES = "2 wrong command line, 4 no store or no owner there,";
+    /** As a time. */
+    static final String NOW = "now";
+
+    private static final long CONNECT_NS = TimeUnit.SECONDS.toNanos(5);
 
     @Spec
     CommandSpec spec;
@@ -112,9 +115,27 @@ abstract class KvAction implements Callable<Integer>
             }
 
             warn(ex.getMessage());
-            warn(KvResend.keep(store, ex.command()));
+            keep(ex.command());
 
             return ExitCodes.NOT_DURABLE;
+        }
+    }
+
+    private void keep(final byte[] command)
+    {
+        try
+        {
+            final Path kept = KvResend.keep(store, command);
+            warn("To settle it, and apply it once at the most: belay kv resend --store " + store + " " + kept);
+            if (isJson)
+            {
+                line.text("resend", kept.toString());
+                printLine();
+            }
+        }
+        catch (final IOException ex)
+        {
+            warn("It cannot be kept for 'belay kv resend' (" + ex.getMessage() + "): read its keys to find out");
         }
     }
 
@@ -124,9 +145,15 @@ abstract class KvAction implements Callable<Integer>
         final String directory =
             SavedDefaults.isGiven(spec, SavedDefaults.DRIVER_OPTION) ? aeronDirectory : settings.driverDirectory();
         final long timeoutNs = ChangeOptions.timeoutNs(spec, timeout, "leaves no time");
-        store = null != store ? store : onlyStore(settings, directory);
+        final boolean isPatient = SavedDefaults.isGiven(spec, "--timeout");
+        if (null == store && null != addresses && settings.names().isEmpty())
+        {
+            throw new ConfigException("--from needs the name of the store: say --store NAME");
+        }
+
+        store = null != store ? store : OnlyStore.of(settings.names(), directory, isPatient ? timeoutNs : 0);
         final BelayStore.Context context = new BelayStore.Context(store)
-            .copy(copy).timeoutNs(timeoutNs).connectTimeoutNs(Math.min(timeoutNs, TimeUnit.SECONDS.toNanos(5)));
+            .copy(copy).timeoutNs(timeoutNs).connectTimeoutNs(isPatient ? timeoutNs : CONNECT_NS);
         final List<String> remote = null == addresses ? settings.addresses() : addresses;
         remote.forEach(context::remote);
         if (remote.isEmpty())
@@ -138,25 +165,6 @@ abstract class KvAction implements Callable<Integer>
         final String named = DriverNodes.driverDirectory(directory);
 
         return context.link(settings.link()).aeronDirectoryName(BelayDriver.isAliveIn(named) ? named : null);
-    }
-
-    private static String onlyStore(final KvSettings settings, final String directory)
-    {
-        final Path driver = Path.of(DriverNodes.driverDirectory(directory));
-        final List<String> names =
-            settings.names().isEmpty() ? List.copyOf(StoreStreams.copiesAt(driver).keySet()) : settings.names();
-        if (names.isEmpty())
-        {
-            throw new UnreachableException("no store is configured, and none is served at the media driver in " + driver +
-                ". Start 'belay kv serve' beside the node, or name its file by --config, or the store by --store");
-        }
-
-        if (names.size() > 1)
-        {
-            throw new ConfigException("there are several stores: say --store " + String.join(" or ", names));
-        }
-
-        return names.get(0);
     }
 
     /** Once it is connected. */
@@ -188,7 +196,8 @@ abstract class KvAction implements Callable<Integer>
 
     private static byte[] bytes(final String text, final boolean isHex)
     {
-        if (isHex && (0 != text.length() % 2 || !text.chars().allMatch(HexFormat::isHexDigit)))
+        final String digits = text.startsWith("0x") ? text.substring(2) : text;
+        if (isHex && (0 != digits.length() % 2 || !digits.chars().allMatch(HexFormat::isHexDigit)))
         {
             throw new IllegalArgumentException("'" + text + "' is not hexadecimal: two of 0-9 and a-f for each byte");
         }
@@ -199,7 +208,7 @@ abstract class KvAction implements Callable<Integer>
                 "LC_ALL=C.UTF-8, or give its bytes by --hex, --hex-keys or --file");
         }
 
-        return isHex ? HexFormat.of().parseHex(text) : text.getBytes(UTF_8);
+        return isHex ? HexFormat.of().parseHex(digits) : text.getBytes(UTF_8);
     }
 
     /**
@@ -225,8 +234,8 @@ abstract class KvAction implements Callable<Integer>
         }
         catch (final IllegalArgumentException ex)
         {
-            throw new IllegalArgumentException("'" + text + "' is no time: say -5m, 2026-11-21T09:30:00Z, or a timestamp as it " +
-                "is printed, such as 2026-11-21T09:30:00.125Z+7", ex);
+            throw new IllegalArgumentException("'" + text + "' is no time: say -5m, a time with its zone as in " +
+                "2026-11-21T09:30:00Z, or a timestamp as it is printed, such as 2026-11-21T09:30:00.125Z+7", ex);
         }
     }
 

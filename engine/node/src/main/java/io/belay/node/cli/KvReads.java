@@ -29,7 +29,7 @@ abstract class KvReads extends KvAction
 
     final Function<BelayStore, View> view()
     {
-        if (null == at)
+        if (null == at || (NOW.equals(at) && !isApplied))
         {
             return isApplied ? BelayStore::applied : BelayStore::current;
         }

@@ -14,7 +14,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "resend",
     description = "Settles a write that has ended with 5, by the file that it has named. If the write was applied, this prints " +
-        "its timestamp; else it is applied now. Never twice, however often this runs, for belay.kv.NAME.history.",
+        "its timestamp; else it is applied now. Never twice, however often this runs, until compaction passes it.",
     footer = {"Exit codes: 0 durable, 1 not applied, since what it has read has changed,", KvAction.EXIT_CODES,
         KvWrites.EXIT_CODES},
     sortOptions = false,
@@ -27,20 +27,11 @@ final class KvResend extends KvAction
     @Parameters(paramLabel = "FILE", converter = InputPath.class, description = "It stays: delete it afterwards.")
     private Path file;
 
-    /** Answers what to do next. Only this user can read the file. */
-    static String keep(final String store, final byte[] command)
+    /** Only this user can read the file. */
+    static Path keep(final String store, final byte[] command) throws IOException
     {
-        try
-        {
-            final Path kept = Files.createTempFile("belay-kv-", ".command");
-            Files.writeString(kept, store + '\n' + new String(command, ISO_8859_1), ISO_8859_1);
-
-            return "To settle it, and apply it once at the most: belay kv resend --store " + store + " " + kept;
-        }
-        catch (final IOException ex)
-        {
-            return "It cannot be kept for 'belay kv resend' (" + ex.getMessage() + "): read its keys to find out";
-        }
+        return Files.writeString(
+            Files.createTempFile("belay-kv-", ".command"), store + '\n' + new String(command, ISO_8859_1), ISO_8859_1);
     }
 
     @Override

@@ -5,9 +5,12 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.Arrays;
 
 import io.aeron.logbuffer.ControlledFragmentHandler.Action;
 import io.belay.kv.Answer;
+import io.belay.kv.Timestamps;
 import io.belay.node.Durations;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -132,7 +135,8 @@ final class KvWrites
         @Option(names = "--all", order = 2, description = "In place of KEY: all keys.")
         private boolean isAll;
 
-        @Option(names = "--except", paramLabel = "PREFIX", order = 3, description = "Of those, keys that begin so stay.")
+        @Option(names = "--except", paramLabel = "PREFIX", order = 3,
+            description = "Of those, keys that begin so stay. It begins with the prefix.")
         private String except;
 
         /** Many keys may go piece by piece. */
@@ -157,6 +161,11 @@ final class KvWrites
 
             final byte[] key = null == name ? bound(isAll ? "" : prefix) : key(name);
             final byte[] kept = null == except ? null : bound(except);
+            if (null != kept && !Arrays.equals(key, 0, key.length, kept, 0, Math.min(key.length, kept.length)))
+            {
+                throw new ParameterException(spec.commandLine(),
+                    "--except must begin with the prefix, as in " + prefix + except + ". Nothing was done");
+            }
 
             return (store) ->
             {
@@ -172,12 +181,16 @@ final class KvWrites
     @Command(
         name = "compact",
         description = "Removes old versions now, at all copies, and prints the new limit: no time before it can be read any " +
-            "more. A store does this by itself behind belay.kv.NAME.history.",
+            "more, and no earlier write be settled by 'belay kv resend'. A store does this by itself behind " +
+            "belay.kv.NAME.history.",
         footer = {"Exit codes: 0 done,", KvAction.EXIT_CODES, "5 not known how far it has come."},
         sortOptions = false,
         mixinStandardHelpOptions = true)
     static final class Compact extends KvAction
     {
+        /** Timestamps run ahead of the clock after a failover. */
+        private static final long AHEAD_S_MAX = 5;
+
         @Option(names = "--at", paramLabel = "TIME", required = true, order = 1,
             description = "The new limit: now, -5m, an ISO time, or a timestamp.")
         private String at;
@@ -185,7 +198,12 @@ final class KvWrites
         @Override
         Action prepare()
         {
-            final long limit = "now".equals(at) ? Long.MAX_VALUE : parseTime(at);
+            final long limit = NOW.equals(at) ? Long.MAX_VALUE : parseTime(at);
+            if (!NOW.equals(at) && limit > Timestamps.of(Instant.now().plusSeconds(AHEAD_S_MAX)))
+            {
+                throw new IllegalArgumentException(Timestamps.instant(limit) + " is yet to come, and would end all history: " +
+                    "say --at now if you want that. Nothing was done");
+            }
 
             return (store) ->
             {
