@@ -292,6 +292,20 @@ class KvRecoveryTest
         }
     }
 
+    @Test
+    void shouldServeTheRightValueThoughItIsDamagedInTheFileOfARunningCopy() throws IOException
+    {
+        kv = new KvSite(directory, STORE).start();
+        final BelayStore store = kv.connect(STORE);
+        store.put("limit", MARK);
+        awaitEqual(store);
+        damage(STORE, (page, offset) -> page[offset] ^= 1);
+
+        assertEquals(MARK, kv.connect(kv.context(STORE).copy(BETA)).get("limit").text());
+        kv.awaitSaid("a value does not match its checksum");
+        awaitEqual(store);
+    }
+
     /** Damage may crash LMDB: so it runs in another process, which is started again as a service would be. */
     @Test
     void shouldSetADamagedFileAsideAndMakeItAnew() throws IOException

@@ -118,6 +118,11 @@ final class PageWriter
 
     private void add(final DirectBuffer key, final DirectBuffer version, final long valueOffset)
     {
+        if (BooleanType.F == read.keysOnly() && 0 == valueOffset)
+        {
+            store.verify(key, version);
+        }
+
         final int valueLength = valueLength(version);
         final int offset = (int)Math.min(valueOffset, valueLength);
         final int partLength = Math.min(valueLength - offset, room() - key.capacity());

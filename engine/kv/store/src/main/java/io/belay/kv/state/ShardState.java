@@ -22,7 +22,7 @@ public final class ShardState
     public static final int LENGTH = MessageHeaderEncoder.ENCODED_LENGTH + KvStateEncoder.BLOCK_LENGTH;
 
     /** Of the tables: the key of the state, and the end of the name of their stream. */
-    static final byte FORM = 2;
+    static final byte FORM = 3;
     /** As it is stored: the digest covers all other entries, and a CRC32C behind it this one. */
     static final int STORED_LENGTH = LENGTH + Integer.BYTES;
 

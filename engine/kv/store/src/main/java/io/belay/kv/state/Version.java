@@ -5,17 +5,18 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import org.agrona.DirectBuffer;
 
 /**
- * A stored version: int64 timestamp, int64 expiry, its run in the {@link History} (int64 start, two int8 heights), and the value.
- * A tombstone is one that has expired when it was written.
+ * A stored version: int64 timestamp, int64 expiry, its run in the {@link History} (int64 start, two int8 heights), an int32
+ * checksum of key and value, and the value. A tombstone is one that has expired when it was written.
  */
 public final class Version
 {
     /** Where the value begins. */
-    public static final int HEAD_LENGTH = 3 * Long.BYTES + 2;
+    public static final int HEAD_LENGTH = 3 * Long.BYTES + 2 + Integer.BYTES;
     /** In place of an expiry. */
     public static final long NEVER = Long.MAX_VALUE;
 
     static final int RUN_OFFSET = 2 * Long.BYTES;
+    static final int CHECKSUM_OFFSET = HEAD_LENGTH - Integer.BYTES;
 
     private Version()
     {

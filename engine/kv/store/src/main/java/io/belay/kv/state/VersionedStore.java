@@ -5,6 +5,7 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import java.nio.ByteOrder;
 
 import io.belay.kv.wire.Keys;
+import io.belay.wire.Crc32c;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -16,6 +17,7 @@ public final class VersionedStore
     private final OrderedStore tables;
     private final ShardState state;
     private final History history;
+    private final Crc32c crc = new Crc32c();
     private final WaitingPuts waiting = new WaitingPuts(this::write);
     private final Scratch key = new Scratch(Scratch.KEY_BYTES);
     private final Scratch dueKey = new Scratch(Scratch.KEY_BYTES);
@@ -93,6 +95,26 @@ public final class VersionedStore
         return history.find(wanted, tables.get(Table.CURRENT, key.copy(0, wanted)), at);
     }
 
+    /**
+     * For a value that is about to be used: LMDB has no checksums.
+     *
+     * @throws DamagedStoreException when it is not what was written under that key.
+     */
+    public void verify(final DirectBuffer ofKey, final DirectBuffer version)
+    {
+        if (version.capacity() < Version.HEAD_LENGTH ||
+            checksum(ofKey, version) != version.getInt(Version.CHECKSUM_OFFSET, LITTLE_ENDIAN))
+        {
+            throw new DamagedStoreException("a value does not match its checksum");
+        }
+    }
+
+    private int checksum(final DirectBuffer ofKey, final DirectBuffer version)
+    {
+        return crc.compute(ofKey, 0, ofKey.capacity()) +
+            crc.compute(version, Version.HEAD_LENGTH, version.capacity() - Version.HEAD_LENGTH);
+    }
+
     /** How often an old version was looked up, since this was made. */
     public long historyVisitCount()
     {
@@ -140,6 +162,7 @@ public final class VersionedStore
         newVersion.room.putLong(Long.BYTES, expiry, LITTLE_ENDIAN);
         final DirectBuffer version = newVersion.copy(Version.HEAD_LENGTH, value);
         final DirectBuffer own = key.copy(0, written);
+        newVersion.room.putInt(Version.CHECKSUM_OFFSET, checksum(own, version), LITTLE_ENDIAN);
         final DirectBuffer current = tables.get(Table.CURRENT, own);
         final DirectBuffer replaced = null == current ? null : oldVersion.copy(0, current);
         if (null != replaced)
@@ -176,6 +199,7 @@ public final class VersionedStore
             return false;
         }
 
+        verify(written, current);
         part.wrap(current, Version.HEAD_LENGTH, expiry == timestamp ? 0 : current.capacity() - Version.HEAD_LENGTH);
         put(written, part, timestamp, expiry);
 

@@ -1,6 +1,7 @@
 package io.belay.kv.serve;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
@@ -12,9 +13,12 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
+import io.belay.kv.state.DamagedStoreException;
 import io.belay.kv.state.MemoryStore;
+import io.belay.kv.state.Table;
 import io.belay.kv.state.TestCommand;
 import io.belay.kv.state.TestShard;
+import io.belay.kv.wire.Keys;
 import io.belay.sbe.kv.BooleanType;
 import io.belay.sbe.kv.KvCode;
 import io.belay.sbe.kv.KvReadDecoder;
@@ -28,7 +32,8 @@ import org.junit.jupiter.api.Test;
 
 class PageWriterTest
 {
-    private final TestShard shard = new TestShard(new MemoryStore());
+    private final MemoryStore tables = new MemoryStore();
+    private final TestShard shard = new TestShard(tables);
     private final PageWriter writer = new PageWriter(shard.store);
     /** As long as a message to a client can be. */
     private final UnsafeBuffer out = new UnsafeBuffer(new byte[64 << 10]);
@@ -63,6 +68,20 @@ class PageWriterTest
 
         assertEquals(List.of(), page(TestPage.read(ReadKind.GET, "", "")).items());
         assertEquals(List.of(), page(TestPage.read(ReadKind.NEWEST, "\0".repeat(501), "")).items());
+    }
+
+    @Test
+    void shouldNeitherShowNorWriteAnewAValueThatIsDamaged()
+    {
+        shard.put("limit", "2000");
+        final byte[] version = Keys.copy(tables.get(Table.CURRENT, TestCommand.bytes("limit")));
+        tables.put(Table.CURRENT, TestCommand.bytes("other"), new UnsafeBuffer(version));
+        version[version.length - 4] = '9';
+        tables.put(Table.CURRENT, TestCommand.bytes("limit"), new UnsafeBuffer(version));
+
+        assertThrows(DamagedStoreException.class, () -> page(TestPage.read(ReadKind.GET, "limit", "")));
+        assertThrows(DamagedStoreException.class, () -> page(TestPage.read(ReadKind.SCAN, "o", "")));
+        assertThrows(DamagedStoreException.class, () -> shard.apply(new TestCommand().add(OpKind.EXPIRE, "limit", "", 5)));
     }
 
     @Test

@@ -88,7 +88,8 @@ class StoreStreamTest
     @Test
     void shouldRefuseTablesOfAnotherForm()
     {
-        tables.put(Table.STATE, TestCommand.bytes("\0"), tables.get(Table.STATE, TestCommand.bytes("\2")));
+        tables.put(Table.STATE, TestCommand.bytes("\0"),
+            tables.get(Table.STATE, TestCommand.bytes(Character.toString(ShardState.FORM))));
 
         assertThrows(DamagedStoreException.class, () -> new TestShard(tables));
     }
@@ -180,7 +181,7 @@ class StoreStreamTest
     @Test
     void shouldWriteTheBytesThatWereAgreed() throws NoSuchAlgorithmException
     {
-        assertEquals("380db0e988cdfdecac8fd47ef1f64848003269be1808f5b1d3adcca377640515",
+        assertEquals("7b2791f93f9d82b232aece31a366cd845da735aa12208adffcfd977849bd91bc",
             HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(stream)));
     }
 }
