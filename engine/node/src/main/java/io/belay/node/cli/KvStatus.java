@@ -48,7 +48,8 @@ final class KvStatus extends KvAction
         if (copies.stream().anyMatch((one) ->
             copies.stream().anyMatch((other) -> one.timestamp() == other.timestamp() && one.digest() != other.digest())))
         {
-            warn("two copies differ at the same frame, which is a defect: keep both folders, and report it");
+            warn("two copies differ at the same frame. Restart one 'belay kv serve' after the other: a damaged copy is made " +
+                "anew then. If they still differ it is a defect: keep both folders, and report it");
             return ExitCodes.CORRUPTION;
         }
 

@@ -18,6 +18,7 @@ import io.belay.kv.state.MemoryStore;
 import io.belay.kv.state.Table;
 import io.belay.kv.state.TestCommand;
 import io.belay.kv.state.TestShard;
+import io.belay.kv.state.Version;
 import io.belay.kv.wire.Keys;
 import io.belay.sbe.kv.BooleanType;
 import io.belay.sbe.kv.KvCode;
@@ -82,6 +83,23 @@ class PageWriterTest
         assertThrows(DamagedStoreException.class, () -> page(TestPage.read(ReadKind.GET, "limit", "")));
         assertThrows(DamagedStoreException.class, () -> page(TestPage.read(ReadKind.SCAN, "o", "")));
         assertThrows(DamagedStoreException.class, () -> shard.apply(new TestCommand().add(OpKind.EXPIRE, "limit", "", 5)));
+        assertThrows(DamagedStoreException.class, () -> shard.put("limit", "3000"));
+    }
+
+    @Test
+    void shouldNeitherReadNorDecideByAHeadWithAFlippedBit()
+    {
+        final long written = shard.put("limit", "2000");
+        final byte[] sound = Keys.copy(tables.get(Table.CURRENT, TestCommand.bytes("limit")));
+        for (int bit = 0; bit < Byte.SIZE * Version.HEAD_LENGTH; bit++)
+        {
+            final byte[] version = sound.clone();
+            version[bit / Byte.SIZE] ^= (byte)(1 << bit % Byte.SIZE);
+            tables.put(Table.CURRENT, TestCommand.bytes("limit"), new UnsafeBuffer(version));
+
+            assertThrows(DamagedStoreException.class, () -> page(TestPage.read(ReadKind.SCAN, "", "").keysOnly(BooleanType.T)));
+            assertThrows(DamagedStoreException.class, () -> shard.apply(new TestCommand().expect("limit", written)));
+        }
     }
 
     @Test

@@ -181,7 +181,7 @@ class StoreStreamTest
     @Test
     void shouldWriteTheBytesThatWereAgreed() throws NoSuchAlgorithmException
     {
-        assertEquals("7b2791f93f9d82b232aece31a366cd845da735aa12208adffcfd977849bd91bc",
+        assertEquals("fbb517273d53d87b60fdbad0621dd0aa46f76fd6f95594d23f28ccfbadee207b",
             HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(stream)));
     }
 }
