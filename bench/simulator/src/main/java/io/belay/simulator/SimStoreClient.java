@@ -87,7 +87,7 @@ final class SimStoreClient
         client.poll(nowNs, null != read || (wishCount > 0 && !client.isWritable(nowNs)));
         for (; wishCount > 0 && client.isWritable(nowNs) && log.open(); wishCount--)
         {
-            submit(nowNs);
+            submit();
         }
 
         final OutboundStream requests = client.requests();
@@ -105,16 +105,16 @@ final class SimStoreClient
         wishCount = Math.min(WISHES_MAX, wishCount + count);
     }
 
-    private void submit(final long nowNs)
+    private void submit()
     {
         final byte[] old = dice.oneIn(5) ? world.store().anyOldCommand() : null;
         if (null != old)
         {
-            ids.put(client.submitAgain(old, nowNs), SimShard.Id.of(old));
+            ids.put(client.submitAgain(old), SimShard.Id.of(old));
         }
         else if (dice.oneIn(25))
         {
-            client.submitCompaction(aboutNow(), nowNs);
+            client.submitCompaction(aboutNow());
         }
         else
         {
@@ -125,7 +125,7 @@ final class SimStoreClient
                 addAny(batch, start);
             }
 
-            final long ticket = client.submit(batch, start, nowNs);
+            final long ticket = client.submit(batch, start);
             ids.put(ticket, new SimShard.Id(session, ticket));
         }
     }

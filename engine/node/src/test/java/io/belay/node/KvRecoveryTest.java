@@ -141,6 +141,8 @@ class KvRecoveryTest
         kv.serve(ALPHA);
         kv.site.beta.close();
         awaitFailure(Result.NO_OWNER, "NO_QUORUM", () -> hasty.put("a", "4"));
+        awaitFailure(Result.NO_OWNER, "NO_QUORUM", () -> kv.connect(kv.context(STORE).timeoutNs(BRIEF_NS))
+            .transaction((writes) -> writes.put("a", writes.get("a").text() + "5")));
     }
 
     /** Answers the command, which is on its way when its client ends. */

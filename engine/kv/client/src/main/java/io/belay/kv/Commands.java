@@ -46,6 +46,8 @@ final class Commands implements ShardLog.Listener
     private final Consumer<Answer> handler;
     private long oldest = 1;
     private long next = 1;
+    /** The first one whose time does not run yet: that begins when its caller waits. */
+    private long untimed = 1;
     private int openCount;
     private int dueCount;
     private int lengthMax;
@@ -95,19 +97,19 @@ final class Commands implements ShardLog.Listener
     /** How long the oldest one has waited; 0 when there is none. */
     long waitedNs(final long nowNs)
     {
-        return 0 == openCount ? 0 : nowNs - slot(oldest).sinceNs;
+        return 0 == openCount || oldest >= untimed ? 0 : nowNs - slot(oldest).sinceNs;
     }
 
     /** Each of these three answers the ticket. The window has room, and the log is open. */
-    long add(final Batch batch, final long start, final long nowNs)
+    long add(final Batch batch, final long start)
     {
         batch.encode(encoder.wrapAndApplyHeader(slot(next).bytes, 0, header).session(session).ticket(next).client(session)
             .sequence(next).start(start));
 
-        return open(encoder.limit(), start, batch, 0, nowNs);
+        return open(encoder.limit(), start, batch, 0);
     }
 
-    long addAgain(final byte[] command, final long nowNs)
+    long addAgain(final byte[] command)
     {
         final MutableDirectBuffer bytes = slot(next).bytes;
         bytes.putBytes(0, command);
@@ -120,19 +122,19 @@ final class Commands implements ShardLog.Listener
         encoder.wrapAndApplyHeader(bytes, 0, header).session(session).ticket(next);
         final long start = new KvCommandDecoder().wrapAndApplyHeader(bytes, 0, new MessageHeaderDecoder()).start();
 
-        return open(command.length, start, null, 1, nowNs);
+        return open(command.length, start, null, 1);
     }
 
-    long addCompaction(final long limit, final long nowNs)
+    long addCompaction(final long limit)
     {
         final KvUpkeepEncoder upkeep = new KvUpkeepEncoder().wrapAndApplyHeader(slot(next).bytes, 0, header).session(session)
             .ticket(next).number(limit).kind(UpkeepKind.COMPACT);
 
-        return open(upkeep.limit(), 0, null, 0, nowNs);
+        return open(upkeep.limit(), 0, null, 0);
     }
 
     /** @param batch null when there are only its bytes. */
-    private long open(final int length, final long start, final Batch batch, final int attempts, final long nowNs)
+    private long open(final int length, final long start, final Batch batch, final int attempts)
     {
         final Slot slot = slot(next);
         lengthMax = log.lengthMax();
@@ -146,7 +148,6 @@ final class Commands implements ShardLog.Listener
         slot.length = length;
         slot.ticket = next;
         slot.start = start;
-        slot.sinceNs = nowNs;
         slot.attempts = attempts;
         slot.isTimeless = null != batch && batch.isTimeless();
         slot.isLight = null != batch && batch.isLight();
@@ -223,6 +224,11 @@ final class Commands implements ShardLog.Listener
 
     void doWork(final long nowNs)
     {
+        for (; untimed < next; untimed++)
+        {
+            slot(untimed).sinceNs = nowNs;
+        }
+
         log.poll(this);
         while (waitedNs(nowNs) - timeoutNs >= graceNs(slot(oldest)))
         {

@@ -212,12 +212,11 @@ final class Connection implements Copies.Listener, AutoCloseable
     }
 
     /** Waits until a command can be added. */
-    private long prepare()
+    private void prepare()
     {
-        final long nowNs = System.nanoTime();
-        if (null == end && !isPolling && !isFull() && isWritable(nowNs))
+        if (null == end && !isPolling && !isFull() && isWritable(System.nanoTime()))
         {
-            return nowNs;
+            return;
         }
 
         await(hasRoom, Long.MAX_VALUE, Long.MAX_VALUE);
@@ -226,26 +225,28 @@ final class Connection implements Copies.Listener, AutoCloseable
             throw null == copies.chosen() ? new StoreException(Result.NO_STORE, copies.whyNone(System.nanoTime())) :
                 new StoreException(Result.NO_OWNER, noOwner());
         }
-
-        return System.nanoTime();
     }
 
     /** @param start at which its ranges were read; 0 when it has none. */
     long submit(final Batch batch, final long start)
     {
-        final long nowNs = prepare();
+        prepare();
 
-        return commands.add(batch, 0 == start ? copies.seen() : start, nowNs);
+        return commands.add(batch, 0 == start ? copies.seen() : start);
     }
 
     long submitAgain(final byte[] command)
     {
-        return commands.addAgain(command, prepare());
+        prepare();
+
+        return commands.addAgain(command);
     }
 
     long submitCompaction(final long limit)
     {
-        return commands.addCompaction(limit, prepare());
+        prepare();
+
+        return commands.addCompaction(limit);
     }
 
     /** The answer is valid until the next call. */

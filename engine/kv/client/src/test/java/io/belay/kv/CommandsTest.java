@@ -89,8 +89,8 @@ class CommandsTest implements ShardLog
 
     private long add(final Batch batch, final long start, final long nowNs)
     {
-        final long ticket = commands.add(batch, start, nowNs);
-        commands.send();
+        final long ticket = commands.add(batch, start);
+        commands.doWork(nowNs);
 
         return ticket;
     }
@@ -127,8 +127,8 @@ class CommandsTest implements ShardLog
     void shouldRefuseWhatIsTooLongOrNoCommand()
     {
         assertThrows(IllegalArgumentException.class, () -> add(new Batch().put("a", "v".repeat(200)), START, 0));
-        assertThrows(IllegalArgumentException.class, () -> commands.addAgain(new byte[0], 0));
-        assertThrows(IllegalArgumentException.class, () -> commands.addAgain("no command at all".getBytes(UTF_8), 0));
+        assertThrows(IllegalArgumentException.class, () -> commands.addAgain(new byte[0]));
+        assertThrows(IllegalArgumentException.class, () -> commands.addAgain("no command at all".getBytes(UTF_8)));
 
         assertEquals(0, commands.count());
         assertEquals(1, add(put, START, 0));
@@ -154,6 +154,19 @@ class CommandsTest implements ShardLog
         isOpen = true;
         commands.onOutcome(1, 0);
         assertEquals(List.of(1L), tickets());
+    }
+
+    @Test
+    void shouldCountTheTimeoutFromWhenItsCallerWaits()
+    {
+        commands.doWork(0);
+        commands.add(put, START);
+        commands.doWork(5 * TIMEOUT_NS);
+        commands.doWork(6 * TIMEOUT_NS - 1);
+        assertEquals(List.of(), results());
+
+        commands.doWork(6 * TIMEOUT_NS);
+        assertEquals(List.of(Result.UNKNOWN), results());
     }
 
     @Test
@@ -188,7 +201,7 @@ class CommandsTest implements ShardLog
     @Test
     void shouldBeFullUntilTheOldestIsAnswered()
     {
-        LongStream.range(0, Commands.WINDOW).forEach((i) -> add(put, START, i));
+        LongStream.range(0, Commands.WINDOW).forEach((i) -> add(put, START, Math.min(i, 9)));
         answer(2, START, KvCode.DONE, "");
         assertTrue(commands.isFull());
 
@@ -217,11 +230,11 @@ class CommandsTest implements ShardLog
     void shouldLetLightCommandsShareAFrameAsFarAsItsLengthAllows()
     {
         lengthMax = 250;
-        IntStream.range(0, 4).forEach((i) -> commands.add(put, START, 0));
-        commands.add(new Batch().deletePrefix(new byte[0], null), START, 0);
-        commands.add(put, START, 0);
-        commands.addCompaction(START, 0);
-        IntStream.range(0, 2).forEach((i) -> commands.add(put, START, 0));
+        IntStream.range(0, 4).forEach((i) -> commands.add(put, START));
+        commands.add(new Batch().deletePrefix(new byte[0], null), START);
+        commands.add(put, START);
+        commands.addCompaction(START);
+        IntStream.range(0, 2).forEach((i) -> commands.add(put, START));
         assertEquals(List.of(), appended);
 
         assertEquals("[[1, 2, 3], [4], [5], [6], [7], [8, 9]]", frames());
@@ -231,7 +244,7 @@ class CommandsTest implements ShardLog
     void shouldSendAFullBundleAtOnce()
     {
         lengthMax = 1 << 20;
-        IntStream.rangeClosed(0, Bundle.COUNT_MAX).forEach((i) -> commands.add(put, START, 0));
+        IntStream.rangeClosed(0, Bundle.COUNT_MAX).forEach((i) -> commands.add(put, START));
         assertEquals(1, appended.size());
 
         assertTrue(frames().endsWith(", 63, 64], [65]]"), this::frames);
@@ -241,7 +254,7 @@ class CommandsTest implements ShardLog
     void shouldAppendAgainThoseOfABundleThatHaveNoAnswer()
     {
         lengthMax = 1 << 20;
-        IntStream.range(0, 4).forEach((i) -> commands.add(put, START, 0));
+        IntStream.range(0, 4).forEach((i) -> commands.add(put, START));
         commands.send();
         add(put, START, 0);
         answer(1, START, KvCode.DONE, "");
@@ -296,14 +309,14 @@ class CommandsTest implements ShardLog
         commands.giveUpAll(Result.NO_STORE);
         final Commands other = new Commands(this, SESSION + 1, TIMEOUT_NS, (answer) -> answers.add(answer.copy()));
 
-        other.addAgain(answers.get(1).command(), 0);
+        other.addAgain(answers.get(1).command());
         other.send();
         final KvCommandDecoder again = appended.get(2);
         assertEquals(List.of(SESSION + 1, 1L, SESSION, 2L, START),
             List.of(again.session(), again.ticket(), again.client(), again.sequence(), again.start()));
 
         isOpen = false;
-        other.addAgain(answers.get(0).command(), 0);
+        other.addAgain(answers.get(0).command());
         other.giveUpAll(Result.NO_STORE);
         assertEquals(Collections.nCopies(4, Result.UNKNOWN), results());
     }

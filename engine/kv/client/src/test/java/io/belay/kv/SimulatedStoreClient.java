@@ -110,19 +110,19 @@ public final class SimulatedStoreClient
     }
 
     /** Each of these three answers the ticket. */
-    public long submit(final Batch batch, final long start, final long nowNs)
+    public long submit(final Batch batch, final long start)
     {
-        return commands.add(batch, start, nowNs);
+        return commands.add(batch, start);
     }
 
-    public long submitAgain(final byte[] command, final long nowNs)
+    public long submitAgain(final byte[] command)
     {
-        return commands.addAgain(command, nowNs);
+        return commands.addAgain(command);
     }
 
-    public long submitCompaction(final long limit, final long nowNs)
+    public long submitCompaction(final long limit)
     {
-        return commands.addCompaction(limit, nowNs);
+        return commands.addCompaction(limit);
     }
 
     /** To the copy that is chosen; null while none serves. */
