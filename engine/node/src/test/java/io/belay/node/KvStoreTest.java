@@ -31,6 +31,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -332,6 +333,24 @@ class KvStoreTest
         }
 
         assertEquals(4 * 40, store.get("shared/count").value().length);
+    }
+
+    @Test
+    void shouldLetOtherThreadsSubmitAndCloseWhileOneAwaitsForEver()
+    {
+        final BelayStore shared = kv.connect(STORE);
+        final FutureTask<Integer> first = new FutureTask<>(() -> shared.await(Long.MAX_VALUE));
+        new Thread(first).start();
+        shared.put("awaited", "0");
+        shared.submit(new Batch().put("awaited", "1"));
+        Await.until("it has the answer", first::isDone);
+        assertEquals("1", shared.get("awaited").text());
+
+        final FutureTask<Integer> second = new FutureTask<>(() -> shared.await(Long.MAX_VALUE));
+        new Thread(second).start();
+        shared.put("awaited", "2");
+        shared.close();
+        Await.until("the close ends its wait", second::isDone);
     }
 
     private void writeAndRead(final String key)

@@ -18,6 +18,7 @@ import java.util.function.Predicate;
 import io.belay.client.BelayClient;
 import io.belay.driver.LinkConfig;
 import io.belay.kv.wire.StoreStreams;
+import io.belay.sbe.kv.OpKind;
 import io.belay.sbe.kv.ReadMode;
 import io.belay.transport.HostAddress;
 import org.agrona.ErrorHandler;
@@ -153,10 +154,24 @@ public final class BelayStore extends Reads implements AutoCloseable
      */
     public long put(final byte[] key, final byte[] value, final Duration life)
     {
+        return write(OpKind.PUT, key, value, life);
+    }
+
+    /** Without garbage. Answers the timestamp of a put, else the count. */
+    private long write(final OpKind kind, final byte[] key, final byte[] value, final Duration life)
+    {
         connection.turn.lock();
         try
         {
-            return done(connection.answerTo(connection.submit(single.clear().put(key, value, life), 0))).timestamp();
+            final Batch batch = switch (kind)
+            {
+                case PUT -> single.clear().put(key, value, life);
+                case EXPIRE -> single.clear().expire(key, life);
+                default -> single.clear().delete(key);
+            };
+            final Answer answer = done(connection.answerTo(connection.submit(batch, 0)));
+
+            return OpKind.PUT == kind ? answer.timestamp() : answer.count();
         }
         finally
         {
@@ -171,7 +186,7 @@ public final class BelayStore extends Reads implements AutoCloseable
      */
     public boolean expire(final byte[] key, final Duration life)
     {
-        return done(send(new Batch().expire(key, life))).count() > 0;
+        return write(OpKind.EXPIRE, key, null, life) > 0;
     }
 
     /**
@@ -180,7 +195,7 @@ public final class BelayStore extends Reads implements AutoCloseable
      */
     public boolean delete(final byte[] key)
     {
-        return done(send(new Batch().delete(key))).count() > 0;
+        return write(OpKind.DELETE, key, null, null) > 0;
     }
 
     /**
@@ -284,15 +299,7 @@ public final class BelayStore extends Reads implements AutoCloseable
      */
     public int await(final long waitNs)
     {
-        connection.turn.lock();
-        try
-        {
-            return connection.answers(waitNs);
-        }
-        finally
-        {
-            connection.turn.unlock();
-        }
+        return connection.answers(waitNs);
     }
 
     /**

@@ -46,7 +46,7 @@ final class Connection implements Copies.Listener, AutoCloseable
     private long awaitedTicket;
     private int handledCount;
     private boolean isPolling;
-    private String end;
+    private volatile String end;
 
     Connection(final BelayStore.Context context)
     {
@@ -176,14 +176,37 @@ final class Connection implements Copies.Listener, AutoCloseable
         }
     }
 
-    /** Answers how many were handed to the handler. */
+    /** Answers how many were handed to the handler. Takes a turn for each sleep, since it may wait for what others submit. */
     int answers(final long timeoutNs)
     {
-        await(hasHandled, Long.MAX_VALUE, timeoutNs);
-        final int count = handledCount;
-        handledCount = 0;
+        final long startNs = System.nanoTime();
+        int count;
+        long leftNs = timeoutNs;
+        do
+        {
+            count = answersInOneTurn(Math.min(leftNs, SLEEP_NS_MAX));
+            leftNs = timeoutNs - (System.nanoTime() - startNs);
+        }
+        while (0 == count && leftNs > 0 && null == end);
 
         return count;
+    }
+
+    private int answersInOneTurn(final long timeoutNs)
+    {
+        turn.lock();
+        try
+        {
+            await(hasHandled, Long.MAX_VALUE, timeoutNs);
+            final int count = handledCount;
+            handledCount = 0;
+
+            return count;
+        }
+        finally
+        {
+            turn.unlock();
+        }
     }
 
     private boolean hasHandled(final long nowNs)
