@@ -103,7 +103,7 @@ class KvCommandTest
         expect(2, "cannot be", kv("scan", "--limit", "-1"));
         expect(2, "say what goes", kv("del"));
         expect(2, "say --all", kv("del", "--prefix", ""));
-        expect(2, "as in p/keep/. Nothing was done", kv("del", "--prefix", "p/", "--except", "keep/"));
+        expect(2, "it must begin with the prefix", kv("del", "--prefix", "p/", "--except", "keep/"));
         expect(2, "--at", kv("compact"));
         expect(2, "is yet to come", kv("compact", "--at", Instant.now().plusSeconds(3600)));
         expect(2, "no store can be called", kv("get", "a", "--store", "a b"));

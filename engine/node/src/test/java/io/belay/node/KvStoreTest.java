@@ -272,7 +272,8 @@ class KvStoreTest
 
         assertEquals(8, store.scan(Range.prefix("pieces/4/").keysOnly()).size());
         assertEquals(0, store.deletePrefix(bytes("pieces/4/1"), bytes("pieces/")));
-        assertEquals(8, store.deletePrefix(bytes("pieces/"), bytes("elsewhere")));
+        assertRefused(IllegalArgumentException.class, "must begin with", () -> store.deletePrefix(bytes("pieces/"), bytes("4/")));
+        assertEquals(8, store.deletePrefix(bytes("pieces/"), null));
         store.compact(Long.MAX_VALUE);
     }
 

@@ -211,7 +211,7 @@ public final class BelayStore extends Reads implements AutoCloseable
      * Deletes keys: all at one timestamp, or piece by piece where that is more than one command may replace.
      *
      * @param prefix    of the keys; empty for all.
-     * @param exclusion prefix of keys that stay, from their first byte on; null for none.
+     * @param exclusion prefix of keys that stay, which begins with the other; null for none.
      * @return how many had a value.
      */
     public long deletePrefix(final byte[] prefix, final byte[] exclusion)

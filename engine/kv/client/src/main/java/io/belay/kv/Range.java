@@ -118,9 +118,15 @@ public final class Range
     {
         final Range whole = prefix(prefix);
         final Range kept = null == exclusion ? null : prefix(exclusion);
-        if (null == kept || !(whole.contains(exclusion) || kept.contains(prefix)))
+        if (null == kept)
         {
             return List.of(whole);
+        }
+
+        if (!whole.contains(exclusion) && !kept.contains(prefix))
+        {
+            throw new IllegalArgumentException("the exclusion would keep no key: it must begin with the prefix, as p/keep/ " +
+                "does with p/. Nothing was done");
         }
 
         if (kept.contains(prefix))

@@ -55,6 +55,12 @@ class RangeTest
 
         keys(2).forEach((prefix) -> exclusions.forEach((exclusion) ->
         {
+            if (null != exclusion && !begins(exclusion, prefix) && !begins(prefix, exclusion))
+            {
+                assertThrows(IllegalArgumentException.class, () -> Range.prefixWithout(prefix, exclusion));
+                return;
+            }
+
             final List<Range> ranges = Range.prefixWithout(prefix, exclusion);
             keys.forEach((key) -> assertEquals(
                 begins(key, prefix) && !begins(key, exclusion) ? 1 : 0,

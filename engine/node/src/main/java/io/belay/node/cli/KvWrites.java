@@ -6,7 +6,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Arrays;
 
 import io.aeron.logbuffer.ControlledFragmentHandler.Action;
 import io.belay.kv.Answer;
@@ -161,11 +160,6 @@ final class KvWrites
 
             final byte[] key = null == name ? bound(isAll ? "" : prefix) : key(name);
             final byte[] kept = null == except ? null : bound(except);
-            if (null != kept && !Arrays.equals(key, 0, key.length, kept, 0, Math.min(key.length, kept.length)))
-            {
-                throw new ParameterException(spec.commandLine(),
-                    "--except must begin with the prefix, as in " + prefix + except + ". Nothing was done");
-            }
 
             return (store) ->
             {
