@@ -597,7 +597,7 @@ class KvStoreTest
             () -> IntStream.range(0, 40).forEach((i) -> small.put(bytes("key" + i), value)));
         final long keys = awaitEqual(small).keys();
         assertTrue(keys >= 30, () -> keys + " keys");
-        kv.awaitSaid("% full. At 100 % it refuses puts");
+        kv.awaitSaid("% full. It refuses puts");
         Await.until("people are shown it", () -> String.valueOf(small.status()).contains("% full"), small::status);
         assertFails(Result.FULL, "takes only deletes", () -> small.transaction((writes) -> writes.put(bytes("more"), value)));
 

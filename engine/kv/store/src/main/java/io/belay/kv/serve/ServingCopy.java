@@ -350,8 +350,9 @@ final class ServingCopy implements StoreServer.Self, AutoCloseable
 
     private String fullInWords()
     {
-        return "is " + 100 * store.state().used() / store.state().capacity() + " % full. At 100 % it refuses puts, at 112 % " +
-            "its oldest history goes early: raise belay.kv." + config.name() + ".size, shorten its history, or compact it";
+        return "is " + 100 * store.state().used() / store.state().capacity() + " % full. It refuses puts that do not fit, " +
+            "and from 112 % on its oldest history goes early: raise belay.kv." + config.name() +
+            ".size, shorten its history, or compact it";
     }
 
     @Override
