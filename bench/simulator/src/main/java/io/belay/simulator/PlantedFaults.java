@@ -610,7 +610,7 @@ final class PlantedFaults
             edit("History",
                 "start(version) > at ?",
                 "start(version) >= at ?")),
-        fault("count-no-put-that-waits", "all copies are full at the same frame, whenever they write their puts", Mix.KV, 72,
+        fault("count-no-put-that-waits", "all copies are full at the same frame, whenever they write their puts", Mix.KV, 437,
             edit("VersionedStore",
                 "state.used + waiting.costMax() > bytes",
                 "state.used > bytes")),
