@@ -227,12 +227,6 @@ final class Shard
             throw new Outdated(true, "is of a history that its node does not have (" + failure.getMessage() + ")");
         }
 
-        if (ReaderException.Code.NO_NODE == code)
-        {
-            return onTrouble("waits for its node, which does not run at the media driver in " + process.driverDirectory() +
-                ": start it, or see what 'belay cluster status' advises");
-        }
-
         if (null != code && ReaderException.Code.RETIRED != code)
         {
             return onTrouble("waits for its node: " + failure.getMessage());
