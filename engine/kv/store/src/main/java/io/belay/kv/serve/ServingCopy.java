@@ -340,7 +340,9 @@ final class ServingCopy implements StoreServer.Self, AutoCloseable
             return "has a smaller file than the owner's copy: raise belay.kv." + config.name() + ".size";
         }
 
-        return isFilled(FULL_PERCENT) ? fullInWords() : shard.snapshots.trouble();
+        final String ofSnapshots = shard.snapshots.trouble();
+
+        return !isFilled(FULL_PERCENT) ? ofSnapshots : fullInWords() + (ofSnapshots.isEmpty() ? "" : ". It also " + ofSnapshots);
     }
 
     private boolean isFilled(final int percent)
