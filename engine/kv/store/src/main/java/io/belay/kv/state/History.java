@@ -35,7 +35,7 @@ final class History
     /** The newest version up to a timestamp, from this one back; null when none is kept. */
     DirectBuffer find(final DirectBuffer key, final DirectBuffer newest, final long at)
     {
-        DirectBuffer version = Version.sealed(newest);
+        DirectBuffer version = Version.checked(newest);
         while (null != version && Version.timestamp(version) > at)
         {
             version = before(key, start(version) > at ? start(version) : Version.timestamp(version));
@@ -52,7 +52,7 @@ final class History
     private DirectBuffer before(final DirectBuffer key, final long timestamp)
     {
         visitCount++;
-        final DirectBuffer version = Version.sealed(store.tables().get(Table.HISTORY, place.timed(timestamp, key)));
+        final DirectBuffer version = Version.checked(store.tables().get(Table.HISTORY, place.timed(timestamp, key)));
         if (null != version && Math.max(start(version), Version.timestamp(version)) >= timestamp)
         {
             throw new DamagedStoreException("a version is not older than the one that has replaced it");

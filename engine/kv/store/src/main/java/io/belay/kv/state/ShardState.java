@@ -30,7 +30,6 @@ public final class ShardState
     /** LMDB keeps a longer value in pages of its own. */
     private static final int INLINE_MAX = 2000;
     private static final int PAGE_BYTES = 4096;
-    private static final long MIXER = 0x9E37_79B9_7F4A_7C15L;
 
     long marketId;
     long epoch;
@@ -107,7 +106,7 @@ public final class ShardState
     {
         final long sums = ((long)crc.compute(key, 0, key.capacity()) << Integer.SIZE) +
             Integer.toUnsignedLong(crc.compute(value, 0, value.capacity()));
-        final long mixed = (sums ^ table.number()) * MIXER;
+        final long mixed = (sums ^ table.number()) * Version.MIXER;
         digest += sign * (mixed ^ (mixed >>> Integer.SIZE));
         used += sign * cost(key.capacity(), value.capacity());
     }

@@ -7,7 +7,7 @@ import org.agrona.MutableDirectBuffer;
 
 /**
  * A stored version: int64 timestamp, int64 expiry, its run in the {@link History} (int64 start, two int8 heights), an int32
- * checksum of key and value, an int32 seal of all these numbers, and the value. A tombstone is one that has expired when it was
+ * checksum of key and value, an int32 hash of all these numbers, and the value. A tombstone is one that has expired when it was
  * written.
  */
 public final class Version
@@ -17,11 +17,12 @@ public final class Version
     /** In place of an expiry. */
     public static final long NEVER = Long.MAX_VALUE;
 
+    /** Odd, and with bits all over: a product with it spreads a change. */
+    static final long MIXER = 0x9E37_79B9_7F4A_7C15L;
     static final int RUN_OFFSET = 2 * Long.BYTES;
     static final int CHECKSUM_OFFSET = HEAD_LENGTH - 2 * Integer.BYTES;
 
-    private static final int SEAL_OFFSET = HEAD_LENGTH - Integer.BYTES;
-    private static final long MIXER = 0x9E37_79B9_7F4A_7C15L;
+    private static final int HASH_OFFSET = HEAD_LENGTH - Integer.BYTES;
 
     private Version()
     {
@@ -44,9 +45,9 @@ public final class Version
     }
 
     /** Last of all that is written into a head. */
-    static void seal(final MutableDirectBuffer version)
+    static void putHash(final MutableDirectBuffer version)
     {
-        version.putInt(SEAL_OFFSET, sealOf(version), LITTLE_ENDIAN);
+        version.putInt(HASH_OFFSET, hashOf(version), LITTLE_ENDIAN);
     }
 
     /**
@@ -54,22 +55,22 @@ public final class Version
      *
      * @throws DamagedStoreException when its head is not what was written: a copy would decide unlike the others by that.
      */
-    static DirectBuffer sealed(final DirectBuffer version)
+    static DirectBuffer checked(final DirectBuffer version)
     {
         if (null != version &&
-            (version.capacity() < HEAD_LENGTH || sealOf(version) != version.getInt(SEAL_OFFSET, LITTLE_ENDIAN)))
+            (version.capacity() < HEAD_LENGTH || hashOf(version) != version.getInt(HASH_OFFSET, LITTLE_ENDIAN)))
         {
-            throw new DamagedStoreException("the timestamps of a version do not match their seal");
+            throw new DamagedStoreException("the timestamps of a version do not match their hash");
         }
 
         return version;
     }
 
-    private static int sealOf(final DirectBuffer version)
+    private static int hashOf(final DirectBuffer version)
     {
         long mixed = (timestamp(version) * MIXER + expiry(version)) * MIXER;
         mixed = (mixed + version.getLong(RUN_OFFSET, LITTLE_ENDIAN)) * MIXER;
-        mixed = (mixed + version.getLong(SEAL_OFFSET - Long.BYTES, LITTLE_ENDIAN)) * MIXER;
+        mixed = (mixed + version.getLong(HASH_OFFSET - Long.BYTES, LITTLE_ENDIAN)) * MIXER;
 
         return (int)(mixed >>> Integer.SIZE);
     }

@@ -166,12 +166,12 @@ public final class VersionedStore
         final DirectBuffer replaced = null == current ? null : oldVersion.copy(0, current);
         if (null != replaced)
         {
-            verify(own, Version.sealed(replaced));
+            verify(own, Version.checked(replaced));
             retire(own, replaced);
         }
 
         history.replace(own, replaced, newVersion.room);
-        Version.seal(newVersion.room);
+        Version.putHash(newVersion.room);
         insert(Table.CURRENT, own, version);
         state.keys += Version.isTombstone(version) ? 0 : 1;
         if (Version.NEVER != expiry)
@@ -253,7 +253,7 @@ public final class VersionedStore
         final DirectBuffer note = dueKey.copy(0, tables.cursor(Table.EXPIRIES).key());
         remove(Table.EXPIRIES, note, nothing);
         part.wrap(note, Long.BYTES, note.capacity() - Long.BYTES);
-        final DirectBuffer version = Version.sealed(tables.get(Table.CURRENT, part));
+        final DirectBuffer version = Version.checked(tables.get(Table.CURRENT, part));
         if (null == version)
         {
             throw new DamagedStoreException("a version is missing that is noted to expire");
