@@ -367,7 +367,7 @@ class KvStoreTest
     }
 
     @Test
-    void shouldSendWhatWasSubmittedInOneFrameAlsoWhenItIsClosed()
+    void shouldSendWhatWasSubmittedInItsOrderAlsoWhenItIsClosed()
     {
         final List<String> keys = List.of("closed/a", "closed/b", "closed/c");
         try (BelayStore leaving = kv.connect(STORE))

@@ -83,7 +83,9 @@ class PageWriterTest
         assertThrows(DamagedStoreException.class, () -> page(TestPage.read(ReadKind.GET, "limit", "")));
         assertThrows(DamagedStoreException.class, () -> page(TestPage.read(ReadKind.SCAN, "o", "")));
         assertThrows(DamagedStoreException.class, () -> shard.apply(new TestCommand().add(OpKind.EXPIRE, "limit", "", 5)));
-        assertThrows(DamagedStoreException.class, () -> shard.put("limit", "3000"));
+
+        final TestShard restarted = new TestShard(tables); // The write that has failed still waits in the other one.
+        assertThrows(DamagedStoreException.class, () -> restarted.apply(TestCommand.putting("limit", "3000").frame(99, 0)));
     }
 
     @Test
