@@ -97,7 +97,7 @@ final class Commands implements ShardLog.Listener
     /** How long the oldest one has waited; 0 when there is none. */
     long waitedNs(final long nowNs)
     {
-        return 0 == openCount || oldest >= untimed ? 0 : nowNs - slot(oldest).sinceNs;
+        return oldest >= untimed ? 0 : nowNs - slot(oldest).sinceNs;
     }
 
     /** Each of these three answers the ticket. The window has room, and the log is open. */

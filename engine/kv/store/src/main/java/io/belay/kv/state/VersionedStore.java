@@ -200,7 +200,6 @@ public final class VersionedStore
             return false;
         }
 
-        verify(written, current);
         part.wrap(current, Version.HEAD_LENGTH, expiry == timestamp ? 0 : current.capacity() - Version.HEAD_LENGTH);
         put(written, part, timestamp, expiry);
 
