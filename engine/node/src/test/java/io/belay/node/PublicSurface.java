@@ -27,6 +27,7 @@ import io.belay.driver.BelayDriver;
 import io.belay.driver.DriverConfig;
 import io.belay.fanout.BelayReader;
 import io.belay.fanout.ReaderException;
+import io.belay.files.ColdTier;
 import io.belay.journal.ChronicleJournal;
 import io.belay.journal.CorruptJournalException;
 import io.belay.journal.EntryHandler;
@@ -47,8 +48,10 @@ import io.belay.journal.SnapshotFiles;
 import io.belay.journal.SnapshotStore;
 import io.belay.journal.tools.ReplayTarget;
 import io.belay.journal.tools.ReplayTargetProvider;
+import io.belay.kv.BelayStore;
 import io.belay.node.cli.Belay;
 import io.belay.node.cli.ExitCodes;
+import io.belay.node.config.KnownKeys;
 import io.belay.replication.FrameSink;
 import io.belay.transport.AeronStreams;
 import io.belay.wire.Entry;
@@ -62,9 +65,10 @@ import picocli.CommandLine.Model.OptionSpec;
 final class PublicSurface
 {
     /** Here everything public is for users. */
-    private static final List<Class<?>> ONE_OF_EACH_PACKAGE = List.of(BelayClient.class, HybridLogicalClock.class, Entry.class);
+    private static final List<Class<?>> ONE_OF_EACH_PACKAGE =
+        List.of(BelayClient.class, HybridLogicalClock.class, Entry.class, BelayStore.class);
     private static final List<Class<?>> TYPES = List.of(
-        AeronStreams.class, FrameSink.class, BelayReader.class, ReaderException.class,
+        AeronStreams.class, FrameSink.class, BelayReader.class, ReaderException.class, ColdTier.class,
         Node.class, NodeConfig.class, NodeFailure.class, NodeRefusedException.class, NodeStatus.class, Settings.class,
         ConfigException.class, ExitCodes.class, BelayDriver.class, DriverConfig.class,
         Journal.class, JournalReader.class, EntryHandler.class, JournalFiles.class, ChronicleJournal.class, JournalConfig.class,
@@ -241,6 +245,8 @@ final class PublicSurface
         final Settings settings = Settings.of(properties);
         NodeConfig.from(settings);
 
-        return settings.listing().stream().map((line) -> "key " + line.substring(0, line.indexOf('=')));
+        return Stream.concat(
+            settings.listing().stream().map((line) -> line.substring(0, line.indexOf('='))),
+            KnownKeys.sampleWith().settings().forms().keySet().stream()).map((key) -> "key " + key);
     }
 }

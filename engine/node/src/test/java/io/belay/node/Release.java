@@ -24,11 +24,14 @@ import org.tukaani.xz.XZInputStream;
  *   nodes.zip.xz    the directories of two nodes: snapshots, epochs, several files, the first of them retired
  *   frames-*.txt    the live frames in each: market, position, txid, length, digest of the whole entry
  *   snapshots.txt   the newest snapshots: node, market, txid
- *   readers.txt     of the second one: {@link #COPY} and {@link #PLACES}, with the last txid of BTC that each had printed
+ *   readers.txt     since the second: {@link #COPY} and {@link #PLACES}, with the last txid of BTC that each had printed
  *   appends.txt     what a client with {@link #CLIENT_ID} appended: market, its sequence, txid, bytes
  *   classes.jar.xz  that version as its users have it, and the compiled programs
  *   surface.txt     {@link PublicSurface}
  *   program/        sources of the programs, and what each printed
+ *   services.zip.xz since the third: {@link ReleaseServices}; frames-cold.txt lists the frames in its cold tier
+ *   store.txt       the history of its key-value store: a timestamp, and the content at that time
+ *   link.txt        a link secret made for these tests, and its id
  * </pre>
  */
 enum Release
@@ -39,7 +42,9 @@ enum Release
      * The nodes of the first one, upgraded. They run two of three coordinators; alpha goes on alone, as these have decided.
      * Beside them are {@link #COPY} and {@link #PLACES} of readers.
      */
-    SECOND("77afd287", Cluster.ALPHA);
+    SECOND("77afd287", Cluster.ALPHA),
+    /** The nodes of the second release, upgraded and left in the same condition. Adds {@link ReleaseServices}. */
+    THIRD("4599dc31", Cluster.ALPHA);
 
     static final String BTC = "BTC-USD";
     static final String ETH = "ETH-USD";
@@ -54,7 +59,7 @@ enum Release
     static final String PLACES = "places";
     private static final int BLOCK_BYTES = 1 << 16;
     /** The coordinator that runs in neither node. */
-    private static final String THIRD = "c3";
+    private static final String LONE_COORDINATOR = "c3";
 
     private final String commit;
     private final String owner;
@@ -101,7 +106,7 @@ enum Release
             .with("belay.market.standby.lost", "ARBITER")
             .with("belay.market.degrade.after", "300ms")
             .with("belay.journal.retention.bytes", "32m");
-        cluster.startCoordinator(THIRD);
+        cluster.startCoordinator(LONE_COORDINATOR);
 
         return cluster;
     }
@@ -154,7 +159,12 @@ enum Release
     /** Puts the nodes' directories, and what else it left on disks, into a folder. */
     void unpackNodes(final Path folder) throws IOException
     {
-        try (ZipInputStream entries = new ZipInputStream(open("nodes.zip.xz")))
+        unpack("nodes.zip.xz", folder);
+    }
+
+    void unpack(final String archive, final Path folder) throws IOException
+    {
+        try (ZipInputStream entries = new ZipInputStream(open(archive)))
         {
             for (ZipEntry entry = entries.getNextEntry(); null != entry; entry = entries.getNextEntry())
             {

@@ -31,7 +31,7 @@ final class ReleasePrograms
         final int[] ports = {UdpPorts.free(), UdpPorts.free()};
         final String ofAlpha = "127.0.0.1:" + ports[0];
         final String ofBeta = "127.0.0.1:" + ports[1];
-        try (Cluster cluster = Cluster.withDriver(directory)
+        try (Cluster cluster = KvSite.configure(Cluster.withDriver(directory), KvSite.STORE)
             .with("belay.node.alpha.clients", ofAlpha).with("belay.node.beta.clients", ofBeta))
         {
             final RunningNode alpha = cluster.start(ALPHA);
@@ -52,6 +52,16 @@ final class ReleasePrograms
                 final String endpoint = server.output().replaceAll("(?s).*endpoint=(\\S+).*", "$1");
                 printed.put("Follower",
                     run(classPath, "Follower", driver, elsewhere, endpoint, directory.resolve("copy").toString()));
+            }
+
+            if (Release.SECOND != release)
+            {
+                printed.put("HeldTrader", run(classPath, "HeldTrader", driver, BETA));
+                final var store = KvSite.serve(cluster.properties(ALPHA), (line) -> {});
+                try (store)
+                {
+                    printed.put("StoreUser", run(classPath, "StoreUser", driver, KvSite.STORE));
+                }
             }
         }
 

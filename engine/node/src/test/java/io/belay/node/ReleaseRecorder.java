@@ -25,7 +25,9 @@ import javax.tools.ToolProvider;
 
 import io.belay.client.BelayClient;
 import io.belay.client.Outcome;
+import io.belay.driver.SecretFile;
 import io.belay.transport.Await;
+import org.agrona.IoUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.objectweb.asm.ClassReader;
 import org.objectweb.asm.ClassWriter;
@@ -41,8 +43,8 @@ import org.tukaani.xz.XZOutputStream;
 public final class ReleaseRecorder
 {
     private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(30);
-    private static final Release BEFORE = Release.FIRST;
-    private static final Release RECORDED = Release.SECOND;
+    private static final Release BEFORE = Release.SECOND;
+    private static final Release RECORDED = Release.THIRD;
 
     private final Path work;
     private final List<String> appends = new ArrayList<>();
@@ -62,7 +64,9 @@ public final class ReleaseRecorder
         final ReleaseRecorder recorder = new ReleaseRecorder(Files.createTempDirectory("belay-record"));
         recorder.recordPrograms(List.of(args));
         recorder.recordNodes();
+        recorder.recordServices();
         Files.write(RECORDED.file("surface.txt"), PublicSurface.lines(PublicSurface.types()));
+        IoUtil.delete(recorder.work.toFile(), false);
     }
 
     private void recordPrograms(final List<String> jars) throws Exception
@@ -116,11 +120,11 @@ public final class ReleaseRecorder
         {
             final RunningNode alpha = RECORDED.start(cluster, ALPHA);
             final RunningNode beta = RECORDED.start(cluster, BETA);
-            beta.awaitOwner(BTC, 2);
-            beta.awaitOwner(ETH, 2);
+            alpha.awaitOwner(BTC, 2);
+            alpha.awaitOwner(ETH, 2);
             alpha.awaitLive(SOLO);
-            append(cluster, BETA, BTC, 3);
-            append(cluster, BETA, ETH, 3);
+            append(cluster, ALPHA, BTC, 3);
+            append(cluster, ALPHA, ETH, 3);
             append(cluster, ALPHA, SOLO, 3);
             appendLarge(cluster);
             Files.write(RECORDED.file("readers.txt"), List.of(
@@ -146,12 +150,24 @@ public final class ReleaseRecorder
         pack("nodes.zip.xz", nodes);
     }
 
+    private void recordServices() throws IOException
+    {
+        ReleaseServices.record(RECORDED, work.resolve("services"));
+        pack(ReleaseServices.ARCHIVE, work.resolve("services"));
+
+        final String secret = SecretFile.newSecret();
+        final Path file = Files.writeString(Files.createTempFile(work, "secret", ""), secret);
+        final CommandRun check = CommandRun.of("link", "check", file.toString());
+        require(0 == check.code(), check);
+        Files.write(RECORDED.file("link.txt"), List.of(secret, check.out().strip().replaceFirst(".* ", "")));
+    }
+
     /** So that the journals have files of this version, too. */
     private void appendLarge(final Cluster cluster)
     {
         final byte[] bytes = new byte[Release.LARGE_BYTES];
         Arrays.fill(bytes, (byte)'y');
-        try (BelayClient client = BelayClient.connect(cluster.context(BETA)))
+        try (BelayClient client = BelayClient.connect(cluster.context(ALPHA)))
         {
             for (int i = 0; i < 6; i++)
             {
@@ -160,7 +176,7 @@ public final class ReleaseRecorder
                 if (3 == i)
                 {
                     snapshot(client, BTC, outcome.txid(), ALPHA, BETA);
-                    snapshot(client, ETH, 14, ALPHA, BETA);
+                    snapshot(client, ETH, appends.stream().filter((line) -> line.startsWith(ETH)).count(), ALPHA, BETA);
                 }
             }
         }
@@ -211,8 +227,8 @@ public final class ReleaseRecorder
     /** Compressed as a whole, since most of it looks alike. */
     private static void pack(final String name, final Path root) throws IOException
     {
-        final LZMA2Options best = new LZMA2Options(LZMA2Options.PRESET_MAX);
-        try (ZipOutputStream zip = new ZipOutputStream(new XZOutputStream(Files.newOutputStream(RECORDED.file(name)), best));
+        final LZMA2Options xz = new LZMA2Options();
+        try (ZipOutputStream zip = new ZipOutputStream(new XZOutputStream(Files.newOutputStream(RECORDED.file(name)), xz));
             Stream<Path> found = Files.walk(root))
         {
             zip.setLevel(Deflater.NO_COMPRESSION);
