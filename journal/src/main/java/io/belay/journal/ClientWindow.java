@@ -19,13 +19,14 @@ final class ClientWindow
     static final int HELD_MAX = 2 * ClientWindows.WINDOW;
 
     private final long clientId;
-    private final boolean isWhole;
-    private FrameRing frames = new FrameRing();
+    private final FrameRing frames = new FrameRing();
+    private final Incarnations incarnations = new Incarnations();
+    private boolean isWhole;
     private long droppedSequence;
     private long droppedTxid;
-    private long floor;
     private long highestSequence;
-    private Incarnations incarnations;
+    /** No frame after this txid has a sequence at or below an earlier one. */
+    private long unorderedTxid;
 
     /** For {@link OldestFrames} alone. */
     long oldestTxidKey;
@@ -42,10 +43,13 @@ final class ClientWindow
     void add(final long sequence, final long txid, final int crc)
     {
         frames.add(sequence, txid, crc);
-        highestSequence = Math.max(highestSequence, sequence);
-        if (frames.size() > ClientWindows.WINDOW)
+        if (sequence > highestSequence)
         {
-            floor = Math.max(floor, frames.sequence(frames.size() - 1 - ClientWindows.WINDOW));
+            highestSequence = sequence;
+        }
+        else
+        {
+            unorderedTxid = txid;
         }
     }
 
@@ -56,10 +60,16 @@ final class ClientWindow
 
     void dropOldest()
     {
-        droppedSequence = Math.max(droppedSequence, frames.sequence(0));
-        droppedTxid = frames.txid(0);
-        floor = Math.max(floor, droppedSequence);
         frames.removeOldest();
+        droppedSequence = Math.max(droppedSequence, frames.removedSequence());
+        droppedTxid = frames.removedTxid();
+    }
+
+    /** Drops the oldest frame to stay within the market's limit, and releases unused memory. */
+    void evictOldest()
+    {
+        dropOldest();
+        frames.trim();
     }
 
     /** What was dropped before, where this was kept elsewhere. */
@@ -67,37 +77,37 @@ final class ClientWindow
     {
         droppedSequence = sequence;
         droppedTxid = txid;
-        floor = sequence;
         highestSequence = sequence;
     }
 
     void supersedeFrom(final long position, final long txid)
     {
-        if (null != incarnations)
-        {
-            incarnations.truncateFrom(position);
-        }
-
-        if (0 == frames.size() || newestTxid() < txid)
+        incarnations.truncateFrom(position);
+        if (0 == frames.size() || frames.newestTxid() < txid)
         {
             return;
         }
 
-        while (frames.size() > 0 && newestTxid() >= txid)
+        int live = 0;
+        while (frames.txid(live) < txid)
         {
-            frames.removeNewest();
+            live++;
         }
 
-        floor = droppedSequence;
-        highestSequence = droppedSequence;
-        for (int i = 0; i < frames.size(); i++)
+        highestSequence = highestSequenceBefore(live);
+        frames.truncate(live);
+        frames.trim();
+    }
+
+    private long highestSequenceBefore(final int index)
+    {
+        long highest = droppedSequence;
+        for (int i = 0; i < index; i++)
         {
-            highestSequence = Math.max(highestSequence, frames.sequence(i));
-            if (i < frames.size() - ClientWindows.WINDOW)
-            {
-                floor = highestSequence;
-            }
+            highest = Math.max(highest, frames.sequence(i));
         }
+
+        return highest;
     }
 
     /** Index of a frame that is answered from, or -1. */
@@ -108,24 +118,13 @@ final class ClientWindow
             return -1;
         }
 
-        // Sequences mostly follow each other: then it stands as far from the newest as their difference says.
-        final int size = frames.size();
-        final long guess = size - 1 - (highestSequence - sequence);
-        final int oldest = Math.max(0, size - ClientWindows.WINDOW);
-        if (guess >= oldest && guess < size && frames.sequence((int)guess) == sequence)
-        {
-            return (int)guess;
-        }
+        // Retries arrive in order, so the search resumes where the previous one ended.
+        final int oldest = Math.max(0, frames.size() - ClientWindows.WINDOW);
+        final int previous = frames.lastReadIndex();
+        final boolean isResumed =
+            previous > oldest && frames.txid(previous) > unorderedTxid && frames.sequence(previous) <= sequence;
 
-        for (int i = oldest; i < size; i++)
-        {
-            if (frames.sequence(i) == sequence)
-            {
-                return i;
-            }
-        }
-
-        return -1;
+        return frames.indexOf(sequence, isResumed ? previous : oldest);
     }
 
     /** What there is to say of a sequence that has no index. */
@@ -136,7 +135,7 @@ final class ClientWindow
             return Remembered.FORGOTTEN;
         }
 
-        return sequence > floor ? Remembered.NEW : Remembered.TOO_OLD;
+        return sequence > highestSequence || sequence > floor() ? Remembered.NEW : Remembered.TOO_OLD;
     }
 
     long sequence(final int index)
@@ -156,20 +155,9 @@ final class ClientWindow
 
     void begin(final long incarnation, final long position, final long txid)
     {
-        writableIncarnations().add(incarnation, position, txid);
+        incarnations.add(incarnation, position, txid);
     }
 
-    Incarnations writableIncarnations()
-    {
-        if (null == incarnations)
-        {
-            incarnations = new Incarnations();
-        }
-
-        return incarnations;
-    }
-
-    /** Null when there was never one. */
     Incarnations incarnations()
     {
         return incarnations;
@@ -177,13 +165,13 @@ final class ClientWindow
 
     long incarnation()
     {
-        return null == incarnations ? 0 : incarnations.highest();
+        return incarnations.highest();
     }
 
     /** The incarnation that made a frame of this client; 0 when it is not known. */
     long makerOf(final long txid)
     {
-        return null == incarnations ? 0 : incarnations.makerOf(txid);
+        return incarnations.makerOf(txid);
     }
 
     long clientId()
@@ -208,7 +196,7 @@ final class ClientWindow
 
     long floor()
     {
-        return floor;
+        return highestSequenceBefore(frames.size() - ClientWindows.WINDOW);
     }
 
     long droppedSequence()
@@ -226,35 +214,28 @@ final class ClientWindow
         return frames.txid(0);
     }
 
-    private long newestTxid()
-    {
-        return frames.txid(frames.size() - 1);
-    }
-
     /** When the client last did something, in the market's own time. */
     long lastTxid()
     {
-        final long frame = 0 == frames.size() ? droppedTxid : newestTxid();
+        final long frame = 0 == frames.size() ? droppedTxid : frames.newestTxid();
 
-        return null == incarnations ? frame : Math.max(frame, incarnations.lastTxid());
+        return Math.max(frame, incarnations.lastTxid());
     }
 
     /** Whether nothing of this client is left in the live history. */
     boolean isBlank()
     {
-        return 0 == frames.size() && 0 == droppedTxid && (null == incarnations || incarnations.isEmpty());
+        return 0 == frames.size() && 0 == droppedTxid && incarnations.isEmpty();
     }
 
-    ClientWindow copy()
+    void copyFrom(final ClientWindow source)
     {
-        final ClientWindow copy = new ClientWindow(clientId, isWhole);
-        copy.frames = frames.copy();
-        copy.droppedSequence = droppedSequence;
-        copy.droppedTxid = droppedTxid;
-        copy.floor = floor;
-        copy.highestSequence = highestSequence;
-        copy.incarnations = null == incarnations ? null : incarnations.copy();
-
-        return copy;
+        frames.copyFrom(source.frames);
+        incarnations.copyFrom(source.incarnations);
+        isWhole = source.isWhole;
+        droppedSequence = source.droppedSequence;
+        droppedTxid = source.droppedTxid;
+        highestSequence = source.highestSequence;
+        unorderedTxid = source.unorderedTxid;
     }
 }

@@ -3,6 +3,7 @@ package io.belay.journal;
 import java.util.Arrays;
 import java.util.Comparator;
 
+import io.belay.wire.Epoch;
 import org.agrona.collections.Long2ObjectHashMap;
 
 /**
@@ -19,8 +20,8 @@ import org.agrona.collections.Long2ObjectHashMap;
  * their whole windows; and at most {@link #WINDOW} frames of a client may be superseded at once. Where one of these two
  * bounds was passed, one replica may call too old what another still knows.</li>
  * </ul>
- * A frame takes 24 bytes, and twice the window is held: at most 100 kB for a client and 2.5 MB for a market. Once a window
- * has grown, a frame allocates nothing.
+ * Twice the window is stored, at 4 to 12 bytes per frame (see {@link FrameRing}): 16 to 48 kB for a client. Once a window has
+ * reached its final size, a frame allocates nothing.
  */
 public final class ClientWindows
 {
@@ -34,8 +35,11 @@ public final class ClientWindows
     public static final int FRAMES_MAX = 65_536;
 
     private final Long2ObjectHashMap<ClientWindow> clients = new Long2ObjectHashMap<>();
-    private final OldestFrames oldestFrames = new OldestFrames();
-    private final EpochRuns epochs;
+    private final EpochRuns epochs = new EpochRuns();
+    /** Null until the market reaches {@link #FRAMES_MAX}. */
+    private OldestFrames oldestFrames;
+    /** The last epoch in {@link #epochs}, or {@link Epoch#NONE} if unknown. Saves two cache misses per frame. */
+    private long notedEpoch = Epoch.NONE;
     private ClientWindow newest;
     private int frames;
     private boolean isForgetful;
@@ -48,12 +52,6 @@ public final class ClientWindows
     /** Of a market without clients. */
     public ClientWindows()
     {
-        this(new EpochRuns());
-    }
-
-    private ClientWindows(final EpochRuns epochs)
-    {
-        this.epochs = epochs;
     }
 
     /**
@@ -93,16 +91,34 @@ public final class ClientWindows
         }
         else if (FRAMES_MAX == frames)
         {
-            oldestFrames.oldest(clients.values()).dropOldest();
+            evictOldest();
         }
         else
         {
             frames++;
         }
 
-        epochs.note(txid, epoch);
+        if (epoch != notedEpoch || Epoch.NONE == epoch)
+        {
+            epochs.note(txid, epoch);
+            notedEpoch = epoch;
+        }
+
         client.add(clientSequence, txid, payloadCrc);
-        oldestFrames.onFrames(client);
+        if (null != oldestFrames)
+        {
+            oldestFrames.onFrames(client);
+        }
+    }
+
+    private void evictOldest()
+    {
+        if (null == oldestFrames)
+        {
+            oldestFrames = new OldestFrames(clients.values());
+        }
+
+        oldestFrames.oldest().evictOldest();
     }
 
     /**
@@ -158,7 +174,7 @@ public final class ClientWindows
             clients.remove(idlest.clientId());
             frames -= idlest.size();
             forgottenIncarnation = Math.max(forgottenIncarnation, idlest.incarnation());
-            oldestFrames.forget();
+            oldestFrames = null;
             isForgetful = true;
         }
     }
@@ -179,8 +195,7 @@ public final class ClientWindows
     public void supersedeFrom(final long position, final long txid)
     {
         frames = 0;
-        newest = null;
-        oldestFrames.forget();
+        clearCaches();
         epochs.truncateFrom(txid);
         for (final ClientWindow client : clients.values())
         {
@@ -384,15 +399,40 @@ public final class ClientWindows
      */
     public ClientWindows copy()
     {
-        final ClientWindows copy = new ClientWindows(epochs.copy());
-        copy.frames = frames;
-        copy.isForgetful = isForgetful;
-        copy.forgottenIncarnation = forgottenIncarnation;
-        for (final ClientWindow client : clients.values())
-        {
-            copy.clients.put(client.clientId(), client.copy());
-        }
+        final ClientWindows copy = new ClientWindows();
+        copy.copyFrom(this);
 
         return copy;
+    }
+
+    /**
+     * Replaces the contents of this table with an independent copy of another. Allocates only for clients that are new, or whose
+     * windows were resized, since the previous copy.
+     *
+     * @param source the table to copy.
+     */
+    public void copyFrom(final ClientWindows source)
+    {
+        clearCaches();
+        epochs.copyFrom(source.epochs);
+        frames = source.frames;
+        isForgetful = source.isForgetful;
+        forgottenIncarnation = source.forgottenIncarnation;
+        for (final ClientWindow client : source.clients.values())
+        {
+            clients.computeIfAbsent(client.clientId(), (final long id) -> new ClientWindow(id, false)).copyFrom(client);
+        }
+
+        if (clients.size() > source.clients.size())
+        {
+            clients.values().removeIf((client) -> !source.isKnown(client.clientId()));
+        }
+    }
+
+    private void clearCaches()
+    {
+        newest = null;
+        oldestFrames = null;
+        notedEpoch = Epoch.NONE;
     }
 }

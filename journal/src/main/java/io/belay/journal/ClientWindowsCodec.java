@@ -211,9 +211,9 @@ public final class ClientWindowsCodec
 
     private void encode(final Incarnations incarnations)
     {
-        final int size = null == incarnations ? 0 : incarnations.size();
-        putLong(null == incarnations ? 0 : incarnations.droppedNumber());
-        putVarint(null == incarnations ? 0 : incarnations.droppedTxid());
+        final int size = incarnations.size();
+        putLong(incarnations.droppedNumber());
+        putVarint(incarnations.droppedTxid());
         putVarint(size);
         for (int i = 0; i < size; i++)
         {
@@ -312,7 +312,7 @@ public final class ClientWindowsCodec
         final int count = count(Incarnations.HELD_MAX);
         if (0 != count || 0 != droppedNumber)
         {
-            client.writableIncarnations().drop(droppedNumber, droppedTxid);
+            client.incarnations().drop(droppedNumber, droppedTxid);
         }
 
         for (int i = 0; i < count; i++)

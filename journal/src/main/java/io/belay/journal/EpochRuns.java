@@ -73,13 +73,12 @@ final class EpochRuns
         return epochs[run];
     }
 
-    EpochRuns copy()
+    void copyFrom(final EpochRuns source)
     {
-        final EpochRuns copy = new EpochRuns();
-        copy.firstTxids = firstTxids.clone();
-        copy.epochs = epochs.clone();
-        copy.size = size;
-
-        return copy;
+        size = 0;
+        for (int i = 0; i < source.size; i++)
+        {
+            note(source.firstTxids[i], source.epochs[i]);
+        }
     }
 }

@@ -1,146 +1,274 @@
 package io.belay.journal;
 
-import java.util.Arrays;
-
 /**
- * The numbers of frames, the oldest first, in pieces: so it grows by one piece and never moves what it holds, and a copy
- * shares the pieces until one of the two writes to them. With a thousand markets either would else be garbage of a hundred
- * megabytes at once, and stop the process. Once its length stays the same, a frame allocates nothing.
+ * A queue of the client sequence, txid and payload checksum of fewer than 65,536 frames, oldest first. Not thread-safe, even
+ * for reads.
+ * <p>
+ * Sequences and txids are stored as <i>steps</i>, the differences from the previous frame, and only where a step changes. So a
+ * frame takes 4 bytes in a run of equal steps, such as a batch, and otherwise 12. A change is one word:
+ * <pre>
+ *   63              36 35        16 15                          0
+ *  | sequence step    | txid step  | low bits of the frame number |
+ * </pre>
+ * If the steps do not fit, both fields are 0 and the steps follow in two more words.
+ * <p>
+ * Reading frames in ascending order takes constant time per frame; reading an earlier frame decodes from the oldest one. The
+ * arrays grow eightfold, so a ring allocates only a few times before it reaches its final size.
  */
 final class FrameRing
 {
-    private static final int PIECE_BITS = 5;
-    private static final int PIECE_FRAMES = 1 << PIECE_BITS;
-    private static final int FRAME_WORDS = 3;
-    private static final int TXID = 1;
-    private static final int CRC = 2;
-    /** Of a piece: its last word is not 0 once a copy has it, too. */
-    private static final int SHARED = PIECE_FRAMES * FRAME_WORDS;
+    private static final int CAPACITY_MIN = 8;
+    private static final int GROWTH = 8;
+    private static final int NUMBER_BITS = Character.SIZE;
+    private static final int TXID_BITS = 20;
+    private static final int SEQUENCE_BITS = Long.SIZE - TXID_BITS - NUMBER_BITS;
 
-    /** A ring itself, whose length is a power of two. */
-    private long[][] pieces = new long[2][];
-    private int firstPiece;
-    /** In the first piece. */
-    private int first;
-    private int size;
-    private long[] spare;
+    /** At the last frame that was removed. */
+    private final Cursor head = new Cursor();
+    /** At the newest frame. */
+    private final Cursor tail = new Cursor();
+    /** At the last frame that was read. */
+    private final Cursor reader = new Cursor();
+    private int[] crcs = new int[CAPACITY_MIN];
+    private long[] changes = new long[CAPACITY_MIN];
+
+    /** The decoder's state after a frame. */
+    private static final class Cursor
+    {
+        /** The number of frames up to and including this one, which is the number of the next frame. */
+        private long count;
+        private long sequence;
+        private long txid;
+        private long sequenceStep;
+        private long txidStep;
+        private int nextChange;
+
+        void skip(final long frames)
+        {
+            count += frames;
+            sequence += frames * sequenceStep;
+            txid += frames * txidStep;
+        }
+
+        void set(final Cursor other)
+        {
+            count = other.count;
+            sequence = other.sequence;
+            txid = other.txid;
+            sequenceStep = other.sequenceStep;
+            txidStep = other.txidStep;
+            nextChange = other.nextChange;
+        }
+    }
 
     void add(final long sequence, final long txid, final int crc)
     {
-        final int at = first + size;
-        if (at >> PIECE_BITS == pieces.length)
+        if (size() == crcs.length)
         {
-            grow();
+            resizeCrcs(GROWTH * crcs.length);
         }
 
-        final long[] piece = writable(pieceAt(at));
-        final int word = wordAt(at);
-        piece[word] = sequence;
-        piece[word + TXID] = txid;
-        piece[word + CRC] = crc;
-        size++;
+        if (sequence - tail.sequence != tail.sequenceStep || txid - tail.txid != tail.txidStep)
+        {
+            addChange(sequence - tail.sequence, txid - tail.txid);
+        }
+
+        crcs[(int)tail.count & (crcs.length - 1)] = crc;
+        tail.count++;
+        tail.sequence = sequence;
+        tail.txid = txid;
     }
 
-    private void grow()
+    private void addChange(final long sequenceStep, final long txidStep)
     {
-        final long[][] grown = new long[2 * pieces.length][];
-        for (int i = 0; i < pieces.length; i++)
+        final long number = (char)tail.count;
+        if (0 == sequenceStep >>> SEQUENCE_BITS && 0 == txidStep >>> TXID_BITS && 0 != txidStep)
         {
-            grown[i] = pieces[(firstPiece + i) & (pieces.length - 1)];
+            addWord((((sequenceStep << TXID_BITS) | txidStep) << NUMBER_BITS) | number);
+        }
+        else
+        {
+            addWord(number);
+            addWord(sequenceStep);
+            addWord(txidStep);
         }
 
-        pieces = grown;
-        firstPiece = 0;
+        tail.sequenceStep = sequenceStep;
+        tail.txidStep = txidStep;
     }
 
-    private long[] writable(final int index)
+    private void addWord(final long word)
     {
-        final long[] piece = pieces[index];
-        if (null == piece)
+        if (tail.nextChange - head.nextChange == changes.length)
         {
-            pieces[index] = null == spare ? new long[SHARED + 1] : spare;
-            spare = null;
-        }
-        else if (0 != piece[SHARED])
-        {
-            pieces[index] = piece.clone();
-            pieces[index][SHARED] = 0;
+            // Only the rare three-word changes need more words than there are frames.
+            resizeChanges(changes.length * (changes.length < crcs.length ? GROWTH : 2));
         }
 
-        return pieces[index];
+        changes[tail.nextChange++ & (changes.length - 1)] = word;
+    }
+
+    private long word(final int index)
+    {
+        return changes[index & (changes.length - 1)];
+    }
+
+    private void advance(final Cursor cursor)
+    {
+        if (cursor.nextChange != tail.nextChange && (char)word(cursor.nextChange) == (char)cursor.count)
+        {
+            final long steps = word(cursor.nextChange++) >>> NUMBER_BITS;
+            cursor.sequenceStep = 0 == steps ? word(cursor.nextChange++) : steps >>> TXID_BITS;
+            cursor.txidStep = 0 == steps ? word(cursor.nextChange++) : steps & ((1 << TXID_BITS) - 1);
+        }
+
+        cursor.skip(1);
+    }
+
+    private Cursor seek(final int index)
+    {
+        final long count = head.count + index + 1;
+        if (reader.count > count || reader.count < head.count)
+        {
+            reader.set(head);
+        }
+
+        while (reader.count < count)
+        {
+            advance(reader);
+            reader.skip(Math.min(restOfRun(), count - reader.count));
+        }
+
+        return reader;
+    }
+
+    /** Returns the number of frames after the reader that have its steps. */
+    private long restOfRun()
+    {
+        return reader.nextChange == tail.nextChange ? tail.count - reader.count : (char)(word(reader.nextChange) - reader.count);
+    }
+
+    /** Returns the first index at or after {@code from} that has the sequence, or -1. */
+    int indexOf(final long sequence, final int from)
+    {
+        for (int i = from; i < size(); i = lastReadIndex() + 1)
+        {
+            seek(i);
+            final long rest = restOfRun();
+            if (rest > 0 && reader.sequenceStep > 0)
+            {
+                final long distance = (sequence - reader.sequence) / reader.sequenceStep;
+                reader.skip(distance < 0 ? rest : Math.min(rest, distance));
+            }
+
+            if (reader.sequence == sequence)
+            {
+                return lastReadIndex();
+            }
+        }
+
+        return -1;
     }
 
     void removeOldest()
     {
-        size--;
-        if (++first == PIECE_FRAMES)
+        advance(head);
+    }
+
+    long removedSequence()
+    {
+        return head.sequence;
+    }
+
+    long removedTxid()
+    {
+        return head.txid;
+    }
+
+    /** Keeps only the oldest {@code size} frames. */
+    void truncate(final int size)
+    {
+        tail.set(seek(size - 1));
+    }
+
+    /** Releases memory if most of it is unused. */
+    void trim()
+    {
+        while (crcs.length > CAPACITY_MIN && size() <= crcs.length / (2 * GROWTH))
         {
-            final long[] piece = pieces[firstPiece];
-            pieces[firstPiece] = null;
-            spare = 0 == piece[SHARED] ? piece : spare;
-            firstPiece = (firstPiece + 1) & (pieces.length - 1);
-            first = 0;
+            resizeCrcs(crcs.length / GROWTH);
+            int words = Math.min(changes.length, crcs.length);
+            while (words < tail.nextChange - head.nextChange)
+            {
+                words *= 2;
+            }
+
+            resizeChanges(words);
         }
     }
 
-    void removeNewest()
+    private void resizeCrcs(final int capacity)
     {
-        size--;
+        final int[] resized = new int[capacity];
+        for (int i = 0; i < size(); i++)
+        {
+            resized[((int)head.count + i) & (capacity - 1)] = crc(i);
+        }
+
+        crcs = resized;
+    }
+
+    private void resizeChanges(final int capacity)
+    {
+        final long[] resized = new long[capacity];
+        for (int i = head.nextChange; i != tail.nextChange; i++)
+        {
+            resized[i & (capacity - 1)] = word(i);
+        }
+
+        changes = resized;
     }
 
     int size()
     {
-        return size;
+        return (int)(tail.count - head.count);
     }
 
     long sequence(final int index)
     {
-        return word(index, 0);
+        return seek(index).sequence;
     }
 
     long txid(final int index)
     {
-        return word(index, TXID);
+        return seek(index).txid;
     }
 
     int crc(final int index)
     {
-        return (int)word(index, CRC);
+        return crcs[((int)head.count + index) & (crcs.length - 1)];
     }
 
-    private long word(final int index, final int word)
+    long newestTxid()
     {
-        final int at = first + index;
-
-        return pieces[pieceAt(at)][wordAt(at) + word];
+        return tail.txid;
     }
 
-    private int pieceAt(final int at)
+    /** Returns the index from which reading is cheapest; 0 if the last frame that was read is gone. */
+    int lastReadIndex()
     {
-        return (firstPiece + (at >> PIECE_BITS)) & (pieces.length - 1);
+        return (int)Math.max(0, reader.count - head.count - 1);
     }
 
-    private static int wordAt(final int at)
+    /** Allocates only if the capacities differ. Does not modify the source. */
+    void copyFrom(final FrameRing source)
     {
-        return (at & (PIECE_FRAMES - 1)) * FRAME_WORDS;
-    }
-
-    FrameRing copy()
-    {
-        for (final long[] piece : pieces)
-        {
-            if (null != piece)
-            {
-                piece[SHARED] = 1;
-            }
-        }
-
-        final FrameRing copy = new FrameRing();
-        copy.pieces = Arrays.copyOf(pieces, pieces.length);
-        copy.firstPiece = firstPiece;
-        copy.first = first;
-        copy.size = size;
-
-        return copy;
+        crcs = crcs.length == source.crcs.length ? crcs : new int[source.crcs.length];
+        changes = changes.length == source.changes.length ? changes : new long[source.changes.length];
+        System.arraycopy(source.crcs, 0, crcs, 0, crcs.length);
+        System.arraycopy(source.changes, 0, changes, 0, changes.length);
+        head.set(source.head);
+        tail.set(source.tail);
+        reader.set(head);
     }
 }

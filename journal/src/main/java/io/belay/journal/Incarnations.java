@@ -14,6 +14,8 @@ final class Incarnations
     private final long[] txids = new long[HELD_MAX];
     private long droppedNumber;
     private long droppedTxid;
+    /** Cached, because every append reads it. */
+    private long highest;
     private int size;
 
     void add(final long number, final long position, final long txid)
@@ -31,12 +33,14 @@ final class Incarnations
         positions[size] = position;
         txids[size] = txid;
         size++;
+        updateHighest();
     }
 
     void drop(final long number, final long txid)
     {
         droppedNumber = number;
         droppedTxid = txid;
+        updateHighest();
     }
 
     void truncateFrom(final long position)
@@ -45,17 +49,22 @@ final class Incarnations
         {
             size--;
         }
+
+        updateHighest();
+    }
+
+    private void updateHighest()
+    {
+        highest = droppedNumber;
+        for (int i = 0; i < size; i++)
+        {
+            highest = Math.max(highest, numbers[i]);
+        }
     }
 
     /** 0 when there is none. */
     long highest()
     {
-        long highest = droppedNumber;
-        for (int i = 0; i < size; i++)
-        {
-            highest = Math.max(highest, numbers[i]);
-        }
-
         return highest;
     }
 
@@ -114,15 +123,12 @@ final class Incarnations
         return droppedTxid;
     }
 
-    Incarnations copy()
+    void copyFrom(final Incarnations source)
     {
-        final Incarnations copy = new Incarnations();
-        System.arraycopy(numbers, 0, copy.numbers, 0, size);
-        System.arraycopy(positions, 0, copy.positions, 0, size);
-        System.arraycopy(txids, 0, copy.txids, 0, size);
-        copy.size = size;
-        copy.drop(droppedNumber, droppedTxid);
-
-        return copy;
+        size = source.size;
+        System.arraycopy(source.numbers, 0, numbers, 0, size);
+        System.arraycopy(source.positions, 0, positions, 0, size);
+        System.arraycopy(source.txids, 0, txids, 0, size);
+        drop(source.droppedNumber, source.droppedTxid);
     }
 }

@@ -4,7 +4,7 @@ import java.util.Arrays;
 import java.util.Collection;
 
 /**
- * Finds the client whose oldest frame is the oldest of a market: a heap. It costs nothing before it is asked.
+ * Finds the client whose oldest frame is the oldest of a market: a heap.
  * <p>
  * What a client stands at is looked at only when it comes to the top: it may have dropped frames meanwhile, and so
  * belong further down, but never further up. Whoever takes frames away at the other end forgets the heap.
@@ -13,32 +13,31 @@ final class OldestFrames
 {
     private ClientWindow[] heap = new ClientWindow[0];
     private int size;
-    private boolean isBuilt;
 
-    void forget()
+    OldestFrames(final Collection<ClientWindow> clients)
     {
-        Arrays.fill(heap, 0, size, null);
-        size = 0;
-        isBuilt = false;
+        for (final ClientWindow client : clients)
+        {
+            client.isQueued = false;
+            if (client.size() > 0)
+            {
+                add(client);
+            }
+        }
     }
 
     /** A client has frames, though it may have had none before. */
     void onFrames(final ClientWindow client)
     {
-        if (isBuilt && !client.isQueued)
+        if (!client.isQueued)
         {
             add(client);
         }
     }
 
     /** The client with the oldest frame of all; at least one has a frame. */
-    ClientWindow oldest(final Collection<ClientWindow> clients)
+    ClientWindow oldest()
     {
-        if (!isBuilt)
-        {
-            build(clients);
-        }
-
         while (true)
         {
             final ClientWindow top = heap[0];
@@ -59,20 +58,6 @@ final class OldestFrames
 
             siftDown();
         }
-    }
-
-    private void build(final Collection<ClientWindow> clients)
-    {
-        for (final ClientWindow client : clients)
-        {
-            client.isQueued = false;
-            if (client.size() > 0)
-            {
-                add(client);
-            }
-        }
-
-        isBuilt = true;
     }
 
     private void add(final ClientWindow client)

@@ -1,11 +1,13 @@
 package io.belay.journal;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 
@@ -72,7 +74,12 @@ class ClientWindowsModelTest
             }
             else if (roll < 6)
             {
-                withDeadTails = withDeadTails.copy();
+                final ClientWindows reused = withDeadTails.copy();
+                reused.onFrame(random.nextLong(), 1, live.size() + 1L, 2, 0);
+                reused.onSession(clients.get(0).id, 7, live.size() + 2L, live.size() + 1L);
+                reused.copyFrom(withDeadTails);
+                assertArrayEquals(ClientWindowsCodec.encode(1, withDeadTails), ClientWindowsCodec.encode(1, reused));
+                withDeadTails = reused;
             }
 
             final Client client = clients.get(Math.min(random.nextInt(clients.size()), random.nextInt(clients.size())));
@@ -222,5 +229,52 @@ class ClientWindowsModelTest
         assertEquals(ClientWindows.FRAMES_MAX, windows.frameCount());
         final long bytes = least;
         assertTrue(bytes < 20_000, () -> bytes + " bytes in 200,000 frames");
+    }
+
+    /** One client appends to 1,000 markets, in turn or at random; this is the table of one market. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldStayCompactAndAllocateNothingWhileItIsCopiedRepeatedly(final boolean isInTurn)
+    {
+        final ThreadMXBean threads = (ThreadMXBean)ManagementFactory.getThreadMXBean();
+        final SplittableRandom random = new SplittableRandom(1);
+        final ClientWindows windows = new ClientWindows();
+        windows.onSession(1, 1, 1, 0);
+        final ClientWindows copy = windows.copy();
+        final long[] bytes = new long[20];
+        long txid = 0;
+        for (int round = 0; round < bytes.length; round++)
+        {
+            final long before = threads.getCurrentThreadAllocatedBytes();
+            for (int i = 0; i < 600; i++)
+            {
+                windows.onFrame(1, windows.lastSequence(1) + (isInTurn ? 1_000 : 1 + random.nextInt(2_000)), ++txid, 1, i);
+            }
+
+            copy.copyFrom(windows);
+            bytes[round] = threads.getCurrentThreadAllocatedBytes() - before;
+        }
+
+        assertTrue(bytes[0] < (isInTurn ? 40_000 : 110_000), Arrays.toString(bytes));
+        assertEquals(0, Arrays.stream(bytes).skip(1).sum(), Arrays.toString(bytes));
+    }
+
+    @Test
+    void shouldAnswerEveryRetryOfAQuietMarketHoweverMuchItsClientAppendedElsewhere()
+    {
+        final long gap = 1L << 33;
+        final ClientWindows written = new ClientWindows();
+        for (long txid = 1; txid <= ClientWindows.WINDOW + 1; txid++)
+        {
+            written.onFrame(1, txid * gap + txid % 3, txid, 1, 0);
+        }
+
+        final ClientWindows restarted = ClientWindowsCodec.decode(1, ClientWindowsCodec.encode(1, written));
+        assertEquals(Remembered.TOO_OLD, restarted.find(1, gap + 1));
+        for (long txid = 2; txid <= ClientWindows.WINDOW + 1; txid++)
+        {
+            assertEquals(Remembered.KNOWN, restarted.find(1, txid * gap + txid % 3));
+            assertEquals(txid, restarted.foundTxid());
+        }
     }
 }

@@ -1,14 +1,12 @@
 package io.belay.journal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.stream.IntStream;
 
-import com.sun.management.ThreadMXBean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -16,7 +14,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Rings that were copied from each other go their own ways, each as a list would. */
 class FrameRingTest
 {
-    private static final int FULL = 2 * ClientWindows.WINDOW;
+    /** Includes the limits of the one-word encoding. */
+    private static final long[] STEPS = {0, -1, 1_000, (1 << 20) - 1, 1 << 20, (1 << 28) - 1, 1 << 28, Long.MIN_VALUE};
 
     private record Frame(long sequence, long txid, int crc)
     {
@@ -29,7 +28,7 @@ class FrameRingTest
             final int roll = random.nextInt(100);
             if (roll < 60 || model.isEmpty())
             {
-                final Frame frame = new Frame(random.nextLong(), random.nextLong(), random.nextInt());
+                final Frame frame = next(random);
                 ring.add(frame.sequence, frame.txid, frame.crc);
                 model.add(frame);
             }
@@ -40,9 +39,37 @@ class FrameRingTest
             }
             else
             {
-                ring.removeNewest();
                 model.remove(model.size() - 1);
+                ring.truncate(model.size());
             }
+
+            if (0 == random.nextInt(2_000))
+            {
+                model.subList(Math.min(model.size(), random.nextInt(40)), model.size()).clear();
+                ring.truncate(model.size());
+            }
+
+            ring.trim();
+            if (!model.isEmpty() && 0 == random.nextInt(10))
+            {
+                final int from = random.nextInt(model.size());
+                final long sequence = model.get(random.nextInt(model.size())).sequence + random.nextInt(2);
+                assertEquals(
+                    IntStream.range(from, model.size()).filter((i) -> model.get(i).sequence == sequence).findFirst().orElse(-1),
+                    ring.indexOf(sequence, from));
+            }
+        }
+
+        private Frame next(final SplittableRandom random)
+        {
+            final Frame last = model.isEmpty() ? new Frame(0, 0, 0) : model.get(model.size() - 1);
+
+            return new Frame(last.sequence + difference(random), last.txid + difference(random), random.nextInt());
+        }
+
+        private static long difference(final SplittableRandom random)
+        {
+            return random.nextInt(4) > 0 ? 1 : STEPS[random.nextInt(STEPS.length)];
         }
 
         void check()
@@ -68,7 +95,8 @@ class FrameRingTest
             pair.step(random);
             if (0 == random.nextInt(500))
             {
-                final Pair copy = new Pair(pair.ring.copy(), new ArrayList<>(pair.model));
+                final Pair copy = new Pair(new FrameRing(), new ArrayList<>(pair.model));
+                copy.ring.copyFrom(pair.ring);
                 if (pairs.size() < 4)
                 {
                     pairs.add(copy);
@@ -85,32 +113,19 @@ class FrameRingTest
         pairs.forEach(Pair::check);
     }
 
-    /** A thousand markets grow at the same time, and are copied at the same time when a standby comes back. */
     @Test
-    void shouldAllocateNoMoreThanItHoldsAndNextToNothingForACopy()
+    void shouldDecodeAChangeAfterARunLongerThanItsFrameNumberCanCount()
     {
-        final ThreadMXBean threads = (ThreadMXBean)ManagementFactory.getThreadMXBean();
-        final long start = threads.getCurrentThreadAllocatedBytes();
         final FrameRing ring = new FrameRing();
-        for (int i = 0; i < FULL; i++)
+        for (int i = 0; i < 300_000; i++)
         {
-            ring.add(i, i, i);
+            ring.add(i + i / 70_000, i, i);
+            final int oldest = i - ClientWindow.HELD_MAX;
+            if (oldest >= 0)
+            {
+                ring.removeOldest();
+                assertEquals(oldest + oldest / 70_000, ring.removedSequence());
+            }
         }
-
-        final long full = threads.getCurrentThreadAllocatedBytes();
-        for (int i = 0; i < 10 * FULL; i++)
-        {
-            ring.removeOldest();
-            ring.add(i, i, i);
-        }
-
-        final long turned = threads.getCurrentThreadAllocatedBytes();
-        final FrameRing copy = ring.copy();
-        final long copied = threads.getCurrentThreadAllocatedBytes();
-
-        assertEquals(FULL, copy.size());
-        assertTrue(full - start < 26L * FULL, () -> full - start + " bytes for " + FULL + " frames");
-        assertTrue(turned - full < 4096, () -> turned - full + " bytes while its length stays the same");
-        assertTrue(copied - turned < 4096, () -> copied - turned + " bytes for a copy");
     }
 }
