@@ -21,7 +21,7 @@ final class ClientWindow
     private final long clientId;
     private final FrameRing frames = new FrameRing();
     private final Incarnations incarnations = new Incarnations();
-    private boolean isWhole;
+    private final boolean isWhole;
     private long droppedSequence;
     private long droppedTxid;
     private long highestSequence;
@@ -228,14 +228,16 @@ final class ClientWindow
         return 0 == frames.size() && 0 == droppedTxid && incarnations.isEmpty();
     }
 
-    void copyFrom(final ClientWindow source)
+    ClientWindow copy()
     {
-        frames.copyFrom(source.frames);
-        incarnations.copyFrom(source.incarnations);
-        isWhole = source.isWhole;
-        droppedSequence = source.droppedSequence;
-        droppedTxid = source.droppedTxid;
-        highestSequence = source.highestSequence;
-        unorderedTxid = source.unorderedTxid;
+        final ClientWindow copy = new ClientWindow(clientId, isWhole);
+        copy.frames.copyFrom(frames);
+        copy.incarnations.copyFrom(incarnations);
+        copy.droppedSequence = droppedSequence;
+        copy.droppedTxid = droppedTxid;
+        copy.highestSequence = highestSequence;
+        copy.unorderedTxid = unorderedTxid;
+
+        return copy;
     }
 }

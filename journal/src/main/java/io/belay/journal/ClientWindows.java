@@ -195,7 +195,9 @@ public final class ClientWindows
     public void supersedeFrom(final long position, final long txid)
     {
         frames = 0;
-        clearCaches();
+        newest = null;
+        oldestFrames = null;
+        notedEpoch = Epoch.NONE;
         epochs.truncateFrom(txid);
         for (final ClientWindow client : clients.values())
         {
@@ -368,6 +370,18 @@ public final class ClientWindows
         return null != newest && newest.clientId() == clientId ? newest : clients.get(clientId);
     }
 
+    /** Writes the {@link #clientCount()} client ids in ascending order. */
+    void sortedIds(final long[] ids)
+    {
+        int count = 0;
+        for (final ClientWindow client : clients.values())
+        {
+            ids[count++] = client.clientId();
+        }
+
+        Arrays.sort(ids, 0, count);
+    }
+
     /** By their ids. */
     ClientWindow[] clientsInOrder()
     {
@@ -400,39 +414,15 @@ public final class ClientWindows
     public ClientWindows copy()
     {
         final ClientWindows copy = new ClientWindows();
-        copy.copyFrom(this);
+        copy.epochs.copyFrom(epochs);
+        copy.frames = frames;
+        copy.isForgetful = isForgetful;
+        copy.forgottenIncarnation = forgottenIncarnation;
+        for (final ClientWindow client : clients.values())
+        {
+            copy.clients.put(client.clientId(), client.copy());
+        }
 
         return copy;
-    }
-
-    /**
-     * Replaces the contents of this table with an independent copy of another. Allocates only for clients that are new, or whose
-     * windows were resized, since the previous copy.
-     *
-     * @param source the table to copy.
-     */
-    public void copyFrom(final ClientWindows source)
-    {
-        clearCaches();
-        epochs.copyFrom(source.epochs);
-        frames = source.frames;
-        isForgetful = source.isForgetful;
-        forgottenIncarnation = source.forgottenIncarnation;
-        for (final ClientWindow client : source.clients.values())
-        {
-            clients.computeIfAbsent(client.clientId(), (final long id) -> new ClientWindow(id, false)).copyFrom(client);
-        }
-
-        if (clients.size() > source.clients.size())
-        {
-            clients.values().removeIf((client) -> !source.isKnown(client.clientId()));
-        }
-    }
-
-    private void clearCaches()
-    {
-        newest = null;
-        oldestFrames = null;
-        notedEpoch = Epoch.NONE;
     }
 }

@@ -33,6 +33,9 @@ public final class ClientWindowsCodec
     private static final int VARINT_LENGTH_MAX = 10;
 
     private final Crc32c crc = new Crc32c();
+    private final MessageHeaderEncoder headerEncoder = new MessageHeaderEncoder();
+    private final MarketClientsEncoder marketEncoder = new MarketClientsEncoder();
+    private long[] clientIds = new long[0];
     private MutableDirectBuffer target;
     private DirectBuffer source;
     private int at;
@@ -50,7 +53,7 @@ public final class ClientWindowsCodec
     public int encodeMarket(
         final MutableDirectBuffer buffer, final int offset, final long marketId, final ClientWindows windows)
     {
-        new MarketClientsEncoder().wrapAndApplyHeader(buffer, offset, new MessageHeaderEncoder())
+        marketEncoder.wrapAndApplyHeader(buffer, offset, headerEncoder)
             .marketId(marketId)
             .forgottenIncarnation(windows.forgottenIncarnation())
             .crc32c(0)
@@ -164,11 +167,13 @@ public final class ClientWindowsCodec
         target = buffer;
         at = offset;
         encode(windows.epochs(), windows.oldestTxid());
-        final ClientWindow[] clients = windows.clientsInOrder();
-        putVarint(clients.length);
-        for (final ClientWindow client : clients)
+        final int count = windows.clientCount();
+        clientIds = clientIds.length < count ? new long[2 * count] : clientIds;
+        windows.sortedIds(clientIds);
+        putVarint(count);
+        for (int i = 0; i < count; i++)
         {
-            encode(client);
+            encode(windows.client(clientIds[i]));
         }
 
         return at - offset;
@@ -199,13 +204,15 @@ public final class ClientWindowsCodec
         long previousTxid = client.droppedTxid();
         for (int i = 0; i < client.size(); i++)
         {
-            final long step = client.sequence(i) - previousSequence;
+            final long sequence = client.sequence(i);
+            final long txid = client.txid(i);
+            final long step = sequence - previousSequence;
             putVarint((step << 1) ^ (step >> 63));
-            putVarint(client.txid(i) - previousTxid);
+            putVarint(txid - previousTxid);
             target.putInt(at, client.crc(i), LITTLE_ENDIAN);
             at += Integer.BYTES;
-            previousSequence = client.sequence(i);
-            previousTxid = client.txid(i);
+            previousSequence = sequence;
+            previousTxid = txid;
         }
     }
 

@@ -260,13 +260,11 @@ final class FrameRing
         return (int)Math.max(0, reader.count - head.count - 1);
     }
 
-    /** Allocates only if the capacities differ. Does not modify the source. */
+    /** Does not modify the source. */
     void copyFrom(final FrameRing source)
     {
-        crcs = crcs.length == source.crcs.length ? crcs : new int[source.crcs.length];
-        changes = changes.length == source.changes.length ? changes : new long[source.changes.length];
-        System.arraycopy(source.crcs, 0, crcs, 0, crcs.length);
-        System.arraycopy(source.changes, 0, changes, 0, changes.length);
+        crcs = source.crcs.clone();
+        changes = source.changes.clone();
         head.set(source.head);
         tail.set(source.tail);
         reader.set(head);

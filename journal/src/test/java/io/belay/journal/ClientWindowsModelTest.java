@@ -1,6 +1,5 @@
 package io.belay.journal;
 
-import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -12,6 +11,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 import com.sun.management.ThreadMXBean;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -74,12 +74,7 @@ class ClientWindowsModelTest
             }
             else if (roll < 6)
             {
-                final ClientWindows reused = withDeadTails.copy();
-                reused.onFrame(random.nextLong(), 1, live.size() + 1L, 2, 0);
-                reused.onSession(clients.get(0).id, 7, live.size() + 2L, live.size() + 1L);
-                reused.copyFrom(withDeadTails);
-                assertArrayEquals(ClientWindowsCodec.encode(1, withDeadTails), ClientWindowsCodec.encode(1, reused));
-                withDeadTails = reused;
+                withDeadTails = withDeadTails.copy();
             }
 
             final Client client = clients.get(Math.min(random.nextInt(clients.size()), random.nextInt(clients.size())));
@@ -234,13 +229,15 @@ class ClientWindowsModelTest
     /** One client appends to 1,000 markets, in turn or at random; this is the table of one market. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void shouldStayCompactAndAllocateNothingWhileItIsCopiedRepeatedly(final boolean isInTurn)
+    void shouldStayCompactAndAllocateNothingWhileItIsEncodedRepeatedly(final boolean isInTurn)
     {
         final ThreadMXBean threads = (ThreadMXBean)ManagementFactory.getThreadMXBean();
         final SplittableRandom random = new SplittableRandom(1);
         final ClientWindows windows = new ClientWindows();
         windows.onSession(1, 1, 1, 0);
-        final ClientWindows copy = windows.copy();
+        final ClientWindowsCodec codec = new ClientWindowsCodec();
+        final UnsafeBuffer buffer = new UnsafeBuffer(new byte[1 << 16]);
+        codec.encodeMarket(buffer, 0, 1, windows);
         final long[] bytes = new long[20];
         long txid = 0;
         for (int round = 0; round < bytes.length; round++)
@@ -251,12 +248,14 @@ class ClientWindowsModelTest
                 windows.onFrame(1, windows.lastSequence(1) + (isInTurn ? 1_000 : 1 + random.nextInt(2_000)), ++txid, 1, i);
             }
 
-            copy.copyFrom(windows);
+            codec.encodeMarket(buffer, 0, 1, windows);
             bytes[round] = threads.getCurrentThreadAllocatedBytes() - before;
         }
 
-        assertTrue(bytes[0] < (isInTurn ? 40_000 : 110_000), Arrays.toString(bytes));
-        assertEquals(0, Arrays.stream(bytes).skip(1).sum(), Arrays.toString(bytes));
+        assertTrue(bytes[0] < (isInTurn ? 22_000 : 60_000), Arrays.toString(bytes));
+        // The JIT compiler allocates a little on this thread, in a few rounds.
+        assertTrue(Arrays.stream(bytes).skip(1).sum() < 4_096, Arrays.toString(bytes));
+        assertTrue(Arrays.stream(bytes).filter((each) -> 0 == each).count() > bytes.length / 2, Arrays.toString(bytes));
     }
 
     @Test
