@@ -36,7 +36,7 @@ import picocli.CommandLine.Option;
 public final class FanoutCommand implements Callable<Integer>
 {
     @Option(names = "--rounds", paramLabel = "N", defaultValue = "3",
-        description = "How often all is done again, with new nodes. Default: ${DEFAULT-VALUE}.")
+        description = "Number of rounds. Default: ${DEFAULT-VALUE}.")
     private int rounds;
 
     @Option(names = "--warmup", paramLabel = "TIME", defaultValue = "12s", converter = Duration.class,
@@ -46,6 +46,11 @@ public final class FanoutCommand implements Callable<Integer>
     @Option(names = "--duration", paramLabel = "TIME", defaultValue = "5s", converter = Duration.class,
         description = "Of each measurement. Default: ${DEFAULT-VALUE}.")
     private Duration duration;
+
+    @Option(names = "--catch-up",
+        description = "Measures only how fast stored frames are read, which takes a few seconds per round. --warmup and " +
+            "--duration do not apply.")
+    private boolean isCatchUpOnly;
 
     @Mixin
     private SystemOptions system;
@@ -64,7 +69,7 @@ public final class FanoutCommand implements Callable<Integer>
         Comparison.requireFigures(rounds, warmup, duration);
         RunDirectories.requireEmpty(found.directory());
         final Comparison comparison = new Comparison(found);
-        for (int round = 1; round <= rounds; round++)
+        for (int round = 1; round <= rounds && !isCatchUpOnly; round++)
         {
             final FanoutRound belay = new FanoutRound(found, round, warmup.ns(), duration.ns());
             final List<Contender> others = new ArrayList<>(List.of(echo(), waiting(FanoutGoals.ARCHIVE, belay.single())));
@@ -74,8 +79,10 @@ public final class FanoutCommand implements Callable<Integer>
             comparison.run(others.subList(1, 2), round, round);
         }
 
+        comparison.attempt(1, () -> new CatchUpRounds(found, comparison, system.settings("wait", 1)).run(rounds));
         found.revise(FloorSum::added);
-        final List<Goal> goals = new FanoutGoals(found.measurements(), found.figures()).rows();
+        final FanoutGoals table = new FanoutGoals(found.measurements(), found.figures());
+        final List<Goal> goals = isCatchUpOnly ? table.catchUpRows() : table.rows();
 
         return comparison.end(found.file(system.profile(), rounds, false, goals), output);
     }

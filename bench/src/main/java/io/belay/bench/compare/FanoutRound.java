@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Locale;
 
 import io.belay.bench.fanout.Readers;
-import io.belay.bench.floor.JournalReplay;
 import io.belay.bench.load.ChildResult;
 import io.belay.bench.load.LoadPlan;
 import io.belay.bench.process.LoadedSystem;
@@ -113,7 +112,6 @@ record FanoutRound(Findings found, int round, long warmupNs, long windowNs)
                     load(system, phase);
                 }
 
-                readFiles(system, site.replay());
                 site.discard();
             }
         });
@@ -141,19 +139,5 @@ record FanoutRound(Findings found, int round, long warmupNs, long windowNs)
                 found.add(Measurement.of(FanoutGoals.TRIP, acks.load(), round, acks.startedAt(), acks.windowNs(), read.trips()));
             }
         }
-    }
-
-    /** The files are in memory for both. Who comes first changes with the round. */
-    private void readFiles(final BelaySystem system, final JournalReplay replay)
-        throws RunException, IOException, InterruptedException
-    {
-        final boolean isReplayFirst = 0 == round % 2;
-        final double before = isReplayFirst ? replay.toNowhere() : 0;
-        found.add(new Figure(FanoutGoals.CATCH_UP, round, system.catchUp(Long.MAX_VALUE), "/s",
-            "read from files by a reader that begins at the first frame"));
-        found.add(new Figure(FanoutGoals.REPLAY, round, isReplayFirst ? before : replay.toNowhere(), "/s",
-            "replayed from the same files, read and checked only"));
-        found.add(new Figure(FanoutGoals.LATE, round, system.catchUp(FanoutGoals.LATE_FRAMES), "/s",
-            String.format(Locale.ROOT, "the first frames, %,d at most, read by a new reader", FanoutGoals.LATE_FRAMES)));
     }
 }

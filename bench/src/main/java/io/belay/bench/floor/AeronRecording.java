@@ -8,6 +8,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongPredicate;
 
 import io.aeron.Aeron;
 import io.aeron.AeronVersion;
@@ -21,7 +22,6 @@ import io.aeron.archive.status.RecordingPos;
 import io.aeron.exceptions.AeronEvent;
 import io.aeron.logbuffer.BufferClaim;
 import io.belay.bench.fanout.FrameTimes;
-import io.belay.bench.load.AnswerListener;
 import io.belay.bench.load.ChildSpec;
 import io.belay.bench.load.LoadException;
 import io.belay.bench.load.LoadPlan;
@@ -37,7 +37,7 @@ import org.agrona.collections.LongArrayQueue;
 
 /**
  * Aeron Archive with a reader: a request is a message, its answer that the archive has it on disk. From the first load that is
- * measured on, a persistent subscription follows in another process; at the end a new one reads all from the first message on.
+ * measured on, a persistent subscription follows in another process.
  * <p>
  * The archive runs on the load's thread: that knows at once what is on disk, and nobody has to wake it.
  */
@@ -55,7 +55,7 @@ final class AeronRecording implements Target
     private final LongArrayQueue ends = new LongArrayQueue(Long.MIN_VALUE);
     private final ChildSpec spec;
     private final int messageBytes;
-    private final AnswerListener listener;
+    private final LongPredicate onAnswered;
 
     private Archive archive;
     private EchoWaiting waiting;
@@ -70,10 +70,10 @@ final class AeronRecording implements Target
     private Throwable failure;
 
     /** Starts the archive and the process of a reader, which waits as Belay's do, beside a driver of the {@code profile}. */
-    AeronRecording(final ChildSpec spec, final AnswerListener listener)
+    AeronRecording(final ChildSpec spec, final LongPredicate onAnswered)
     {
         this.spec = spec;
-        this.listener = listener;
+        this.onAnswered = onAnswered;
         messageBytes = spec.bytesUpTo(EchoChannels.MTU_BYTES / 2);
         try
         {
@@ -240,7 +240,7 @@ final class AeronRecording implements Target
             while (!ends.isEmpty() && ends.peekLong() <= position)
             {
                 ends.pollLong();
-                if (listener.onAnswered(answered++))
+                if (onAnswered.test(answered++))
                 {
                     recordedTimes.note(answered, nowNs);
                 }
@@ -263,13 +263,30 @@ final class AeronRecording implements Target
 
         return List.of(
             new Figure(FanoutGoals.ARCHIVE_TRIP, spec.round(), trips.getValueAtPercentile(50), "ns", String.format(Locale.ROOT,
-                "p50 from on disk to a persistent subscription of Aeron Archive; p99 %,d", trips.getValueAtPercentile(99))),
-            late(Math.min(answered, FanoutGoals.LATE_FRAMES)));
+                "p50 from on disk to a persistent subscription of Aeron Archive; p99 %,d", trips.getValueAtPercentile(99))));
     }
 
-    private Figure late(final long count)
+    /** Records messages as fast as possible, without a live reader. */
+    void fill(final long count)
     {
-        try (ChildProcess late = startReader(count))
+        reader.close();
+        readTimes.begin();
+        long sent = 0;
+        while (answered < count)
+        {
+            while (sent < count && send(sent))
+            {
+                sent++;
+            }
+
+            poll();
+        }
+    }
+
+    /** Reads all recorded messages in a new process, and returns the messages per second. */
+    double readAll()
+    {
+        try (ChildProcess late = startReader(answered))
         {
             final long deadlineNs = System.nanoTime() + TIMEOUT_NS;
             while (late.isAlive())
@@ -279,8 +296,7 @@ final class AeronRecording implements Target
 
             final long tookNs = Long.parseLong(late.await(ChildMain.DONE, TIMEOUT_NS));
 
-            return new Figure(FanoutGoals.ARCHIVE_LATE, spec.round(), count * 1e9 / tookNs, "/s", String.format(Locale.ROOT,
-                "the first %,d messages, read by a new persistent subscription of Aeron Archive", count));
+            return answered * 1e9 / tookNs;
         }
     }
 

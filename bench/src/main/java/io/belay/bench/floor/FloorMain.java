@@ -38,7 +38,7 @@ public final class FloorMain
             case DISK -> new DiskWriter(spec, answers);
             case UDP, ECHO, IPC -> new AeronRoundTrip(!IPC.equals(spec.system()), spec, answers);
             case NIO_PAIR -> new NioPair(spec, answers);
-            case FanoutGoals.ARCHIVE -> new AeronRecording(spec, answers);
+            case FanoutGoals.ARCHIVE -> new AeronRecording(spec, answers::onAnswered);
             default -> throw new LoadException("there is no floor '" + spec.system() + "'");
         });
     }

@@ -120,11 +120,10 @@ public final class RecordingReader implements ControlledFragmentHandler
             }
         }
 
-        final long nowNs = System.nanoTime();
         final long next = buffer.getLong(offset);
         if (0 == firstNs)
         {
-            firstNs = nowNs;
+            firstNs = System.nanoTime();
         }
         else if (id + 1 != next)
         {
@@ -134,7 +133,7 @@ public final class RecordingReader implements ControlledFragmentHandler
         id = next;
         if (0 == lastId)
         {
-            times.note(id, nowNs);
+            times.note(id, System.nanoTime());
         }
 
         return Action.CONTINUE;

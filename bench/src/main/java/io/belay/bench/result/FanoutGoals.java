@@ -27,11 +27,14 @@ public final class FanoutGoals
     public static final String CATCH_UP = "reader.catch-up.rate";
     /** Name of the figure that holds the frames a second which a replay of the same files reads. */
     public static final String REPLAY = "replay.rate";
+    /** Name of the figure with the frames per second of the first reader, whose files are not in the page cache. */
+    public static final String FIRST_READ = "reader.first.rate";
+
     /** Name of Aeron's archive with a reader. */
     public static final String ARCHIVE = "aeron-archive";
     /** Name of the figure that holds the median way from that archive's disk to its reader, in nanoseconds. */
     public static final String ARCHIVE_TRIP = "archive.trip";
-    /** So many frames a late reader reads, both here and there: while its process is new, the rate rises with their number. */
+    /** The minimum number of frames that a late reader reads. A new process speeds up as it compiles, so the number matters. */
     public static final long LATE_FRAMES = 2_000_000;
     /** Name of the figure that holds the frames a second which a late reader gets. */
     public static final String LATE = "reader.late.rate";
@@ -70,14 +73,32 @@ public final class FanoutGoals
             Goals.goal("p50 from commit to reader, one in flight, against one way over Aeron IPC", "x", new Bounds(1.5, 1, true),
                 closed(TRIP, Measurement::p50Ns).dividedBy(closed(ECHO, (each) -> each.p50Ns() / 2.0)),
                 MISSING),
-            Goals.goal("a reader's catch-up from files, frames/s, against a replay", "x", new Bounds(0.7, 0.9, false),
-                figure(CATCH_UP).dividedBy(figure(REPLAY)), MISSING),
+            againstReplay(),
             Goals.goal("p50 from commit to reader, one in flight, against Aeron Archive", "x", new Bounds(1, 0.7, true),
                 closed(TRIP, Measurement::p50Ns).dividedBy(figure(ARCHIVE_TRIP)), MISSING),
-            Goals.goal("a late reader's frames/s, against Aeron Archive", "x", new Bounds(1, 2, false),
-                figure(LATE).dividedBy(figure(ARCHIVE_LATE)), MISSING),
+            againstArchive(),
             Goals.goal("bytes allocated per frame, the worst of reader, owner, journals", "B", new Bounds(0, 0, true),
                 PerRound.largest(figures, (name) -> name.startsWith(Goals.ALLOCATED_PREFIX)), MISSING));
+    }
+
+    /**
+     * @return only the rows about reading stored frames.
+     */
+    public List<Goal> catchUpRows()
+    {
+        return List.of(againstReplay(), againstArchive());
+    }
+
+    private Goal againstReplay()
+    {
+        return Goals.goal("a reader's catch-up from files, frames/s, against a replay", "x", new Bounds(0.7, 1, false),
+            figure(CATCH_UP).dividedBy(figure(REPLAY)), MISSING);
+    }
+
+    private Goal againstArchive()
+    {
+        return Goals.goal("a late reader's frames/s, against Aeron Archive", "x", new Bounds(1, 3, false),
+            figure(LATE).dividedBy(figure(ARCHIVE_LATE)), MISSING);
     }
 
     private PerRound closed(final String system, final ToDoubleFunction<Measurement> value)

@@ -89,29 +89,34 @@ public final class BelaySystem
     /**
      * Lets a new reader read its first market from the first frame on, while nobody appends.
      *
-     * @param most frames that it reads, where there are more.
      * @return frames a second.
      * @throws RunException         when it fails.
      * @throws IOException          when a file cannot be written or read.
      * @throws InterruptedException when this thread is told to stop.
      */
-    public double catchUp(final long most) throws RunException, IOException, InterruptedException
+    public double catchUp() throws RunException, IOException, InterruptedException
     {
-        final long lastTxid = site.markets(NodeFile.OWNER).stream()
-            .filter((market) -> marketName(0).equals(market.name()))
-            .mapToLong(NodeStatus.Market::committedTxid).findFirst().orElse(0);
+        final long lastTxid = committedTxid();
         if (0 == lastTxid)
         {
             throw new RunException(ExitCodes.CORRUPTION, "there is nothing to catch up with: " + marketName(0) + " has no frame");
         }
 
-        try (Readers readers = new Readers(processes, directories, marketName(0), 1, 0, Math.min(most, lastTxid)))
+        try (Readers readers = new Readers(processes, directories, marketName(0), 1, 0, lastTxid))
         {
             readers.begin();
             final ReadResult result = readers.result();
 
             return result.frames() * 1e9 / result.timeNs();
         }
+    }
+
+    /** Returns the last committed txid of the first market. */
+    public long committedTxid()
+    {
+        return site.markets(NodeFile.OWNER).stream()
+            .filter((market) -> marketName(0).equals(market.name()))
+            .mapToLong(NodeStatus.Market::committedTxid).findFirst().orElse(0);
     }
 
     /** Of its markets, from 0. */

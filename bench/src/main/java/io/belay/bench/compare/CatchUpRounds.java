@@ -1,0 +1,95 @@
+package io.belay.bench.compare;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+
+import io.belay.bench.floor.DiskRoom;
+import io.belay.bench.floor.LateArchive;
+import io.belay.bench.load.LoadPlan;
+import io.belay.bench.process.LoadedSystem;
+import io.belay.bench.process.QuietDisk;
+import io.belay.bench.process.RunException;
+import io.belay.bench.result.BenchFile.Figure;
+import io.belay.bench.result.FanoutGoals;
+import io.belay.bench.run.Findings;
+import io.belay.bench.system.BelaySettings;
+import io.belay.bench.system.BelaySystem;
+import io.belay.bench.system.Site;
+
+/**
+ * Measures how fast a new process reads stored frames: a Belay reader, {@code belay replay} on the same files, and a reader of
+ * Aeron Archive with as many messages. The data is written once, and every round reads it from the page cache.
+ */
+record CatchUpRounds(Findings found, Comparison comparison, BelaySettings settings)
+{
+    private static final LoadPlan FILL = LoadPlan.closed(256, FanoutRound.BYTES, 500_000_000L, 0);
+    private static final long ROOM_BYTES = 4L << 30;
+
+    @FunctionalInterface
+    private interface Rate
+    {
+        double measure() throws RunException, IOException, InterruptedException;
+    }
+
+    private record Reading(String system, Rate rate, List<String> figures)
+    {
+    }
+
+    void run(final int rounds) throws RunException, IOException, InterruptedException
+    {
+        try (Site site = new Site(comparison.directory("catch-up", 1), false);
+            Site peer = new Site(comparison.directory("catch-up-archive", 1), false))
+        {
+            DiskRoom.require(found.directory(), ROOM_BYTES);
+            final BelaySystem belay = new BelaySystem(site, settings);
+            final long frames = fill(belay);
+            peer.prepare(settings.profile(), List.of(), List.of());
+            final LateArchive archive = new LateArchive(peer.processes(), settings.profile(), frames, FanoutRound.BYTES);
+            new QuietDisk().await(found.directory());
+
+            // Nodes write with direct I/O, so the first reader waits for the disk and fills the page cache.
+            measure(new Reading("belay-from-disk", belay::catchUp, List.of(FanoutGoals.FIRST_READ)), 1, frames);
+            final List<Reading> readings = new ArrayList<>(List.of(
+                new Reading("replay", site.replay()::toNowhere, List.of(FanoutGoals.REPLAY)),
+                new Reading("belay", belay::catchUp, List.of(FanoutGoals.CATCH_UP, FanoutGoals.LATE)),
+                new Reading(FanoutGoals.ARCHIVE, archive::read, List.of(FanoutGoals.ARCHIVE_LATE))));
+            for (int round = 1; round <= rounds; round++)
+            {
+                for (final Reading reading : readings)
+                {
+                    measure(reading, round, frames);
+                }
+
+                Collections.reverse(readings);
+            }
+
+            site.discard();
+            peer.discard();
+        }
+    }
+
+    private static long fill(final BelaySystem belay) throws RunException, IOException, InterruptedException
+    {
+        final LoadedSystem load = belay.load(FanoutGoals.CALM, 1, List.of(FILL), null);
+        while (belay.committedTxid() < FanoutGoals.LATE_FRAMES)
+        {
+            load.run(FILL);
+        }
+
+        load.end();
+
+        return belay.committedTxid();
+    }
+
+    private void measure(final Reading reading, final int round, final long frames)
+        throws RunException, IOException, InterruptedException
+    {
+        final double rate = reading.rate.measure();
+        final String label = String.format(Locale.ROOT, "a new process reads %,d frames", frames);
+        reading.figures.forEach((name) -> found.add(new Figure(name, round, rate, "/s", reading.system + ": " + label)));
+        found.screen().line(String.format(Locale.ROOT, "%-20s round %-2d %s %,11.0f/s", reading.system, round, label, rate));
+    }
+}
