@@ -25,7 +25,6 @@ import io.belay.client.Outcome;
 import io.belay.transport.Await;
 import org.agrona.IoUtil;
 import org.agrona.concurrent.UnsafeBuffer;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -193,13 +192,14 @@ class ReleasedStateTest
     }
 
     /** Alpha went on alone and has what beta lacks. Beta's journal does not say so. */
-    @Test
-    void shouldKnowWhatTheCoordinatorsHaveDecided() throws IOException
+    @ParameterizedTest
+    @EnumSource(from = "SECOND")
+    void shouldKnowWhatTheCoordinatorsHaveDecided(final Release release) throws IOException
     {
-        Release.SECOND.unpackNodes(directory);
-        try (Cluster cluster = Release.SECOND.cluster(directory))
+        release.unpackNodes(directory);
+        try (Cluster cluster = release.cluster(directory))
         {
-            final RunningNode beta = Release.SECOND.start(cluster, BETA);
+            final RunningNode beta = release.start(cluster, BETA);
             Await.until("it misses the other one", () -> beta.market(BTC).isOwner(), beta::err);
             final String config = cluster.file(BETA).toString();
             Await.until("the coordinators answer", () -> CommandRun.of("cluster", "status", "--config", config).out()
@@ -212,20 +212,21 @@ class ReleasedStateTest
             assertEquals(1, promoted.code(), promoted::toString);
             assertTrue(promoted.out().contains("'belay cluster status' shows who keeps it"), promoted::out);
 
-            Release.SECOND.start(cluster, ALPHA).awaitOwner(BTC, 2);
+            release.start(cluster, ALPHA).awaitOwner(BTC, 2);
         }
     }
 
-    @Test
-    void shouldGoOnBehindWhatReadersHadTaken() throws IOException
+    @ParameterizedTest
+    @EnumSource(from = "SECOND")
+    void shouldGoOnBehindWhatReadersHadTaken(final Release release) throws IOException
     {
-        Release.SECOND.unpackNodes(directory);
+        release.unpackNodes(directory);
         succeeds("verify", directory.resolve(Release.COPY).toString());
-        final long last = lastTxid(Release.SECOND);
-        try (Cluster cluster = Release.SECOND.cluster(directory))
+        final long last = lastTxid(release);
+        try (Cluster cluster = release.cluster(directory))
         {
-            Release.SECOND.start(cluster, ALPHA).awaitOwner(BTC, 1);
-            for (final String line : Release.SECOND.lines("readers.txt"))
+            release.start(cluster, ALPHA).awaitOwner(BTC, 1);
+            for (final String line : release.lines("readers.txt"))
             {
                 final String[] reader = line.split(" ", -1);
                 final long taken = Long.parseLong(reader[1]);
