@@ -12,8 +12,10 @@ import java.util.stream.IntStream;
 import io.aeron.Aeron;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.status.SystemCounterDescriptor;
+import io.aeron.status.ChannelEndpointStatus;
 import io.belay.transport.Await;
 import org.agrona.CloseHelper;
+import org.agrona.concurrent.status.CountersReader;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -91,11 +93,14 @@ class GroupLogTest
         final Set<Integer> ports = new TreeSet<>();
         try (Aeron aeron = Aeron.connect(Group.client(aeronDirectory)))
         {
-            aeron.countersReader().forEach((id, typeId, key, label) ->
+            final CountersReader counters = aeron.countersReader();
+            counters.forEach((id, typeId, key, label) ->
             {
-                if (label.startsWith("rcv-local-sockaddr"))
+                // The driver allocates the counter, then adds the address to its label, and then sets it active.
+                if (label.startsWith("rcv-local-sockaddr") && ChannelEndpointStatus.ACTIVE == counters.getCounterValue(id))
                 {
-                    ports.add(Integer.parseInt(label.substring(label.lastIndexOf(':') + 1)));
+                    final String complete = counters.getCounterLabel(id);
+                    ports.add(Integer.parseInt(complete.substring(complete.lastIndexOf(':') + 1)));
                 }
             });
         }
