@@ -21,6 +21,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  *
  *  market:  int64 id | int64 position and int64 txid of its last frame | int64 check of the three
  * </pre>
+ * A second copy of all markets follows the first and is written after it, so one is intact wherever the reader stops or dies.
+ * Releases up to 4599dc31 write and read the first copy only.
  * All little-endian. A reader only writes where it stands, so that it is seen to fall behind also while it stands still.
  */
 final class ReaderFile
@@ -85,7 +87,7 @@ final class ReaderFile
 
     static int length(final int marketCount)
     {
-        return HEADER_LENGTH + marketCount * MARKET_LENGTH;
+        return HEADER_LENGTH + 2 * marketCount * MARKET_LENGTH;
     }
 
     static long check(final long marketId, final long position, final long txid)

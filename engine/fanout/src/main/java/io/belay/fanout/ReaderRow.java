@@ -3,6 +3,7 @@ package io.belay.fanout;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import java.io.IOException;
+import java.lang.invoke.VarHandle;
 import java.nio.MappedByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -231,7 +232,14 @@ final class ReaderRow implements AutoCloseable
     /** The last frame of a market that was handed over. */
     void market(final int index, final long marketId, final long position, final long txid)
     {
-        final int offset = ReaderFile.HEADER_LENGTH + index * ReaderFile.MARKET_LENGTH;
+        putMarket(index, marketId, position, txid);
+        putMarket(buffer.getInt(ReaderFile.MARKETS_OFFSET, LITTLE_ENDIAN) + index, marketId, position, txid);
+    }
+
+    private void putMarket(final int slot, final long marketId, final long position, final long txid)
+    {
+        final int offset = ReaderFile.HEADER_LENGTH + slot * ReaderFile.MARKET_LENGTH;
+        VarHandle.storeStoreFence();
         buffer.putLong(offset, marketId, LITTLE_ENDIAN);
         buffer.putLong(offset + Long.BYTES, position, LITTLE_ENDIAN);
         buffer.putLong(offset + 2 * Long.BYTES, txid, LITTLE_ENDIAN);

@@ -212,15 +212,22 @@ public record SeenReader(
         final List<Market> markets = new ArrayList<>();
         for (int i = 0; i < count; i++)
         {
-            final int offset = ReaderFile.HEADER_LENGTH + i * ReaderFile.MARKET_LENGTH;
-            final long id = buffer.getLong(offset, LITTLE_ENDIAN);
-            final long position = buffer.getLong(offset + Long.BYTES, LITTLE_ENDIAN);
-            final long txid = buffer.getLong(offset + 2 * Long.BYTES, LITTLE_ENDIAN);
-            final boolean isWhole = position >= 0 && txid >= 0 &&
-                ReaderFile.check(id, position, txid) == buffer.getLong(offset + 3 * Long.BYTES, LITTLE_ENDIAN);
-            markets.add(isWhole ? new Market(id, position, txid) : null);
+            final Market first = market(buffer, i);
+            markets.add(null == first && count + i < room ? market(buffer, count + i) : first);
         }
 
         return markets;
+    }
+
+    private static Market market(final UnsafeBuffer buffer, final int slot)
+    {
+        final int offset = ReaderFile.HEADER_LENGTH + slot * ReaderFile.MARKET_LENGTH;
+        final long id = buffer.getLong(offset, LITTLE_ENDIAN);
+        final long position = buffer.getLong(offset + Long.BYTES, LITTLE_ENDIAN);
+        final long txid = buffer.getLong(offset + 2 * Long.BYTES, LITTLE_ENDIAN);
+        final boolean isWhole = position >= 0 && txid >= 0 &&
+            ReaderFile.check(id, position, txid) == buffer.getLong(offset + 3 * Long.BYTES, LITTLE_ENDIAN);
+
+        return isWhole ? new Market(id, position, txid) : null;
     }
 }

@@ -81,6 +81,17 @@ class ReaderRowTest
     }
 
     @Test
+    void shouldKeepThePositionOfAReaderThatDiedDuringAnUpdate() throws IOException
+    {
+        take("risk", 3).close();
+        final Path file = directory.resolve(ReaderFile.nameOf("risk"));
+        final byte[] bytes = Files.readAllBytes(file);
+        new UnsafeBuffer(bytes).putLong(ReaderFile.HEADER_LENGTH + Long.BYTES, 9, LITTLE_ENDIAN);
+        Files.write(file, bytes);
+        assertEquals(List.of(new SeenReader.Market(5, 3, 2)), seen("risk").markets());
+    }
+
+    @Test
     void shouldRefuseTheNameOfALivingReader() throws IOException
     {
         try (ReaderRow risk = take("risk", 3); ReaderRow other = take("other", 4))
