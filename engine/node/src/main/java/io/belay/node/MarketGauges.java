@@ -1,13 +1,21 @@
 package io.belay.node;
 
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+
 import io.belay.clock.TimeBuckets;
+import io.belay.journal.EpochChain;
 import io.belay.journal.StoredSnapshot;
 import io.belay.replication.MarketDefinition;
 import io.belay.replication.OwnerView;
 import io.belay.replication.ReplicaView;
 
 /**
- * What a node shows of one market. Of the thread of the agent that is shown.
+ * Publishes the state of one market in the {@link MarketTable}.
+ * <p>
+ * Role, state, epoch, W and nodes always come from one thread at one moment: from the owner agent while this node owns the
+ * market, otherwise from the journal agent. An agent never waits for the row. If another thread is writing it, the agent
+ * publishes at its next refresh.
  */
 final class MarketGauges
 {
@@ -16,6 +24,7 @@ final class MarketGauges
     private static final int NEITHER = 3;
 
     private static final int WAITING = 0;
+    static final int OPENED = 1;
     /** A standby's state when all is well, and in its place when its owner is silent. */
     private static final int FOLLOWING = 2;
     private static final int OWNER_SILENT = 5;
@@ -25,6 +34,12 @@ final class MarketGauges
     /** How many heartbeats may miss before an owner counts as silent of a market, beside twice its turn. */
     private static final int HEARTBEATS_MAX = 20;
 
+    private static final MarketField[] OWNER_ONLY = {
+        MarketField.DURABLE_POSITION, MarketField.STANDBY_POSITION, MarketField.OWN_LAG_BYTES, MarketField.OWN_LAG_NS,
+        MarketField.STANDBY_LAG_BYTES, MarketField.STANDBY_LAG_NS, MarketField.ACK_P50_NS, MarketField.ACK_P99_NS};
+
+    /** Guards {@link #row} and {@link #role}. */
+    private final Lock lock = new ReentrantLock();
     private final MarketTable.Row row;
     private final int nodeId;
     private final OwnerView owner;
@@ -32,12 +47,16 @@ final class MarketGauges
     private final LastSecond second;
     private final MarketDefinition configured;
     private final int heartbeatsMax;
+    private final int initialW;
     private int role;
     private long marketHeardCount;
     private int ownerHeardCount;
     private long snapshotTxid;
+    private long ackP50Ns;
+    private long ackP99Ns;
+    /** What the owner agent knew at its last refresh. */
     private volatile boolean isOwner;
-    private volatile boolean isFollowing;
+    private volatile int knownOwnerId;
 
     MarketGauges(
         final MarketTable table,
@@ -58,39 +77,83 @@ final class MarketGauges
         row.set(MarketField.CONFIGURED_W, configured.w());
         row.set(MarketField.FAILOVER_AFTER_NS, configured.failoverAfterNs());
         row.set(MarketField.CONFIGURED_OWNER_NODE, configured.ownerNodeId());
-        become(role(roles));
-    }
-
-    private void become(final int next)
-    {
-        role = next;
-        row.set(MarketField.ROLE, next);
-    }
-
-    private int role(final MarketRoles roles)
-    {
-        if (owner.isOwner())
+        initialW = roles.effective().w();
+        role = roles.isStandby(nodeId) || roles.isOwner(nodeId) ? STANDBY : NEITHER;
+        knownOwnerId = owner.ownerNodeId();
+        isOwner = owner.isOwner();
+        if (isOwner)
         {
-            return OWNER;
+            publishOwner();
         }
-
-        return roles.isStandby(nodeId) || roles.isOwner(nodeId) ? STANDBY : NEITHER;
+        else
+        {
+            publishReplica(WAITING, knownOwnerId);
+        }
     }
 
     /** On the journal agent's thread: of a market that another node owns. */
     void refreshReplica(final SilentOwners silentOwners)
     {
-        isFollowing = isFollowing || replica.isFollowing(nodeId);
-        if (isOwner)
+        final int followed = replica.ownerNodeId();
+        final boolean followsAnother = nodeId != followed && MarketDefinition.NOBODY != followed;
+        if (replica.isOwned() || (isOwner && !followsAnother)) // In the second case only the owner agent knows the successor.
         {
             return;
         }
 
-        row.set(MarketField.STATE, stateOfStandby(silentOwners));
+        final int state = stateOfStandby(silentOwners);
+        if (lock.tryLock())
+        {
+            try
+            {
+                if (!replica.isOwned())
+                {
+                    publishReplica(state, followsAnother ? followed : knownOwnerId);
+                }
+            }
+            finally
+            {
+                lock.unlock();
+            }
+        }
+    }
+
+    /** A session counts as FOLLOWING only once its epoch is established: until then W and nodes are those of an earlier one. */
+    private void publishReplica(final int state, final int ownerNodeId)
+    {
+        final EpochChain chain = replica.chain();
+        final int newest = chain.newestEstablished();
+        final boolean isEstablished = newest >= 0 && chain.epoch(newest) == replica.epoch();
+        role = OWNER == role || replica.isFollowing(nodeId) ? STANDBY : role;
         row.set(MarketField.EPOCH, replica.epoch());
         row.set(MarketField.POSITION, replica.durablePosition());
         row.set(MarketField.TXID, replica.durableTxid());
         row.set(MarketField.COMMITTED_TXID, replica.committedTxid());
+        publish(FOLLOWING == state && !isEstablished ? OPENED : state,
+            newest < 0 ? initialW : chain.w(newest), ownerNodeId, chain);
+    }
+
+    private void publish(final int state, final int w, final int ownerNodeId, final EpochChain chain)
+    {
+        final int newest = chain.newestEstablished();
+        final int standbyNodeId = newest < 0 ? MarketDefinition.NOBODY : chain.standbyNodeId(newest);
+        row.set(MarketField.ROLE, role);
+        row.set(MarketField.STATE, state);
+        row.set(MarketField.W, w);
+        row.set(MarketField.OWNER_NODE, ownerNodeId);
+        // A standby that is taking over has no standby until its epoch is established.
+        row.set(MarketField.STANDBY_NODE, standbyNodeId == ownerNodeId ? MarketDefinition.NOBODY : standbyNodeId);
+        row.set(MarketField.ALONE, chain.alone().value());
+        row.set(MarketField.CONFIG_DIFFERS, configured.isKeptAs(chain) ? 0 : 1);
+        if (OWNER != role)
+        {
+            for (final MarketField field : OWNER_ONLY)
+            {
+                row.set(field, 0);
+            }
+        }
+
+        row.publish();
     }
 
     /** Whoever owns the market may be silent, or speak and feed another node in place of this one. */
@@ -127,8 +190,17 @@ final class MarketGauges
     {
         final long lastTxid = snapshotTxid;
         snapshotTxid = null == snapshot ? 0 : snapshot.txid();
-        row.set(MarketField.SNAPSHOT_BYTES, null == snapshot ? 0 : snapshot.bytesLength());
-        row.set(MarketField.SNAPSHOT_TXID, snapshotTxid);
+        lock.lock();
+        try
+        {
+            row.set(MarketField.SNAPSHOT_BYTES, null == snapshot ? 0 : snapshot.bytesLength());
+            row.set(MarketField.SNAPSHOT_TXID, snapshotTxid);
+            row.publish();
+        }
+        finally
+        {
+            lock.unlock();
+        }
 
         return snapshotTxid < lastTxid;
     }
@@ -136,48 +208,68 @@ final class MarketGauges
     /** On the owner agent's thread. */
     void refreshOwner(final OwnerTotals totals)
     {
+        final boolean wasOwner = isOwner;
+        knownOwnerId = owner.ownerNodeId();
         isOwner = owner.isOwner();
         totals.add(owner);
-        row.set(MarketField.W, owner.w());
-        row.set(MarketField.CONFIG_DIFFERS, owner.isKeptAs(configured) ? 0 : 1);
-        row.set(MarketField.OWNER_NODE, owner.ownerNodeId());
-        row.set(MarketField.STANDBY_NODE, owner.standbyNodeId());
-        row.set(MarketField.ALONE, owner.alone().value());
-        row.set(MarketField.OWN_LAG_BYTES, owner.ownLagBytes());
-        row.set(MarketField.OWN_LAG_NS, owner.ownLagNs(second.nowNs()));
-        row.set(MarketField.STANDBY_LAG_BYTES, owner.standbyLagBytes());
-        row.set(MarketField.STANDBY_LAG_NS, owner.standbyLagNs(second.nowNs()));
         if (second.isOver())
         {
             refreshTimes(totals);
         }
 
-        if (!isOwner)
+        if (lock.tryLock())
         {
-            if (OWNER == role || (NEITHER == role && isFollowing))
+            try
             {
-                become(STANDBY);
+                if (isOwner)
+                {
+                    publishOwner();
+                }
+                else if (OWNER == role && !wasOwner)
+                {
+                    publishSteppedDown();
+                }
             }
-
-            return;
+            finally
+            {
+                lock.unlock();
+            }
         }
+    }
 
-        become(OWNER);
-        row.set(MarketField.STATE, owner.state().code());
+    /** The journal agent has missed a whole refresh, as with a stalled disk. The row must not keep showing a live owner. */
+    private void publishSteppedDown()
+    {
+        role = STANDBY;
+        row.set(MarketField.POSITION, replica.durablePosition()); // Any thread may read these two.
+        row.set(MarketField.TXID, replica.durableTxid());
+        publish(WAITING, owner.w(), knownOwnerId, owner.chain());
+    }
+
+    private void publishOwner()
+    {
+        role = OWNER;
         row.set(MarketField.EPOCH, owner.epoch());
         row.set(MarketField.POSITION, owner.position());
         row.set(MarketField.DURABLE_POSITION, owner.ownPosition());
         row.set(MarketField.STANDBY_POSITION, owner.standbyPosition());
         row.set(MarketField.TXID, owner.txid());
         row.set(MarketField.COMMITTED_TXID, owner.committedTxid());
+        row.set(MarketField.OWN_LAG_BYTES, owner.ownLagBytes());
+        row.set(MarketField.OWN_LAG_NS, owner.ownLagNs(second.nowNs()));
+        row.set(MarketField.STANDBY_LAG_BYTES, owner.standbyLagBytes());
+        row.set(MarketField.STANDBY_LAG_NS, owner.standbyLagNs(second.nowNs()));
+        row.set(MarketField.ACK_P50_NS, ackP50Ns);
+        row.set(MarketField.ACK_P99_NS, ackP99Ns);
+        publish(owner.state().code(), owner.w(), nodeId, owner.chain());
     }
 
     /** Also of a market that has just passed to another node: those times are of this second, and of no later one. */
     private void refreshTimes(final OwnerTotals totals)
     {
         final TimeBuckets times = owner.outcomeTimes();
-        row.set(MarketField.ACK_P50_NS, times.percentileNs(50));
-        row.set(MarketField.ACK_P99_NS, times.percentileNs(99));
+        ackP50Ns = times.percentileNs(50);
+        ackP99Ns = times.percentileNs(99);
         if (times.count() > 0)
         {
             totals.outcomeTimes().add(times);

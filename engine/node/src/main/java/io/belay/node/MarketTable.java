@@ -13,7 +13,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
+import io.belay.replication.log.OwnerState;
 import io.belay.transport.SharedFile;
+import io.belay.wire.Epoch;
 import org.agrona.BitUtil;
 import org.agrona.IoUtil;
 import org.agrona.MutableDirectBuffer;
@@ -22,15 +24,21 @@ import org.agrona.concurrent.UnsafeBuffer;
 /**
  * What a node shows of its markets to other processes: a file in the media driver's directory, beside the counters.
  * <pre>
- *   0         4      8          12            16         24          64
- *  +---------+------+----------+-------------+----------+-----------+-----+-----+- - -+-------+
- *  | version | rows | length   | number of   | instance | offset of | row | row |     | names |
- *  |         |      | of a row | fields      |          | names     |     |     |     |       |
- *  +---------+------+----------+-------------+----------+-----------+-----+-----+- - -+-------+
+ *   0         4      8          12          16         24          28          64
+ *  +---------+------+----------+-----------+----------+-----------+-----------+-----+- - -+-------+--------+- - -
+ *  | version | rows | length   | number of | instance | offset of | offset of | row |     | names | shadow |
+ *  |         |      | of a row | fields    |          | names     | shadows   |     |     |       |        |
+ *  +---------+------+----------+-----------+----------+-----------+-----------+-----+- - -+-------+--------+- - -
  *
  *  row:    int64 value of each field | int64 market id | int32 length and UTF-8 of the market's name
  *  names:  int32 how many | of each node or coordinator: int32 id | int32 length and UTF-8 of its name
+ *  shadow: int64 value of each field | int64 sequence
  * </pre>
+ * Each row is updated atomically. The writer prepares the values in the row's shadow, makes the sequence odd, copies them to the
+ * row, and makes it even. A reader takes the shadow if the sequence is odd and the row if it is even, and repeats if it has
+ * changed. One of the two is always complete, so no reader waits for a writer that has stopped or died. Releases up to
+ * 4599dc31 know the rows only; their offset of shadows is 0, as in a {@link NodeReport}.
+ * <p>
  * All little-endian. They are no Aeron counters, for a driver has room for 8,192 of those and takes each one by a round
  * trip: a thousand markets filled it, and took twenty seconds to start. Nor is the file in the node's directory: setting
  * a value there could wait for the disk that the journal forces.
@@ -43,6 +51,7 @@ final class MarketTable
     private static final int FIELDS_OFFSET = 12;
     private static final int INSTANCE_OFFSET = 16;
     private static final int NAMES_OFFSET = 24;
+    private static final int SHADOWS_OFFSET = 28;
     private static final int HEADER_LENGTH = 64;
     /** Of a figure that follows from others: behind all rows, so that it cannot be set. */
     static final int NO_PLACE = Integer.MAX_VALUE / Long.BYTES;
@@ -50,6 +59,7 @@ final class MarketTable
     private static final int ID_OFFSET = FIELDS * Long.BYTES;
     private static final int NAME_LENGTH_OFFSET = ID_OFFSET + Long.BYTES;
     private static final int NAME_OFFSET = NAME_LENGTH_OFFSET + Integer.BYTES;
+    private static final int SEQUENCE_OFFSET = FIELDS * Long.BYTES;
 
     private final UnsafeBuffer buffer;
     private final int rowLength;
@@ -66,21 +76,40 @@ final class MarketTable
         static final Contents NOTHING = new Contents(List.of(), Map.of());
     }
 
-    /** One market. Of the thread of the agent that it shows. */
-    static final class Row
+    /** One market. Only one thread at a time may write it. */
+    final class Row
     {
-        private final UnsafeBuffer buffer;
-        private final int offset;
+        private final int index;
+        private final int shadow;
 
-        private Row(final UnsafeBuffer buffer, final int offset)
+        private Row(final int index)
         {
-            this.buffer = buffer;
-            this.offset = offset;
+            this.index = index;
+            shadow = shadowOffset(buffer, index);
         }
 
+        /** Readers see the value after the next {@link #publish}. */
         void set(final MarketField field, final long value)
         {
-            buffer.putLongRelease(offset + field.code * Long.BYTES, value);
+            buffer.putLongRelease(shadow + field.code * Long.BYTES, value);
+        }
+
+        /** The first call makes the row visible, and must precede the next {@link #add}. */
+        void publish()
+        {
+            final int offset = HEADER_LENGTH + index * rowLength;
+            final long sequence = buffer.getLong(shadow + SEQUENCE_OFFSET);
+            buffer.putLongRelease(shadow + SEQUENCE_OFFSET, sequence + 1);
+            for (int i = 0; i < SEQUENCE_OFFSET; i += Long.BYTES)
+            {
+                buffer.putLongRelease(offset + i, buffer.getLong(shadow + i));
+            }
+
+            buffer.putLongRelease(shadow + SEQUENCE_OFFSET, sequence + 2);
+            if (0 == sequence)
+            {
+                buffer.putIntRelease(ROWS_OFFSET, index + 1);
+            }
         }
     }
 
@@ -114,8 +143,11 @@ final class MarketTable
             .max().orElse(0);
         final int rowLength = BitUtil.align(NAME_OFFSET + longest, BitUtil.CACHE_LINE_LENGTH);
         final int namesOffset = HEADER_LENGTH + names.size() * rowLength;
-        final UnsafeBuffer buffer = new UnsafeBuffer(NewMapping.of(file, namesOffset + Integer.BYTES + others.values().stream()
-            .mapToLong((name) -> 2 * Integer.BYTES + name.getBytes(StandardCharsets.UTF_8).length).sum()));
+        final int shadowsOffset = BitUtil.align(namesOffset + Integer.BYTES + others.values().stream()
+            .mapToInt((name) -> 2 * Integer.BYTES + name.getBytes(StandardCharsets.UTF_8).length).sum(), Long.BYTES);
+        final UnsafeBuffer buffer =
+            new UnsafeBuffer(NewMapping.of(file, shadowsOffset + (long)names.size() * (SEQUENCE_OFFSET + Long.BYTES)));
+        buffer.putInt(SHADOWS_OFFSET, shadowsOffset, LITTLE_ENDIAN);
         buffer.putInt(NAMES_OFFSET, namesOffset, LITTLE_ENDIAN);
         putNames(buffer, namesOffset, others);
         buffer.putInt(ROW_LENGTH_OFFSET, rowLength, LITTLE_ENDIAN);
@@ -159,10 +191,8 @@ final class MarketTable
         final int offset = HEADER_LENGTH + rows * rowLength;
         buffer.putLong(offset + ID_OFFSET, marketId, LITTLE_ENDIAN);
         buffer.putStringUtf8(offset + NAME_LENGTH_OFFSET, marketName, LITTLE_ENDIAN);
-        rows++;
-        buffer.putIntRelease(ROWS_OFFSET, rows);
 
-        return new Row(buffer, offset);
+        return new Row(rows++);
     }
 
     /**
@@ -190,11 +220,69 @@ final class MarketTable
         }
     }
 
-    /** Answers its length. */
+    /** Copies a consistent version of each row, without the shadows, and returns the length. Allocates nothing. */
     int copyTo(final MutableDirectBuffer target, final int offset)
     {
-        target.putBytes(offset, buffer, 0, buffer.capacity());
-        return buffer.capacity();
+        final int length = buffer.getInt(SHADOWS_OFFSET, LITTLE_ENDIAN);
+        target.putBytes(offset, buffer, 0, length);
+        target.putInt(offset + SHADOWS_OFFSET, 0);
+        for (int i = 0; i < rows; i++)
+        {
+            copyValues(buffer, i, target, offset + HEADER_LENGTH + i * rowLength);
+        }
+
+        return length;
+    }
+
+    private static int shadowOffset(final UnsafeBuffer table, final int index)
+    {
+        return table.getInt(SHADOWS_OFFSET, LITTLE_ENDIAN) +
+            index * (table.getInt(FIELDS_OFFSET, LITTLE_ENDIAN) + 1) * Long.BYTES;
+    }
+
+    private static boolean hasShadows(final UnsafeBuffer table)
+    {
+        return 0 != table.getInt(SHADOWS_OFFSET);
+    }
+
+    /** Copies the fields that this version knows. Without shadows, the best available check is that two reads agree. */
+    private static void copyValues(final UnsafeBuffer table, final int index, final MutableDirectBuffer target, final int to)
+    {
+        final int row = HEADER_LENGTH + index * table.getInt(ROW_LENGTH_OFFSET, LITTLE_ENDIAN);
+        final int fields = table.getInt(FIELDS_OFFSET, LITTLE_ENDIAN);
+        if (!hasShadows(table))
+        {
+            while (copyFields(table, row, fields, target, to))
+            {
+                Thread.onSpinWait();
+            }
+
+            return;
+        }
+
+        final int shadow = shadowOffset(table, index);
+        long sequence;
+        do
+        {
+            sequence = table.getLongVolatile(shadow + fields * Long.BYTES);
+            copyFields(table, 0 == (sequence & 1) ? row : shadow, fields, target, to);
+        }
+        while (sequence != table.getLongVolatile(shadow + fields * Long.BYTES));
+    }
+
+    /** Returns whether the target has changed. */
+    private static boolean copyFields(
+        final UnsafeBuffer table, final int from, final int fields, final MutableDirectBuffer target, final int to)
+    {
+        boolean isChanged = false;
+        for (int i = 0; i < Math.min(fields, FIELDS); i++)
+        {
+            final long value = table.getLongVolatile(from + i * Long.BYTES);
+            isChanged |= value != target.getLong(to + i * Long.BYTES);
+            target.putLong(to + i * Long.BYTES, value);
+        }
+
+        return isChanged;
     }
 
     /** @throws IllegalArgumentException or IndexOutOfBoundsException when the bytes are no copy of one. */
@@ -216,25 +304,41 @@ final class MarketTable
         final int rowLength = buffer.getInt(ROW_LENGTH_OFFSET, LITTLE_ENDIAN);
         final int fields = buffer.getInt(FIELDS_OFFSET, LITTLE_ENDIAN);
         final Map<Integer, String> names = names(buffer);
+        final UnsafeBuffer copy = new UnsafeBuffer(new byte[FIELDS * Long.BYTES]);
         for (int i = 0; i < rows; i++)
         {
             final int offset = HEADER_LENGTH + i * rowLength;
+            copyValues(buffer, i, copy, 0);
             final Map<MarketField, Long> values = new EnumMap<>(MarketField.class);
             for (final MarketField field : MarketField.values())
             {
-                if (field.code < fields)
+                if (field.code < Math.min(fields, FIELDS))
                 {
-                    values.put(field, buffer.getLongVolatile(offset + field.code * Long.BYTES));
+                    values.put(field, copy.getLong(field.code * Long.BYTES));
                 }
             }
 
             final int idOffset = offset + fields * Long.BYTES;
             final String name = buffer.getStringUtf8(idOffset + Long.BYTES, LITTLE_ENDIAN);
-            markets.add(new NodeStatus.Market(name, buffer.getLong(idOffset, LITTLE_ENDIAN), values, names));
+            final NodeStatus.Market market = new NodeStatus.Market(name, buffer.getLong(idOffset, LITTLE_ENDIAN), values, names);
+            if (!hasShadows(buffer) && isPremature(market))
+            {
+                values.put(MarketField.STATE, (long)(market.isOwner() ? OwnerState.ESTABLISHING.code() : MarketGauges.OPENED));
+            }
+
+            markets.add(market);
         }
 
         markets.sort(Comparator.comparing(NodeStatus.Market::name));
 
         return new Contents(markets, names);
+    }
+
+    /** Releases up to 4599dc31 may show a market as healthy for one refresh before they show the nodes of its epoch. */
+    private static boolean isPremature(final NodeStatus.Market market)
+    {
+        return market.values().containsKey(MarketField.STANDBY_NODE) && !market.isSpare() && market.isWell() && 2 == market.w() &&
+            (market.standby().isEmpty() || market.standby().equals(market.owner()) ||
+            Epoch.nodeId(market.epoch()) != market.values().get(MarketField.OWNER_NODE));
     }
 }

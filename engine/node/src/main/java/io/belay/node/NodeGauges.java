@@ -124,8 +124,8 @@ final class NodeGauges implements AutoCloseable
     /** On the thread that asks the coordinators. */
     void coordinators(final int leader, final int away)
     {
+        set(NodeField.COORDINATORS_AWAY, away); // First, since readers take the leader first.
         set(NodeField.COORDINATOR, leader);
-        set(NodeField.COORDINATORS_AWAY, away);
     }
 
     /** By any thread. */

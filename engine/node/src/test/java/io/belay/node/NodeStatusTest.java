@@ -94,6 +94,7 @@ class NodeStatusTest
         }
 
         rows.computeIfAbsent(market, (name) -> table.add(MarketId.of(name), name)).set(field, value);
+        rows.get(market).publish();
     }
 
     private MarketTable table(final long instance)
@@ -220,12 +221,14 @@ class NodeStatusTest
         final MarketTable.Row row = table(INSTANCE - 1).add(ID, "BTC-USD");
         row.set(MarketField.TXID, 111);
         row.set(MarketField.STANDBY_POSITION, 111);
+        row.publish();
 
         final NodeCounters fresh = new NodeCounters(connect(), ALPHA, "alpha", INSTANCE);
         show(fresh, NodeField.JOURNAL_SEQUENCE, 7);
         assertEquals(List.of(), NodeStatus.read(directory).markets(), "the new one has not shown its markets yet");
         show("BTC-USD", MarketField.TXID, 7);
         row.set(MarketField.TXID, 112); // It is not quite dead.
+        row.publish();
         // Nor is it the newest one that counts: somebody with the same id may have started elsewhere.
         final NodeCounters other = new NodeCounters(connect(), ALPHA, "alpha", INSTANCE + 1);
         show(other, NodeField.JOURNAL_SEQUENCE, 222);
@@ -243,7 +246,7 @@ class NodeStatusTest
     {
         final NodeCounters beta = new NodeCounters(connect(), 2, "beta", INSTANCE);
         show(beta, NodeField.JOURNAL_SEQUENCE, 111);
-        MarketTable.create(driver.aeronDirectoryName(), 2, INSTANCE, List.of("BTC-USD"), OTHERS).add(ID, "BTC-USD");
+        MarketTable.create(driver.aeronDirectoryName(), 2, INSTANCE, List.of("BTC-USD"), OTHERS).add(ID, "BTC-USD").publish();
         assertFalse(NodeStatus.read(directory).alive());
 
         show(new NodeCounters(connect(), ALPHA, "alpha", INSTANCE), NodeField.JOURNAL_SEQUENCE, 7);
@@ -273,6 +276,8 @@ class NodeStatusTest
             {
                 row.set(field, MarketId.of(name) + field.code);
             }
+
+            row.publish();
         }
 
         final List<NodeStatus.Market> seen = NodeStatus.read(directory).markets();

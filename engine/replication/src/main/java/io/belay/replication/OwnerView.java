@@ -4,7 +4,6 @@ import io.belay.clock.TimeBuckets;
 import io.belay.journal.EpochChain;
 import io.belay.replication.log.OwnerState;
 import io.belay.replication.term.OwnerMarket;
-import io.belay.sbe.wal.Alone;
 import io.belay.wire.Epoch;
 
 /**
@@ -41,13 +40,14 @@ public final class OwnerView
         return market.ownerNodeId();
     }
 
-    /** The node that holds the second copy, or shall hold it again, by the newest established epoch; 0 for nobody. */
-    public int standbyNodeId()
+    /** The epochs to report with {@link #state}. An owner knows that its epoch is established before its journal does. */
+    public EpochChain chain()
     {
-        final EpochChain chain = market.place().chain();
-        final int newest = chain.newestEstablished();
-
-        return newest < 0 ? MarketDefinition.NOBODY : chain.standbyNodeId(newest);
+        return switch (state())
+        {
+            case LIVE, REPAIRING, PASSING -> market.log().chain();
+            case FOLLOWING, OPENING_OWN, OPENING_STANDBY, ESTABLISHING -> market.place().chain();
+        };
     }
 
     /** The node that made the newest established epoch; 0 for nobody. */
@@ -57,18 +57,6 @@ public final class OwnerView
         final int newest = chain.newestEstablished();
 
         return newest < 0 ? MarketDefinition.NOBODY : Epoch.nodeId(chain.epoch(newest));
-    }
-
-    /** Who may go on alone now, as far as the own journal knows. */
-    public Alone alone()
-    {
-        return market.place().chain().alone();
-    }
-
-    /** Whether the market is kept as it is configured, as far as the own journal knows. */
-    public boolean isKeptAs(final MarketDefinition configured)
-    {
-        return configured.isKeptAs(market.place().chain());
     }
 
     public OwnerState state()

@@ -1,5 +1,6 @@
 package io.belay.replication;
 
+import io.belay.journal.EpochChain;
 import io.belay.replication.feed.OwnerLinks;
 import io.belay.replication.replica.ReplicaMarket;
 import io.belay.replication.replica.ReplicaState;
@@ -38,6 +39,18 @@ public final class ReplicaView
             case MATCHED -> 2;
             case BROKEN -> 3;
         };
+    }
+
+    /** Whether this node owns the market, or is about to. */
+    public boolean isOwned()
+    {
+        return market.place.isOwned();
+    }
+
+    /** The epochs of the local journal. The caller must not modify them. */
+    public EpochChain chain()
+    {
+        return market.place.chain();
     }
 
     /** The node whose entries are taken. */

@@ -93,12 +93,13 @@ public final class AssignCommand implements Callable<Integer>
 
         try (BelayClient client = options.connect())
         {
-            final List<String> markets = null == which.market ? marketsAt(client.nodeName()) : List.of(which.market);
+            final List<NodeStatus.Market> shown = ShownMarkets.of(options.aeronDirectory(), client.nodeName());
+            final List<String> markets = null == which.market ? marketsOfStandby(shown) : List.of(which.market);
             if (markets.isEmpty())
             {
                 spec.commandLine().getErr().println("belay: node " + client.nodeName() + " owns no market that " +
-                    which.standby + " stands by for" + options.rightNames(
-                        client.nodeName(), (market) -> market.isOwner() ? market.standby() : "") +
+                    which.standby + " stands by for" + ChangeOptions.rightNames(
+                        client.nodeName(), shown, (market) -> market.isOwner() ? market.standby() : "") +
                     ". What " + which.standby + " owns itself, 'belay handover' or 'belay promote' moves first");
 
                 return ExitCodes.PRECONDITION;
@@ -106,7 +107,7 @@ public final class AssignCommand implements Callable<Integer>
 
             if (isDryRun)
             {
-                return options.foretell(client, (node) ->
+                return options.foretell(client.nodeName(), shown, (node) ->
                     markets.stream().map((market) -> node.assign(market, standby, isLossAccepted, isVouched)).toList());
             }
 
@@ -120,9 +121,9 @@ public final class AssignCommand implements Callable<Integer>
         }
     }
 
-    private List<String> marketsAt(final String owner)
+    private List<String> marketsOfStandby(final List<NodeStatus.Market> shown)
     {
-        return ShownMarkets.of(options.aeronDirectory(), owner).stream()
+        return shown.stream()
             .filter((market) -> market.isOwner() && which.standby.equals(market.standby()))
             .map(NodeStatus.Market::name)
             .toList();

@@ -184,12 +184,14 @@ final class ChangeOptions
      * For who has named the wrong node with --all-of: of its markets the owner is meant here, and the standby there.
      *
      * @param nodeName that was told.
+     * @param markets  as that node shows them.
      * @param role     of the nodes that are meant.
      * @return which names were right, as the end of a sentence; empty when there is none.
      */
-    String rightNames(final String nodeName, final Function<NodeStatus.Market, String> role)
+    static String rightNames(
+        final String nodeName, final List<NodeStatus.Market> markets, final Function<NodeStatus.Market, String> role)
     {
-        final List<String> names = ShownMarkets.of(aeronDirectory(), nodeName).stream().map(role)
+        final List<String> names = markets.stream().map(role)
             .filter((name) -> !name.isEmpty() && !name.equals(nodeName))
             .distinct().sorted().map((name) -> "--all-of " + name).toList();
 
@@ -213,19 +215,18 @@ final class ChangeOptions
     {
         try (BelayClient client = connect())
         {
-            return foretell(client, looking);
+            return foretell(client.nodeName(), ShownMarkets.of(aeronDirectory(), client.nodeName()), looking);
         }
     }
 
-    int foretell(final BelayClient client, final Function<Forecasts, List<Forecast>> looking)
+    int foretell(final String node, final List<NodeStatus.Market> markets, final Function<Forecasts, List<Forecast>> looking)
     {
-        final List<Forecast> forecasts =
-            looking.apply(new Forecasts(client.nodeName(), ShownMarkets.of(aeronDirectory(), client.nodeName())));
+        final List<Forecast> forecasts = looking.apply(new Forecasts(node, markets));
         final PrintWriter out = spec.commandLine().getOut();
         forecasts.forEach((forecast) -> out.println(isJson() ? forecast.json() : forecast.text()));
         if (!isJson())
         {
-            out.println(Paragraph.of("", "Nothing was changed. This is what node " + client.nodeName() + " shows now: no " +
+            out.println(Paragraph.of("", "Nothing was changed. This is what node " + node + " shows now: no " +
                 "other node was asked, and another change under way or a disk that stands still is not seen."));
         }
 

@@ -95,7 +95,8 @@ public final class PromoteCommand implements Callable<Integer>
             if (!change.isDone() && markets.stream().noneMatch((market) -> which.owner.equals(market.owner())))
             {
                 spec.commandLine().getErr().println("belay: " + which.owner + " owns no market that node " +
-                    client.nodeName() + " keeps" + options.rightNames(client.nodeName(), NodeStatus.Market::owner));
+                    client.nodeName() + " keeps" + ChangeOptions.rightNames(
+                    client.nodeName(), markets, NodeStatus.Market::owner));
             }
 
             return change.isDone() ? ExitCodes.OK : ExitCodes.NEGATIVE;

@@ -34,7 +34,7 @@ class StandbyReplacementTest
 
     private boolean isStandby(final int nodeId)
     {
-        return alpha.view(BTC).isKeptAs(new MarketDefinition(BTC, MarketId.of(BTC), TestNodes.ALPHA, nodeId, 2));
+        return new MarketDefinition(BTC, MarketId.of(BTC), TestNodes.ALPHA, nodeId, 2).isKeptAs(alpha.view(BTC).chain());
     }
 
     @Test
