@@ -48,7 +48,9 @@ public final class BelayDriver implements AutoCloseable
         /** A program that may end without closing it. */
         FORGETFUL_PROGRAM,
         /** A thread that runs it. */
-        BORROWER
+        BORROWER,
+        /** The same, as a {@link PrivateDriver}. */
+        PRIVATE
     }
 
     private BelayDriver(
@@ -124,6 +126,11 @@ public final class BelayDriver implements AutoCloseable
     public static BelayDriver launchToLend(final DriverConfig config)
     {
         return launch(config, Machine.probe(Path.of(config.directory())), () -> {}, Use.BORROWER);
+    }
+
+    static BelayDriver launchPrivate(final DriverConfig config)
+    {
+        return launch(config, Machine.probe(Path.of(config.directory())), () -> {}, Use.PRIVATE);
     }
 
     /**
@@ -257,7 +264,16 @@ public final class BelayDriver implements AutoCloseable
         final Runnable onTermination,
         final Use use)
     {
-        directory.requireFree();
+        final boolean isPrivate = Use.PRIVATE == use;
+        if (isPrivate)
+        {
+            directory.requireUnlocked();
+        }
+        else
+        {
+            directory.requireFree();
+        }
+
         directory.delete();
         final boolean isForgettable = Use.FORGETFUL_PROGRAM == use;
         try
@@ -265,10 +281,16 @@ public final class BelayDriver implements AutoCloseable
             final MortalThreads threads = new MortalThreads(() -> TimerSlack.setNs(TIMER_SLACK_NS), isForgettable);
             final MediaDriver.Context context = context(directory, machine, onTermination, threads);
             final boolean isWoken = isWoken(preflight.fitted());
-            final LentDriver lent = isWoken && Use.BORROWER == use ? new LentDriver(context) : null;
+            final LentDriver lent = isPrivate || (isWoken && Use.BORROWER == use) ? new LentDriver(context, isPrivate) : null;
             final WokenThread wokenThread = isWoken && null == lent ? WokenThread.of(context) : null;
-            final MediaDriver mediaDriver =
-                DriverLaunch.of(context, link, null == lent ? wokenThread : lent, null == link ? (counters) -> {} : link::showBy);
+            final MediaDriver mediaDriver = DriverLaunch.of(context, link, null == lent ? wokenThread : lent, (counters) ->
+            {
+                PublishedConfig.write(directory.path(), preflight.fitted());
+                if (null != link)
+                {
+                    link.showBy(counters);
+                }
+            });
             directory.makePrivate();
             if (null != wokenThread)
             {

@@ -209,7 +209,7 @@ public final class DriverConfig
         return Collections.unmodifiableMap(loan);
     }
 
-    private DriverConfig withAll(final Properties properties, final String origin)
+    DriverConfig withAll(final Properties properties, final String origin)
     {
         DriverConfig config = this;
         for (final String key : properties.stringPropertyNames())

@@ -1,13 +1,5 @@
 package io.belay.driver;
 
-import io.aeron.CommonContext;
-import io.aeron.exceptions.AeronException;
-import io.belay.transport.CncFile;
-import io.belay.transport.DriverLife;
-import org.agrona.IoUtil;
-import org.agrona.concurrent.EpochClock;
-import org.agrona.concurrent.SystemEpochClock;
-
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.AccessDeniedException;
@@ -25,6 +17,14 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
+import io.aeron.CommonContext;
+import io.aeron.exceptions.AeronException;
+import io.belay.transport.CncFile;
+import io.belay.transport.DriverLife;
+import org.agrona.IoUtil;
+import org.agrona.concurrent.EpochClock;
+import org.agrona.concurrent.SystemEpochClock;
+
 /**
  * The directory that a driver and its clients meet in. A driver wipes it when it starts, so it is looked at first: is
  * it ours, is it a driver's at all, and does a driver live in it?
@@ -36,7 +36,8 @@ final class DriverDirectory
 
     /** The files of a driver, of its streams, and of the nodes and readers that use it. */
     private static final Pattern MADE_HERE = Pattern.compile("(cnc|loss-report)\\.dat|life\\.lock|.+\\.logbuffer|" +
-        "belay-node-\\d+\\.(markets|live|kept|kept\\.new)|belay-reader-.+\\.(row|row\\.new|lock)|belay-wake\\..+");
+        "belay-node-\\d+\\.(markets|live|kept|kept\\.new|driver\\.launch)|belay-driver\\.properties|" +
+        "belay-reader-.+\\.(row|row\\.new|lock)|belay-wake\\..+");
     private static final Set<PosixFilePermission> OPEN_TO_GROUP = PosixFilePermissions.fromString("rwxrwx---");
     private static final long TIMEOUT_MS = 10_000;
     /** A driver renews its heartbeat each second; three of them mean that nobody is there. */
@@ -89,6 +90,22 @@ final class DriverDirectory
                 "a media driver with pid " + pid + " is alive in " + path +
                 ": use it, stop it, or " + CHOOSE_ANOTHER + ". If it is inside a node (belay.driver.embedded), start no " +
                 "'belay driver' there, and give other nodes directories of their own: they would stand still with that node");
+        }
+    }
+
+    /** For a directory that only Belay's drivers use: the lock decides at once, even if the dead process's pid is in use. */
+    void requireUnlocked()
+    {
+        try
+        {
+            if (DriverLife.Sign.HELD == DriverLife.in(path))
+            {
+                throw new DriverRefusedException("another process runs a media driver in " + path + "; stop it");
+            }
+        }
+        catch (final IOException ex)
+        {
+            throw new DriverRefusedException("cannot check the lock in " + path + ": " + ex.getMessage(), ex);
         }
     }
 

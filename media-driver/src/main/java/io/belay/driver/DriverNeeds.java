@@ -1,13 +1,13 @@
 package io.belay.driver;
 
+import java.util.Arrays;
+import java.util.List;
+
 import io.aeron.driver.Configuration;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
 import io.aeron.logbuffer.FrameDescriptor;
 import io.aeron.logbuffer.LogBufferDescriptor;
-
-import java.util.Arrays;
-import java.util.List;
 
 /**
  * What a configuration asks of a machine, with Aeron's defaults where nothing is set.
@@ -71,7 +71,7 @@ record DriverNeeds(
     }
 
     /** A context that is not concluded does not know its mode yet. */
-    private static ThreadingMode mode(final DriverConfig config)
+    static ThreadingMode mode(final DriverConfig config)
     {
         final DriverSetting mode = config.setting(Configuration.THREADING_MODE_PROP_NAME);
 

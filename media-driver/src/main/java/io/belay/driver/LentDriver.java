@@ -34,7 +34,8 @@ public final class LentDriver extends WatchedSockets implements AutoCloseable
     /** For that long the next datagram is awaited behind a full one: else a batch would be synced in parts. */
     private static final long NEXT_DATAGRAM_NS = 30_000;
 
-    private final Path directory;
+    private final Path wakeDirectory;
+    private final boolean isPrivate;
     /** Held by who runs the driver, and for all that follows. */
     private final ReentrantLock turn = new ReentrantLock();
     private final List<DatagramChannel> sockets = new ArrayList<>();
@@ -51,17 +52,23 @@ public final class LentDriver extends WatchedSockets implements AutoCloseable
     private volatile boolean isLent;
     private volatile boolean isClosed;
 
-    /** Makes a driver without a thread of its own. */
-    LentDriver(final MediaDriver.Context context)
+    /**
+     * Makes a driver without a thread of its own.
+     *
+     * @param isPrivate whether it is a {@link PrivateDriver}, whose clients use the wake table of the machine's driver.
+     */
+    LentDriver(final MediaDriver.Context context, final boolean isPrivate)
     {
-        directory = Path.of(context.aeronDirectoryName());
+        this.isPrivate = isPrivate;
+        final Path directory = Path.of(context.aeronDirectoryName());
+        wakeDirectory = isPrivate ? directory.getParent() : directory;
         context.threadingMode(ThreadingMode.INVOKER);
     }
 
     void start(final AgentInvoker invoker, final ThreadFactory threads)
     {
         driver = invoker;
-        standInSleeper = Sleeper.ofAgent(directory);
+        standInSleeper = Sleeper.ofAgent(wakeDirectory);
         standIn = threads.newThread(this::standIn);
         standIn.setName("belay-driver-stand-in");
         standIn.start();
@@ -119,7 +126,11 @@ public final class LentDriver extends WatchedSockets implements AutoCloseable
         {
             borrower = sleeper;
             fullLength = mtuBytes - mtuBytes / 8;
-            sleeper.movesNetwork();
+            if (!isPrivate)
+            {
+                sleeper.movesNetwork();
+            }
+
             sockets.forEach(this::watch);
             isLent = true;
         }

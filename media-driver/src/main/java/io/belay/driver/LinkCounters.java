@@ -26,6 +26,7 @@ public final class LinkCounters
     public static final int TYPE_ID = 7420;
 
     private final CountersReader counters;
+    private final LinkCounters other;
     private final Map<Kind, Integer> ids = new EnumMap<>(Kind.class);
 
     /** What is shown. Codes never change. */
@@ -81,7 +82,19 @@ public final class LinkCounters
      */
     public LinkCounters(final CountersReader counters)
     {
+        this(counters, null);
+    }
+
+    /**
+     * Combines two drivers that use one secret file. Counts are added. While their states differ, the less secure one is shown.
+     *
+     * @param counters of one driver.
+     * @param other    the other driver, or null.
+     */
+    public LinkCounters(final CountersReader counters, final LinkCounters other)
+    {
         this.counters = counters;
+        this.other = other;
         ids.put(Kind.REFUSED_FOREIGN, SystemCounterDescriptor.INVALID_PACKETS.id());
         counters.forEach((id, typeId, key, label) -> Stream.of(Kind.values())
             .filter((kind) -> TYPE_ID == typeId && kind.code == key.getInt(0, LITTLE_ENDIAN))
@@ -98,8 +111,15 @@ public final class LinkCounters
     public long get(final Kind kind)
     {
         final Integer id = ids.get(kind);
+        final long value = null == id ? kind.withoutFile : counters.getCounterValue(id);
 
-        return null == id ? kind.withoutFile : counters.getCounterValue(id);
+        return null == other ? value : switch (kind)
+        {
+            case SEALING_ID -> Secret.PLAIN == other.get(kind) ? Secret.PLAIN : value;
+            case SECRETS -> Math.min(value, other.get(kind));
+            case TAKES_PLAIN, FILE_REFUSED -> Math.max(value, other.get(kind));
+            case REFUSED_PLAIN, REFUSED_FOREIGN, REFUSED_REPEATED, REFUSED_STALE, SEALED -> value + other.get(kind);
+        };
     }
 
     /** How many datagrams were refused so. */

@@ -16,7 +16,6 @@ import java.util.function.LongPredicate;
 import io.aeron.ErrorCode;
 import io.aeron.exceptions.RegistrationException;
 import io.belay.driver.DriverRefusedException;
-import io.belay.driver.LinkCounters;
 import io.belay.fanout.ReaderDirectory;
 import io.belay.journal.ChronicleJournal;
 import io.belay.journal.JournalException;
@@ -58,6 +57,7 @@ public final class Node implements AutoCloseable
     private NodeWiring wiring;
     private boolean isInHistory;
     private boolean hasLeft;
+    private boolean hasPrivateDriver;
     private long journalId;
 
     private Node(
@@ -188,6 +188,14 @@ public final class Node implements AutoCloseable
         return aeronDirectory;
     }
 
+    /**
+     * @return whether links to other nodes use a private media driver; see {@code belay.driver.private}.
+     */
+    public boolean hasPrivateDriver()
+    {
+        return hasPrivateDriver;
+    }
+
     private void start(final LongPredicate isToGoOn)
     {
         if (FAILED_JOURNALS.contains(place()))
@@ -228,18 +236,20 @@ public final class Node implements AutoCloseable
             new NodeCounters(streams.aeron(), config.self().id(), config.self().name(), instance);
         final NodeGauges gauges = opened(new NodeGauges(counters)); // The first that the driver has to answer.
         CloseHelper.close(wait);
-        final NodeLink link = new NodeLink(config, aeronDirectory, new LinkCounters(streams.aeron().countersReader()), errors);
-        link.warn(err);
         new Namesakes(streams.aeron(), config.self(), instance, err, () -> mark.touch(epochClock.time()))
             .settle(predecessor, gauges.registrationId());
+        final LinkDriver links = opened(LinkDriver.open(config, driver, streams, failures, err));
+        hasPrivateDriver = links.isPrivate();
+        final NodeLink link = new NodeLink(config, aeronDirectory, links.counters(streams), errors);
+        link.warn(err);
 
         final NodePulse pulse = new NodePulse(SystemNanoClock.INSTANCE, epochClock, mark);
         failures.watch(pulse);
         final NodeWiring agents =
-            opened(new NodeWiring(config, roles, instance, streams, journal, forces, errors, failures));
+            opened(new NodeWiring(config, roles, instance, streams, links, journal, forces, errors, failures));
         history.onStart(lastActivityMs);
         isInHistory = true;
-        agents.run(gauges, pulse, link, driver.lent(), mark, history);
+        agents.run(gauges, pulse, link, mark, history);
         wiring = agents;
     }
 

@@ -32,6 +32,7 @@ import org.agrona.SystemUtil;
  * @param directory           of the journal and the mark file.
  * @param aeron               keys of Aeron, among them {@code aeron.dir}, passed on.
  * @param driverEmbedded      whether the node starts its own driver.
+ * @param driverPrivate       whether a node with one thread may run a private driver for its links to other nodes.
  * @param driverTimeoutNs     without a sign of the driver, at the start or later, before it counts as gone.
  * @param driverProfile       of the driver; frugal also decides on the node's own threads, unless that is said.
  * @param threading           how agents are laid out on threads.
@@ -62,6 +63,7 @@ public record NodeConfig(
     Path directory,
     Map<String, String> aeron,
     boolean driverEmbedded,
+    boolean driverPrivate,
     long driverTimeoutNs,
     DriverProfile driverProfile,
     Threading threading,
@@ -113,7 +115,7 @@ public record NodeConfig(
     {
         /** Owner and journal on a thread each. */
         DEDICATED,
-        /** Both on one thread, for few cores. It also runs a driver with the profile frugal, if that is inside the node. */
+        /** Both on one thread, for few cores. It also runs the private driver, or an embedded one with the profile frugal. */
         SHARED
     }
 
@@ -222,6 +224,7 @@ public record NodeConfig(
             settings.path("belay.dir"),
             settings.aeron(),
             settings.flag("belay.driver.embedded", false),
+            settings.flag("belay.driver.private", true),
             settings.durationNs("belay.driver.timeout", "10s", 100 * MS, HOUR_NS),
             profile,
             settings.choice("belay.threading", Threading.class, Threading.DEDICATED),

@@ -50,13 +50,18 @@ final class NodeDriver implements AutoCloseable
         final BelayDriver driver = NodeConfig.Threading.SHARED == config.threading() ?
             BelayDriver.launchToLend(embeddedConfig(config)) : BelayDriver.launch(embeddedConfig(config));
         driver.warnings().forEach((finding) -> err.println("belay: " + finding));
+        prepareEncryption(driver, err);
+
+        return new NodeDriver(config, driver, driver.aeronDirectoryName());
+    }
+
+    static void prepareEncryption(final BelayDriver driver, final PrintStream err)
+    {
         if (null != driver.link())
         {
             driver.link().reportTo((change) -> err.println("belay: " + change), (refusals) -> {}); // The node has those.
             driver.link().warmUp();
         }
-
-        return new NodeDriver(config, driver, driver.aeronDirectoryName());
     }
 
     static DriverConfig embeddedConfig(final NodeConfig config)
@@ -109,13 +114,7 @@ final class NodeDriver implements AutoCloseable
         {
             try
             {
-                return AeronStreams.connect(
-                    context()
-                        .aeronDirectoryName(directory)
-                        .driverTimeoutMs(TimeUnit.NANOSECONDS.toMillis(config.driverTimeoutNs())),
-                    errors,
-                    listener,
-                    isToGoOn);
+                return AeronStreams.connect(context(directory), errors, listener, isToGoOn);
             }
             catch (final DriverTimeoutException ex)
             {
@@ -129,14 +128,17 @@ final class NodeDriver implements AutoCloseable
         }
     }
 
-    private Aeron.Context context()
+    /** Returns the settings for the node's client of the driver in a directory. */
+    Aeron.Context context(final String driverDirectory)
     {
         try
         {
             final Map<String, String> settings = new HashMap<>(config.aeron());
             settings.putIfAbsent(Aeron.Configuration.IDLE_SLEEP_DURATION_PROP_NAME, HEARING_TIME);
 
-            return PropertyLoan.whileLent(settings, Aeron.Context::new);
+            return PropertyLoan.whileLent(settings, Aeron.Context::new)
+                .aeronDirectoryName(driverDirectory)
+                .driverTimeoutMs(TimeUnit.NANOSECONDS.toMillis(config.driverTimeoutNs()));
         }
         catch (final NumberFormatException ex)
         {

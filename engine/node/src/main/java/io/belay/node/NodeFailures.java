@@ -1,6 +1,9 @@
 package io.belay.node;
 
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
@@ -30,7 +33,8 @@ final class NodeFailures implements DriverListener
     private final NodeErrors errors;
     private final Consumer<NodeFailure> listener;
     private final AtomicBoolean isTold = new AtomicBoolean();
-    private volatile AeronStreams streams;
+    /** One for each driver; the first is the machine's. */
+    private final List<AeronStreams> clients = new CopyOnWriteArrayList<>();
     private volatile NodePulse pulse;
     private volatile AgentThreads threads;
 
@@ -49,7 +53,7 @@ final class NodeFailures implements DriverListener
     /** From now on it is seen whether the driver lives. */
     void watch(final AeronStreams of)
     {
-        streams = of;
+        clients.add(of);
     }
 
     /** From now on it is seen whether the process is run. */
@@ -94,8 +98,7 @@ final class NodeFailures implements DriverListener
     {
         if (isOfTheLoss(error))
         {
-            final AeronStreams seen = streams;
-            onDriverLost(null == seen || null == seen.loss() ? error : seen.loss());
+            onDriverLost(clients.stream().map(AeronStreams::loss).filter(Objects::nonNull).findFirst().orElse(error));
 
             return;
         }
@@ -151,20 +154,25 @@ final class NodeFailures implements DriverListener
      */
     boolean isOfTheLoss(final Throwable error)
     {
-        final AeronStreams seen = streams;
-        if (error instanceof TimeoutException || null == seen)
+        if (error instanceof TimeoutException || clients.isEmpty())
         {
             return error instanceof TimeoutException;
         }
 
         final boolean isOfAStream = error instanceof TransportException || error instanceof AeronException;
         final long startNs = System.nanoTime();
-        while (isOfAStream && seen.isDriverAlive() && System.nanoTime() - startNs < REASON_NS)
+        while (isOfAStream && areDriversAlive() && System.nanoTime() - startNs < REASON_NS)
         {
             LockSupport.parkNanos(LOOK_NS);
         }
 
-        return !seen.isDriverAlive() || (isOfAStream && seen.hasEnded()); // On a busy machine the reason may come late.
+        // On a busy machine the reason may come late.
+        return !areDriversAlive() || (isOfAStream && clients.stream().anyMatch(AeronStreams::hasEnded));
+    }
+
+    private boolean areDriversAlive()
+    {
+        return clients.stream().allMatch(AeronStreams::isDriverAlive);
     }
 
     private boolean hasStoodStill(final Throwable cause)
@@ -192,8 +200,6 @@ final class NodeFailures implements DriverListener
     /** Told to the client by the driver. */
     private long serviceTimeoutNs()
     {
-        final AeronStreams seen = streams;
-
-        return null == seen ? SERVICE_TIMEOUT_NS : seen.aeron().context().interServiceTimeoutNs();
+        return clients.isEmpty() ? SERVICE_TIMEOUT_NS : clients.get(0).aeron().context().interServiceTimeoutNs();
     }
 }

@@ -17,6 +17,7 @@ import io.belay.transport.RemoteNode;
 import io.belay.transport.SourceListener;
 import io.belay.transport.Streams;
 import io.belay.transport.TransportException;
+import io.belay.wake.Sleeper;
 import org.agrona.BitUtil;
 import org.agrona.CloseHelper;
 import org.agrona.ErrorHandler;
@@ -26,6 +27,8 @@ import org.agrona.ErrorHandler;
  * <p>
  * Between nodes the endpoint tells nodes apart, so stream ids are the same everywhere. Inside one driver, which several
  * nodes may share, the node id is part of the stream id.
+ * <p>
+ * Streams of clients, local or remote, are on the machine's driver. All others are on the {@link LinkDriver}.
  */
 final class NodeStreams implements ReplicationStreams, AutoCloseable
 {
@@ -45,6 +48,7 @@ final class NodeStreams implements ReplicationStreams, AutoCloseable
     private static final int IPC_MTU_BYTES_MAX = 65_504;
 
     private final AeronStreams streams;
+    private final Streams clientStreams;
     private final Streams ownerStreams;
     private final Streams journalStreams;
     private final Streams snapshotStreams;
@@ -55,12 +59,18 @@ final class NodeStreams implements ReplicationStreams, AutoCloseable
     private final Map<Integer, Integer> walSessionIds = new HashMap<>();
 
     NodeStreams(
-        final AeronStreams streams, final NodeSleepers sleepers, final NodeConfig config, final ErrorHandler errorHandler)
+        final AeronStreams machine,
+        final LinkDriver links,
+        final NodeSleepers sleepers,
+        final NodeConfig config,
+        final ErrorHandler errorHandler)
     {
-        this.streams = streams;
-        ownerStreams = streams.ofThread(sleepers.owner());
-        journalStreams = streams.ofThread(sleepers.journal());
-        snapshotStreams = streams.ofThread(sleepers.snapshots());
+        streams = links.streams();
+        clientStreams = machine.ofThread(sleepers.owner());
+        final Sleeper driverThread = links.isPrivate() ? sleepers.owner() : null;
+        ownerStreams = streams.ofThread(sleepers.owner(), driverThread);
+        journalStreams = streams.ofThread(sleepers.journal(), driverThread);
+        snapshotStreams = streams.ofThread(sleepers.snapshots(), driverThread);
         this.config = config;
         this.errorHandler = errorHandler;
         config.nodes().values().forEach((node) -> hosts.put(node.forPeers(), new HostLookup(node.forPeers(), errorHandler)));
@@ -271,7 +281,7 @@ final class NodeStreams implements ReplicationStreams, AutoCloseable
     @Override
     public InboundStream appends(final SourceListener listener)
     {
-        return ownerStreams.inbound(ipc(), appendStreamId(), listener);
+        return clientStreams.inbound(ipc(), appendStreamId(), listener);
     }
 
     /**
@@ -281,7 +291,7 @@ final class NodeStreams implements ReplicationStreams, AutoCloseable
     @Override
     public OutboundStream outcomes(final int responseStreamId)
     {
-        return ownerStreams.outboundSoon(ipc(outcomeTermBytes()), responseStreamId, this::onClientRefused);
+        return clientStreams.outboundSoon(ipc(outcomeTermBytes()), responseStreamId, this::onClientRefused);
     }
 
     private int outcomeTermBytes()
@@ -299,13 +309,13 @@ final class NodeStreams implements ReplicationStreams, AutoCloseable
     public InboundStream remoteAppends(final SourceListener listener)
     {
         return config.self().clients().isEmpty() ? null :
-            listen(config.self().forClients(), ownerStreams, RemoteNode.REQUEST_STREAM_ID, listener);
+            listen(config.self().forClients(), clientStreams, RemoteNode.REQUEST_STREAM_ID, listener);
     }
 
     @Override
     public OutboundStream remoteOutcomes(final String endpoint)
     {
-        return ownerStreams.outboundSoon(
+        return clientStreams.outboundSoon(
             Channels.udp(endpoint, RemoteNode.MTU_BYTES, outcomeTermBytes()), RemoteNode.RESPONSE_STREAM_ID,
             this::onClientRefused);
     }

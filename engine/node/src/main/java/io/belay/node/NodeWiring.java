@@ -17,7 +17,6 @@ import io.belay.coordination.GroupArbiter;
 import io.belay.coordination.GroupIdleStrategy;
 import io.belay.coordination.cluster.GroupLog;
 import io.belay.coordination.cluster.GroupReserve;
-import io.belay.driver.LentDriver;
 import io.belay.driver.ParkAtOnce;
 import io.belay.driver.YieldThenPark;
 import io.belay.fanout.LiveLogWriter;
@@ -65,6 +64,7 @@ final class NodeWiring implements AutoCloseable
     private final long instance;
     private final List<MarketRoles> roles;
     private final AeronStreams aeronStreams;
+    private final LinkDriver links;
     private final NodeSleepers sleepers;
     private final NodeStreams streams;
     private final ChronicleJournal journal;
@@ -93,6 +93,7 @@ final class NodeWiring implements AutoCloseable
         final List<MarketRoles> roles,
         final long instance,
         final AeronStreams aeronStreams,
+        final LinkDriver links,
         final ChronicleJournal journal,
         final ForceTimes forces,
         final NodeErrors errors,
@@ -102,13 +103,14 @@ final class NodeWiring implements AutoCloseable
         this.instance = instance;
         this.roles = roles;
         this.aeronStreams = aeronStreams;
+        this.links = links;
         this.journal = journal;
         this.forces = forces;
         this.errors = errors;
         this.failures = failures;
         sleepers = NodeSleepers.of(config, aeronStreams.aeron().context().aeronDirectoryName());
         closeables.push(sleepers);
-        streams = new NodeStreams(aeronStreams, sleepers, config, errors);
+        streams = new NodeStreams(aeronStreams, links, sleepers, config, errors);
         closeables.push(streams);
         live = liveLog();
         sink = new JournalFrameSink(journal, live);
@@ -186,7 +188,6 @@ final class NodeWiring implements AutoCloseable
         final NodeGauges gauges,
         final NodePulse pulse,
         final NodeLink link,
-        final LentDriver driver,
         final NodeMarkFile mark,
         final NodeHistory history)
     {
@@ -230,7 +231,7 @@ final class NodeWiring implements AutoCloseable
             }
         });
         live.open(journal.appendedSequence());
-        startAll(driver, new ReportDesk(config.self().name(), aeronStreams, streams.reportRequests(),
+        startAll(new ReportDesk(config.self().name(), aeronStreams, streams.reportRequests(),
             (target) -> NodeReport.encode(target, mark, gauges, table), history));
         showOthers();
         closeables.push(NodeCounter.publish(
@@ -348,7 +349,7 @@ final class NodeWiring implements AutoCloseable
         }
     }
 
-    private void startAll(final LentDriver driver, final ReportDesk reports)
+    private void startAll(final ReportDesk reports)
     {
         final Agent gaugedJournal = new GaugedAgent(replication.journal(), nanoClock, journalGauges);
         final Agent gaugedOwner = new GaugedAgent(gatheringOwner(), nanoClock, ownerGauges);
@@ -366,7 +367,7 @@ final class NodeWiring implements AutoCloseable
 
         if (NodeConfig.Threading.SHARED == config.threading())
         {
-            final OneThread both = oneThread(gaugedOwner, gaugedJournal, driver);
+            final OneThread both = oneThread(gaugedOwner, gaugedJournal);
             threads.start(both, idleStrategy(sleepers.owner()));
             threads.start(both.standIn(), both.standIn());
         }
@@ -377,7 +378,7 @@ final class NodeWiring implements AutoCloseable
         }
     }
 
-    private OneThread oneThread(final Agent owner, final Agent journalAgent, final LentDriver driver)
+    private OneThread oneThread(final Agent owner, final Agent journalAgent)
     {
         final Runnable yielding = YieldingIdleStrategy.INSTANCE::idle;
 
@@ -386,7 +387,7 @@ final class NodeWiring implements AutoCloseable
             replication.owner()::requestCount,
             new HeldWait(
                 journalAgent, replication.journal()::ownHeldCount, replication.owner()::standbyHeldCount, yielding, nanoClock),
-            new NodeNetwork(sleepers, driver, config.walMtuBytes()),
+            new NodeNetwork(sleepers, links.lent(), config.walMtuBytes()),
             new AwakeWait(nanoClock, yielding),
             config.heartbeatIntervalNs() / OwnDisk.LOOKS_A_BEAT);
     }

@@ -26,6 +26,7 @@ final class OwnEndpoint
     private final HostLookup host;
     private final ErrorHandler errorHandler;
     private final long startNs = System.nanoTime();
+    private boolean wasFree;
 
     OwnEndpoint(final Endpoint self, final HostLookup host, final ErrorHandler errorHandler)
     {
@@ -60,7 +61,12 @@ final class OwnEndpoint
         }
         else if (isFree(self.port()))
         {
-            throw NodeStreams.refusal(self, refusal.getMessage(), refusal);
+            if (wasFree)
+            {
+                throw NodeStreams.refusal(self, refusal.getMessage(), refusal);
+            }
+
+            wasFree = true; // The port may have been released just after the driver tried it.
         }
         else if (System.nanoTime() - startNs > PORT_PATIENCE_NS)
         {

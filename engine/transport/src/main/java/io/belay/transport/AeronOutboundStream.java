@@ -25,15 +25,16 @@ final class AeronOutboundStream implements OutboundStream
     private boolean isClaimed;
 
     /**
-     * @param sleeper of the thread that writes, null where nobody is to be woken.
+     * @param sleeper      of the thread that writes, null where nobody is to be woken.
+     * @param driverThread that runs the publication's driver if that is a private one, else null.
      */
-    AeronOutboundStream(final ExclusivePublication publication, final Sleeper sleeper)
+    AeronOutboundStream(final ExclusivePublication publication, final Sleeper sleeper, final Sleeper driverThread)
     {
         this.publication = publication;
         this.sleeper = sleeper;
-        route = Channels.isIpc(publication.channel()) ?
+        route = (Channels.isIpc(publication.channel()) ?
             Sleeper.Route.toThreads(publication.sessionId(), publication.streamId()) :
-            Sleeper.Route.toNetwork(publication.sessionId(), publication.streamId());
+            Sleeper.Route.toNetwork(publication.sessionId(), publication.streamId())).drivenBy(driverThread);
         if (null != sleeper)
         {
             sleeper.writes(route);
@@ -203,7 +204,7 @@ final class AeronOutboundStream implements OutboundStream
 
         if (null != sleeper && Publication.BACK_PRESSURED == result)
         {
-            sleeper.heldBack();
+            sleeper.needsDriver(route);
         }
 
         return false; // BACK_PRESSURED, NOT_CONNECTED, ADMIN_ACTION: nothing was written.

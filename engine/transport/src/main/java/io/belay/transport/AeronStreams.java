@@ -188,7 +188,7 @@ public final class AeronStreams implements Streams, AutoCloseable
     @Override
     public OutboundStream outbound(final String channel, final int streamId)
     {
-        return outbound(channel, streamId, null);
+        return outbound(channel, streamId, null, null);
     }
 
     @Override
@@ -205,19 +205,31 @@ public final class AeronStreams implements Streams, AutoCloseable
      */
     public Streams ofThread(final Sleeper sleeper)
     {
+        return ofThread(sleeper, null);
+    }
+
+    /**
+     * As {@link #ofThread(Sleeper)}, for a client of a private driver.
+     *
+     * @param sleeper      of the thread that uses the streams.
+     * @param driverThread of the thread that runs the private driver; null for the machine's driver.
+     * @return the same streams, opened for that thread.
+     */
+    public Streams ofThread(final Sleeper sleeper, final Sleeper driverThread)
+    {
         return new Streams()
         {
             @Override
             public OutboundStream outbound(final String channel, final int streamId)
             {
-                return AeronStreams.this.outbound(channel, streamId, sleeper);
+                return AeronStreams.this.outbound(channel, streamId, sleeper, driverThread);
             }
 
             @Override
             public OutboundStream outboundSoon(final String channel, final int streamId, final ErrorHandler onRefusal)
             {
                 return new OpeningStream(
-                    aeron, opened(() -> aeron.asyncAddExclusivePublication(channel, streamId)), sleeper, onRefusal);
+                    aeron, opened(() -> aeron.asyncAddExclusivePublication(channel, streamId)), sleeper, driverThread, onRefusal);
             }
 
             @Override
@@ -228,9 +240,9 @@ public final class AeronStreams implements Streams, AutoCloseable
         };
     }
 
-    private OutboundStream outbound(final String channel, final int streamId, final Sleeper sleeper)
+    private OutboundStream outbound(final String channel, final int streamId, final Sleeper sleeper, final Sleeper driverThread)
     {
-        return new AeronOutboundStream(opened(() -> aeron.addExclusivePublication(channel, streamId)), sleeper);
+        return new AeronOutboundStream(opened(() -> aeron.addExclusivePublication(channel, streamId)), sleeper, driverThread);
     }
 
     private InboundStream inbound(

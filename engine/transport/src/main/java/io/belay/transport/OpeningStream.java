@@ -16,15 +16,22 @@ final class OpeningStream implements OutboundStream
     private final Aeron aeron;
     private final long registrationId;
     private final Sleeper sleeper;
+    private final Sleeper driverThread;
     private final ErrorHandler onRefusal;
     private AeronOutboundStream opened;
     private boolean isOver;
 
-    OpeningStream(final Aeron aeron, final long registrationId, final Sleeper sleeper, final ErrorHandler onRefusal)
+    OpeningStream(
+        final Aeron aeron,
+        final long registrationId,
+        final Sleeper sleeper,
+        final Sleeper driverThread,
+        final ErrorHandler onRefusal)
     {
         this.aeron = aeron;
         this.registrationId = registrationId;
         this.sleeper = sleeper;
+        this.driverThread = driverThread;
         this.onRefusal = onRefusal;
     }
 
@@ -35,7 +42,7 @@ final class OpeningStream implements OutboundStream
             try
             {
                 final ExclusivePublication publication = aeron.getExclusivePublication(registrationId);
-                opened = null == publication ? null : new AeronOutboundStream(publication, sleeper);
+                opened = null == publication ? null : new AeronOutboundStream(publication, sleeper, driverThread);
                 if (null == opened && null != sleeper)
                 {
                     sleeper.expects();

@@ -51,7 +51,8 @@ public final class Sleeper implements IdleStrategy, AutoCloseable
     private final Predicate<Route> hasWriter;
     private Route[] written = new Route[8];
     private int writtenCount;
-    private boolean isHeldBack;
+    private boolean isDriverNeeded;
+    private long driverLines;
     private boolean isExpecting;
     private boolean isDeaf;
     private boolean movesNetwork;
@@ -69,10 +70,18 @@ public final class Sleeper implements IdleStrategy, AutoCloseable
         private final int offset;
         private final boolean isToNetwork;
         private final boolean isFromNetwork;
+        /** The thread that runs the stream's driver; null for the driver that owns the wake table. */
+        private final Sleeper driverThread;
         private boolean isNoted;
 
         private Route(final int offset, final boolean isToNetwork, final boolean isFromNetwork)
         {
+            this(offset, isToNetwork, isFromNetwork, null);
+        }
+
+        private Route(final int offset, final boolean isToNetwork, final boolean isFromNetwork, final Sleeper driverThread)
+        {
+            this.driverThread = driverThread;
             this.offset = offset;
             this.isToNetwork = isToNetwork;
             this.isFromNetwork = isFromNetwork;
@@ -94,6 +103,16 @@ public final class Sleeper implements IdleStrategy, AutoCloseable
         public static Route fromNetwork(final int sessionId, final int streamId)
         {
             return new Route(WakeTable.route(sessionId, ~streamId), false, true);
+        }
+
+        /**
+         * Returns the same route for a stream of a private driver, so that writing to it does not wake the machine's driver.
+         *
+         * @param thread that runs the private driver; null for the machine's driver.
+         */
+        public Route drivenBy(final Sleeper thread)
+        {
+            return new Route(offset, isToNetwork, isFromNetwork, thread);
         }
     }
 
@@ -317,17 +336,40 @@ public final class Sleeper implements IdleStrategy, AutoCloseable
     /** There was no room: it is the driver that makes some, when it is awake. */
     public void heldBack()
     {
-        isHeldBack = true;
+        noteDriver(null);
         if (ringsAtOnce)
         {
             ring();
         }
     }
 
+    /** Wakes the driver of a stream, which must advance the stream's flow control limit. */
+    public void needsDriver(final Route route)
+    {
+        noteDriver(route.driverThread);
+        if (ringsAtOnce)
+        {
+            ring();
+        }
+    }
+
+    private void noteDriver(final Sleeper driverThread)
+    {
+        isDriverNeeded = true;
+        if (null == driverThread)
+        {
+            driverLines |= null == table ? 0 : table.drivers();
+        }
+        else if (null != driverThread.bell)
+        {
+            driverLines |= 1L << driverThread.line;
+        }
+    }
+
     /** Whether this thread has left something for the driver since it rang last. */
     public boolean hasWrittenForDriver()
     {
-        boolean hasWritten = isHeldBack;
+        boolean hasWritten = isDriverNeeded;
         for (int i = 0; i < writtenCount && !hasWritten; i++)
         {
             hasWritten = written[i].isToNetwork;
@@ -339,31 +381,30 @@ public final class Sleeper implements IdleStrategy, AutoCloseable
     /** Wakes those for whom something was written. */
     public void ring()
     {
-        if (null == table || (0 == writtenCount && !isHeldBack))
+        if (null == table || (0 == writtenCount && !isDriverNeeded))
         {
             return;
         }
 
         VarHandle.fullFence();
         long readers = 0;
-        boolean isForDriver = isHeldBack;
         for (int i = 0; i < writtenCount; i++)
         {
             final Route route = written[i];
             route.isNoted = false;
             readers |= table.readers(route.offset);
-            isForDriver |= route.isToNetwork;
+            if (route.isToNetwork)
+            {
+                noteDriver(route.driverThread);
+            }
         }
 
         writtenCount = 0;
         busyCount = 0;
-        isHeldBack = false;
+        isDriverNeeded = false;
         final long others = null == bell ? -1 : ~(1L << line);
-        if (isForDriver)
-        {
-            ringer.wake(table.drivers() & others); // First, for it has the longest way before it.
-        }
-
+        ringer.wake(driverLines & others); // First, because its path is the longest.
+        driverLines = 0;
         ringer.wake(readers & others);
     }
 

@@ -1,0 +1,87 @@
+package io.belay.driver;
+
+import java.nio.file.Path;
+import java.util.List;
+
+import io.aeron.CommonContext;
+import io.aeron.driver.Configuration;
+import io.aeron.driver.ThreadingMode;
+import io.belay.driver.seal.Keyring;
+import io.belay.transport.CncFile;
+
+/**
+ * Starts the media driver that a node runs on its own thread for its links to other nodes.
+ * <p>
+ * It takes its tuning and its secret file from the machine's running driver, not from the node's configuration, so that traffic
+ * is treated the same on both. Its directory is inside that driver's and is named after the node: the next start of either
+ * process removes what a killed node has left.
+ */
+public final class PrivateDriver
+{
+    private static final String ORIGIN = "private driver";
+    /** With these settings two drivers would compete for the same ports. */
+    private static final List<String> EXCLUSIVE_KEYS = List.of(
+        Configuration.RESOLVER_INTERFACE_PROP_NAME, Configuration.SENDER_WILDCARD_PORT_RANGE_PROP_NAME);
+
+    private PrivateDriver()
+    {
+    }
+
+    /**
+     * @param machineDirectory of the machine's driver.
+     * @param nodeId           unique among the nodes that use the machine's driver.
+     * @return a driver to be run through {@link BelayDriver#lent()}; null if the machine's driver has threads dedicated to the
+     *         network, which then carry the links.
+     * @throws DriverRefusedException if an equivalent driver cannot be started. Nothing has been sent.
+     */
+    public static BelayDriver launch(final Path machineDirectory, final int nodeId)
+    {
+        final DriverConfig machine = PublishedConfig.read(machineDirectory);
+        if (ThreadingMode.SHARED != DriverNeeds.mode(machine))
+        {
+            return null;
+        }
+
+        for (final String key : EXCLUSIVE_KEYS)
+        {
+            if (null != machine.setting(key))
+            {
+                throw new DriverRefusedException("a second driver cannot share the ports of " + key);
+            }
+        }
+
+        try (CncFile cnc = CncFile.open(machineDirectory))
+        {
+            if (null == cnc)
+            {
+                throw new DriverRefusedException("the driver has stopped");
+            }
+
+            requireSameEncryption(machine.link(), new LinkCounters(cnc.counters()));
+        }
+
+        // A node's channels state their term lengths. These defaults only size the check for free space.
+        return BelayDriver.launchPrivate(machine
+            .with(Configuration.TERM_BUFFER_LENGTH_PROP_NAME, "2m", ORIGIN)
+            .with(Configuration.IPC_TERM_BUFFER_LENGTH_PROP_NAME, "2m", ORIGIN)
+            .with(Configuration.COUNTERS_VALUES_BUFFER_LENGTH_PROP_NAME, "1m", ORIGIN)
+            .with(Configuration.SHARED_IDLE_STRATEGY_PROP_NAME, WokenThread.class.getName(), ORIGIN)
+            .with(CommonContext.PRINT_CONFIGURATION_ON_START_PROP_NAME, "", ORIGIN)
+            .withDirectory(machineDirectory.resolve("belay-node-" + nodeId + ".driver").toString()));
+    }
+
+    /** In another container the same path may be another file. */
+    private static void requireSameEncryption(final LinkConfig link, final LinkCounters machine)
+    {
+        final boolean hasFile = null != link.secretFile();
+        final Keyring keyring = hasFile ? new SecretFile(link).read() : new Keyring(List.of(), false, true);
+        if (hasFile != machine.hasSecretFile() ||
+            keyring.sealingId() != machine.get(LinkCounters.Kind.SEALING_ID) ||
+            keyring.secrets().size() != machine.get(LinkCounters.Kind.SECRETS) ||
+            keyring.takesPlain() != (0 != machine.get(LinkCounters.Kind.TAKES_PLAIN)))
+        {
+            throw new DriverRefusedException("the node does not find the driver's secrets in its " + LinkConfig.FILE_KEY +
+                "; give both processes the same file at the same path");
+        }
+    }
+}
