@@ -299,7 +299,7 @@ public final class BelayDriver implements AutoCloseable
 
             if (null != lent)
             {
-                lent.start(mediaDriver.sharedAgentInvoker(), threads);
+                lent.start(mediaDriver, threads);
             }
 
             final BelayDriver driver = new BelayDriver(

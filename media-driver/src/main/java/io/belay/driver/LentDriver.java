@@ -65,9 +65,10 @@ public final class LentDriver extends WatchedSockets implements AutoCloseable
         context.threadingMode(ThreadingMode.INVOKER);
     }
 
-    void start(final AgentInvoker invoker, final ThreadFactory threads)
+    void start(final MediaDriver launched, final ThreadFactory threads)
     {
-        driver = invoker;
+        PolledSockets.install(launched.context());
+        driver = launched.sharedAgentInvoker();
         standInSleeper = Sleeper.ofAgent(wakeDirectory);
         standIn = threads.newThread(this::standIn);
         standIn.setName("belay-driver-stand-in");

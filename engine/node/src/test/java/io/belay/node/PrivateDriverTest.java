@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -67,7 +68,7 @@ class PrivateDriverTest
 
     private InetSocketAddress address(final String key)
     {
-        return new InetSocketAddress("127.0.0.1", new Endpoint(key, machines.cluster.get(key)).port());
+        return new InetSocketAddress(InetAddress.getLoopbackAddress(), new Endpoint(key, machines.cluster.get(key)).port());
     }
 
     private static void assertFallsBack(final RunningNode node, final String reason)
@@ -173,7 +174,7 @@ class PrivateDriverTest
     @ValueSource(booleans = {false, true})
     void shouldReplaceAKilledNodeAndKeepItsClient(final boolean wasPrivate) throws IOException
     {
-        prepare(FRUGAL.with(Configuration.TIMER_INTERVAL_PROP_NAME, wasPrivate ? "100ms" : "6s", "test"));
+        prepare(FRUGAL.with(Configuration.TIMER_INTERVAL_PROP_NAME, wasPrivate ? "100ms" : "4900ms", "test"));
         machines.start(BETA);
         final Child killed = machines.opened(Child.belay("node", machines.cluster.file(ALPHA).toString(),
             "-Daeron.dir=" + machines.driver(ALPHA), "-Dbelay.driver.private=" + wasPrivate)).awaitLine("READY");
