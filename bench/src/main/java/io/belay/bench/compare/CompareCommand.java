@@ -1,6 +1,7 @@
 package io.belay.bench.compare;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -10,9 +11,9 @@ import java.util.concurrent.Callable;
 
 import io.belay.bench.floor.PeerCommand;
 import io.belay.bench.load.LoadException;
-import io.belay.bench.result.Goal;
 import io.belay.bench.result.Goals;
 import io.belay.bench.run.BenchOutput;
+import io.belay.bench.run.Duration;
 import io.belay.bench.run.Findings;
 import io.belay.bench.run.SystemOptions;
 import picocli.CommandLine.Command;
@@ -26,9 +27,9 @@ import picocli.CommandLine.Option;
     name = "compare",
     mixinStandardHelpOptions = true,
     sortOptions = false,
-    description = "Measures Belay beside the floor of this machine (disk, network, shared memory), Aeron's echo, a bare " +
-        "pair of Java processes, Aeron Cluster and BookKeeper: all up at once on one disk, and loaded in turn. With the " +
-        "profile frugal each node has its driver inside, unless a node option says belay.driver.embedded=false.",
+    description = "Measures Belay in its default configuration beside the floor of this machine (disk, network, shared " +
+        "memory), Aeron's echo, two bare pairs of Java processes, Aeron Cluster, BookKeeper and an earlier build. Each " +
+        "system is warmed until its JIT compilers are idle. They are then loaded in turn, while the others are stopped.",
     footerHeading = "%nExit codes:%n",
     footer = {
         "  0 every `must` was met, 1 one was missed or could not be measured, 2 usage,",
@@ -36,15 +37,35 @@ import picocli.CommandLine.Option;
     })
 public final class CompareCommand implements Callable<Integer>
 {
-    private static final long WINDOW_NS = 1_300_000_000L;
-    private static final long QUICK_WINDOW_NS = 700_000_000L;
-    private static final int QUICK_ROUNDS = 1;
+    private static final int ROUNDS = 10;
+    private static final long WARM_UP_LIMIT_NS = 90_000_000_000L;
+    private static final long QUICK_WARM_UP_LIMIT_NS = 4_000_000_000L;
 
-    @Option(names = "--rounds", paramLabel = "N", description = "Default: 5, with --quick 1.")
+    @Option(names = "--core", description = "Measures only the systems and loads that the core goals need.")
+    private boolean isCore;
+
+    @Option(names = "--baseline", paramLabel = "DIR",
+        description = "Another build of Belay to compare with. In a git clone, scripts/baseline builds the last release " +
+            "and prints its directory.")
+    private Path baseline;
+
+    @Option(names = "--rounds", paramLabel = "N", description = "Default: 10, with --quick 1.")
     private int rounds;
 
-    @Option(names = "--quick", description = "One round of short windows: for a look, in less than two minutes.")
+    @Option(names = "--quick", description = "One round after a short warm-up: shows that all systems run.")
     private boolean isQuick;
+
+    @Option(names = "--warmup", paramLabel = "TIME", converter = Duration.class,
+        description = "Time limit of each system's warm-up. Default: 90s, with --quick 4s.")
+    private Duration warmup;
+
+    @Option(names = "--duration", paramLabel = "TIME", defaultValue = "800ms", converter = Duration.class,
+        description = "Length of each measurement; at least 1.2s in open loops. Default: ${DEFAULT-VALUE}.")
+    private Duration duration;
+
+    @Option(names = "--rates", paramLabel = "N,N", split = ",", defaultValue = "5000,1000",
+        description = "Requests per second in the open loops; 0 for none. Default: ${DEFAULT-VALUE}.")
+    private List<Integer> rates;
 
     @Option(names = "--in-flight", paramLabel = "N,N", split = ",", defaultValue = "1,64,256",
         description = "Requests that await their answer in the closed loops. Default: ${DEFAULT-VALUE}.")
@@ -90,34 +111,41 @@ public final class CompareCommand implements Callable<Integer>
 
     private int measure(final Findings found) throws IOException, InterruptedException
     {
-        final int count = 0 != rounds ? rounds : isQuick ? QUICK_ROUNDS : 5;
+        final int count = 0 != rounds ? rounds : isQuick ? 1 : ROUNDS;
+        Comparison.requireFigures(count, null == warmup ? duration : warmup, duration);
+        final long warmUpLimitNs = null != warmup ? warmup.ns() : isQuick ? QUICK_WARM_UP_LIMIT_NS : WARM_UP_LIMIT_NS;
         final long chosenSeed = null == seed ? System.nanoTime() & 0xFFFF_FFFFL : seed;
         final List<Contender> contenders = contenders();
         found.screen().line(String.format(Locale.ROOT, "%d systems, %d rounds, seed %d, in %s",
             contenders.size(), count, chosenSeed, found.directory()));
-        final Comparison comparison = new Comparison(found);
-        for (final Contender each : contenders.stream().filter(Contenders::isRestless).toList())
-        {
-            comparison.run(List.of(each), 1, count);
-        }
-
-        contenders.removeIf(Contenders::isRestless);
+        final Comparison comparison = new Comparison(found, warmUpLimitNs);
         Collections.shuffle(contenders, new Random(chosenSeed));
         comparison.run(contenders, 1, count);
         found.revise(FloorSum::added);
         VariantRatios.lines(found.measurements()).forEach(found.screen()::line);
-        final List<Goal> goals = new Goals(found.measurements(), found.figures()).rows();
+        final Goals goals = new Goals(found.measurements(), found.figures());
 
-        return comparison.end(found.file(system.profile(), count, isQuick, goals), output);
+        return comparison.end(found.file(system.profile(), count, isQuick, isCore ? goals.core() : goals.rows()), output);
     }
 
     private List<Contender> contenders()
     {
         final Contenders contenders =
-            new Contenders(system.settings(clientIdle, 1).advised(), sizes, inFlight, isQuick ? QUICK_WINDOW_NS : WINDOW_NS);
+            new Contenders(system.settings(clientIdle, 1), new Loads(sizes, inFlight, rates, duration.ns()), isCore);
         final List<Contender> all = contenders.all(clusterLevels);
+        if (null != baseline)
+        {
+            all.addAll(contenders.of(Baseline.in(baseline)));
+        }
+
+        all.removeIf((each) -> each.plans().isEmpty());
         for (final String name : only)
         {
+            if (null == baseline && Contenders.BASELINE_SYSTEMS.contains(name))
+            {
+                throw new LoadException("--only: '" + name + "' needs --baseline DIR");
+            }
+
             if (all.stream().noneMatch((each) -> each.name().equals(name)))
             {
                 throw new LoadException("--only: there is no '" + name + "'; there are " +

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 
 import io.belay.bench.load.ChildResult;
 import io.belay.bench.load.LoadException;
@@ -15,9 +16,11 @@ import io.belay.bench.process.QuietDisk;
 import io.belay.bench.process.RunException;
 import io.belay.bench.result.BenchFile;
 import io.belay.bench.result.Goal;
+import io.belay.bench.result.Measurement;
 import io.belay.bench.run.BenchOutput;
 import io.belay.bench.run.Duration;
 import io.belay.bench.run.Findings;
+import io.belay.bench.system.BelayTarget;
 import io.belay.bench.system.Site;
 import io.belay.node.cli.ExitCodes;
 import org.agrona.CloseHelper;
@@ -26,15 +29,17 @@ import org.agrona.CloseHelper;
  * Has contenders up at the same time, and gives them each load in turn, in the reverse order each round. So the two sides of a
  * ratio are measured within seconds, and a drift of the machine meets both alike.
  * <p>
- * One that fails is named and ended; the others go on.
+ * All but the system under load are stopped. One that fails is named and ended; the others continue.
  */
 final class Comparison
 {
     private final Findings found;
+    private final long warmUpLimitNs;
+    private final List<String> incompleteWarmUps = new ArrayList<>();
     private final List<String> failures = new ArrayList<>();
 
     /** A contender that is up. */
-    private record Entrant(Contender contender, Site site, LoadedSystem system)
+    private record Entrant(Contender contender, Site site, LoadedSystem system, String warmUp)
     {
     }
 
@@ -45,9 +50,17 @@ final class Comparison
         void run() throws RunException, IOException, InterruptedException;
     }
 
+    /** Warms each system once with those of its plans that have no window. */
     Comparison(final Findings found)
     {
+        this(found, 0);
+    }
+
+    /** Warms each system until its JIT compilers are idle, or until the time limit. */
+    Comparison(final Findings found, final long warmUpLimitNs)
+    {
         this.found = found;
+        this.warmUpLimitNs = warmUpLimitNs;
     }
 
     /** Of the options with these names. */
@@ -88,7 +101,7 @@ final class Comparison
 
             for (final Entrant each : entrants)
             {
-                attempt(lastRound, () -> end(each));
+                attempt(lastRound, () -> end(each, lastRound - firstRound + 1));
             }
         }
         finally
@@ -100,12 +113,36 @@ final class Comparison
     private Entrant start(final Contender contender, final int round, final List<Site> sites)
         throws RunException, IOException, InterruptedException
     {
-        final Site site = new Site(directory(contender.name(), round), false);
+        final Site site = new Site(directory(contender.name(), round), false, contender.java().pausable());
         sites.add(site);
         final LoadedSystem system = contender.starter().start(site, round);
-        found.measure(system, contender.plans().stream().filter((plan) -> 0 == plan.windowNs()).toList());
+        final String warmUp = warmUp(contender, site, system);
+        site.pause();
 
-        return new Entrant(contender, site, system);
+        return new Entrant(contender, site, system, warmUp);
+    }
+
+    /** Returns a description for the report. */
+    private String warmUp(final Contender contender, final Site site, final LoadedSystem system)
+        throws RunException, IOException, InterruptedException
+    {
+        if (0 == warmUpLimitNs)
+        {
+            found.measure(system, contender.plans().stream().filter((plan) -> 0 == plan.windowNs()).toList());
+
+            return LoadPlan.warmUp(contender.plans());
+        }
+
+        final Compilers compilers = new Compilers(Path.of("/proc"), site.processes().pidsWithDescendants());
+        final WarmUp warmUp = WarmUp.run(system, contender.plans(), compilers, warmUpLimitNs);
+        final String line = contender.name() + ": " + warmUp.text();
+        found.screen().line(line);
+        if (!warmUp.isComplete())
+        {
+            incompleteWarmUps.add(line);
+        }
+
+        return warmUp.outcome();
     }
 
     private void measureInTurn(final List<Entrant> entrants, final LoadPlan load, final int round)
@@ -115,7 +152,7 @@ final class Comparison
         {
             final LoadPlan plan =
                 each.contender.plans().stream().filter((own) -> own.over(1).equals(load)).findFirst().orElse(null);
-            if (null != plan && !attempt(round, () -> found.add(each.system.run(plan).inRound(round))))
+            if (null != plan && !attempt(round, () -> measure(each, plan, round)))
             {
                 entrants.remove(each);
                 each.site.close();
@@ -123,11 +160,24 @@ final class Comparison
         }
     }
 
-    private void end(final Entrant entrant) throws RunException, InterruptedException
+    private void measure(final Entrant entrant, final LoadPlan plan, final int round)
+        throws RunException, IOException, InterruptedException
     {
+        entrant.site.processes().resume();
+        final List<Measurement> measured = entrant.system.turn(plan, round);
+        entrant.site.pause();
+        measured.forEach((each) -> found.add(each.inRound(round)));
+    }
+
+    private void end(final Entrant entrant, final int rounds) throws RunException, IOException, InterruptedException
+    {
+        entrant.site.processes().resume();
+        entrant.system.countResources(rounds);
         final ChildResult result = entrant.system.end();
         result.figures().forEach(found::add);
-        found.describe(entrant.contender.name(), result.settings(), LoadPlan.warmUp(entrant.contender.plans()));
+        found.describe(entrant.contender.name(), result.settings(), entrant.warmUp);
+        Optional.ofNullable(result.settings().get(BelayTarget.BATCH_SETTING))
+            .ifPresent((value) -> found.screen().line(entrant.contender.name() + ": " + BelayTarget.BATCH_SETTING + "=" + value));
         entrant.site.discard();
     }
 
@@ -166,6 +216,7 @@ final class Comparison
     {
         output.write(file);
         found.screen().goals(file.goals(), failures);
+        incompleteWarmUps.forEach(found.screen()::line);
 
         return file.goals().stream().allMatch(Goal::isMet) ? ExitCodes.OK : ExitCodes.NEGATIVE;
     }

@@ -2,8 +2,11 @@ package io.belay.bench.compare;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.ThreadLocalRandom;
@@ -14,6 +17,8 @@ import io.belay.bench.load.LoadException;
 import io.belay.bench.load.LoadPlan;
 import io.belay.bench.process.LoadedSystem;
 import io.belay.bench.process.RunException;
+import io.belay.bench.result.BenchFile.Figure;
+import io.belay.bench.result.LinkGoals;
 import io.belay.bench.result.Measurement;
 import io.belay.driver.seal.Datagram;
 import io.belay.driver.seal.Keyring;
@@ -21,8 +26,11 @@ import io.belay.driver.seal.Sealer;
 import org.agrona.concurrent.SystemEpochClock;
 
 /**
- * A system whose owner gets foreign datagrams while it is measured, of the dearest kind: as from somebody who has listened, they
- * have the id of the secret and the time of day, and each has a new life.
+ * An encrypted system whose open loops are measured three times in each turn: with no flood, with foreign datagrams sent to
+ * its owner, and with the same datagrams sent to a socket of the benchmark. Nothing reads that socket, so the difference
+ * between the two floods is the whole cost of receiving and rejecting the datagrams.
+ * <p>
+ * They are the most expensive kind to reject: each has the id of the secret, the current time and a new sender session id.
  */
 final class Flood implements LoadedSystem
 {
@@ -33,39 +41,65 @@ final class Flood implements LoadedSystem
     private static final long BEHIND_NS_MAX = 20 * MILLISECOND_NS;
 
     private final LoadedSystem system;
-    private final InetSocketAddress target;
+    private final InetSocketAddress owner;
     private final Sealer sealer;
+    private final List<Figure> rates = new ArrayList<>();
     private volatile boolean isOver;
 
-    Flood(final LoadedSystem system, final InetSocketAddress target, final Keyring keyring)
+    Flood(final LoadedSystem system, final InetSocketAddress owner, final Keyring keyring)
     {
         this.system = system;
-        this.target = target;
+        this.owner = owner;
         sealer = new Sealer(() -> keyring, SystemEpochClock.INSTANCE);
     }
 
     @Override
     public Measurement run(final LoadPlan plan) throws RunException, IOException, InterruptedException
     {
+        return system.run(plan);
+    }
+
+    @Override
+    public List<Measurement> turn(final LoadPlan plan, final int round) throws RunException, IOException, InterruptedException
+    {
+        final List<Measurement> found = new ArrayList<>(system.turn(plan, round));
+        if (LoadPlan.Kind.OPEN == plan.kind())
+        {
+            try (DatagramChannel unrelated = DatagramChannel.open().bind(new InetSocketAddress(owner.getAddress(), 0)))
+            {
+                for (int i = round; i < round + 2; i++) // Each flood comes first in every other round.
+                {
+                    found.add(0 == i % 2 ? flooded(LinkGoals.FLOODED, owner, plan, round) :
+                        flooded(LinkGoals.BESIDE_FLOOD, unrelated.getLocalAddress(), plan, round));
+                }
+            }
+        }
+
+        return found;
+    }
+
+    private Measurement flooded(final String name, final SocketAddress target, final LoadPlan plan, final int round)
+        throws RunException, IOException, InterruptedException
+    {
         isOver = false;
-        final FutureTask<Void> sending = new FutureTask<>(this::send);
+        final FutureTask<Double> sending = new FutureTask<>(() -> send(target));
         new Thread(sending, "flood").start();
         try
         {
-            return system.run(plan);
+            return system.run(plan).ofSystem(name);
         }
         finally
         {
             isOver = true;
-            await(sending);
+            rates.add(new Figure(name + LinkGoals.FLOOD_RATE, round, await(sending), "/s", name + ": foreign datagrams sent"));
         }
     }
 
-    private static void await(final FutureTask<Void> sending) throws InterruptedException
+    private static double await(final FutureTask<Double> sending) throws InterruptedException
     {
         try
         {
-            sending.get();
+            return sending.get();
         }
         catch (final ExecutionException ex)
         {
@@ -73,8 +107,11 @@ final class Flood implements LoadedSystem
         }
     }
 
-    private Void send() throws IOException
+    /** Returns the datagrams sent per second. */
+    private double send(final SocketAddress target) throws IOException
     {
+        final long startNs = System.nanoTime();
+        long sent = 0;
         final ByteBuffer sealed = sealer.seal(ByteBuffer.allocate(FRAME_BYTES));
         final ByteBuffer datagram = ByteBuffer.allocateDirect(sealed.remaining()).put(sealed);
         try (DatagramChannel socket = DatagramChannel.open().connect(target))
@@ -86,16 +123,17 @@ final class Flood implements LoadedSystem
                 for (int i = 0; i < PER_MILLISECOND; i++)
                 {
                     socket.write(datagram.rewind().putLong(Datagram.LIFE_OFFSET, ThreadLocalRandom.current().nextLong()));
+                    sent++;
                 }
             }
         }
 
-        return null;
+        return sent * 1e9 / (System.nanoTime() - startNs);
     }
 
     @Override
     public ChildResult end() throws RunException, InterruptedException
     {
-        return system.end();
+        return new ChildResult(system.end().settings(), rates.stream().filter((rate) -> rate.round() > 0).toList());
     }
 }

@@ -27,6 +27,8 @@ import picocli.CommandLine.Option;
 public final class FloorCommand implements Callable<Integer>
 {
     private static final long WINDOW_NS = 2_000_000_000L;
+    private static final long WARM_UP_LIMIT_NS = 20_000_000_000L;
+    private static final int RATE = 5000;
 
     @Option(names = "--rounds", paramLabel = "N", defaultValue = "3", description = "Default: ${DEFAULT-VALUE}.")
     private int rounds;
@@ -52,8 +54,9 @@ public final class FloorCommand implements Callable<Integer>
     private int measure(final Findings found) throws IOException, InterruptedException
     {
         final BelaySettings settings = new BelaySettings(profile, "yield", 1, List.of());
-        final Comparison comparison = new Comparison(found);
-        for (final Contender floor : new Contenders(settings, List.of(bytes), List.of(1), WINDOW_NS).floors())
+        final Comparison comparison = new Comparison(found, WARM_UP_LIMIT_NS);
+        final Loads loads = new Loads(List.of(bytes), List.of(1), List.of(RATE), WINDOW_NS);
+        for (final Contender floor : new Contenders(settings, loads, false).floors())
         {
             comparison.run(List.of(floor), 1, rounds);
         }

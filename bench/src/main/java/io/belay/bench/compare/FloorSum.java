@@ -84,7 +84,7 @@ final class FloorSum
             load.isClosed() ? 1e9 / p50Ns : load.rate(),
             true,
             null,
-            false, // The round trips are measured at another time than the systems of that round.
+            false,
             parts.stream().mapToDouble(Measurement::foreignCpu).max().orElse(-1),
             0,
             0,

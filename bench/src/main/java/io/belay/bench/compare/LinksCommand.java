@@ -1,15 +1,16 @@
 package io.belay.bench.compare;
 
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 
 import io.belay.bench.load.LoadPlan;
+import io.belay.bench.process.JavaCommand;
 import io.belay.bench.process.LoadedSystem;
 import io.belay.bench.process.RunDirectories;
 import io.belay.bench.process.RunException;
 import io.belay.bench.process.RunSecrets;
+import io.belay.bench.result.Goal;
 import io.belay.bench.result.Goals;
 import io.belay.bench.result.LinkGoals;
 import io.belay.bench.run.BenchOutput;
@@ -30,9 +31,9 @@ import picocli.CommandLine.Option;
     name = "links",
     mixinStandardHelpOptions = true,
     sortOptions = false,
-    description = "Measures Belay with plain links, with sealed ones, and with sealed ones under 50,000 foreign datagrams a " +
-        "second: all up at once, and loaded in turn. With the profile frugal each node has its driver inside, unless a node " +
-        "option says belay.driver.embedded=false.",
+    description = "Measures Belay in its default configuration with plaintext links and with encrypted ones, in turn. " +
+        "The encrypted system is also measured while 50,000 foreign datagrams per second go to its owner, and while the " +
+        "same datagrams go to an unrelated socket of the benchmark. All traffic stays on the loopback interface.",
     footerHeading = "%nExit codes:%n",
     footer = {
         "  0 every `must` was met, 1 one was missed or could not be measured, 2 usage,",
@@ -44,14 +45,14 @@ public final class LinksCommand implements Callable<Integer>
     private static final int IN_FLIGHT = 256;
     private static final double RATE = 5000;
 
-    @Option(names = "--rounds", paramLabel = "N", defaultValue = "9", description = "Default: ${DEFAULT-VALUE}.")
+    @Option(names = "--rounds", paramLabel = "N", defaultValue = "10", description = "Default: ${DEFAULT-VALUE}.")
     private int rounds;
 
-    @Option(names = "--warmup", paramLabel = "TIME", defaultValue = "10s", converter = Duration.class,
-        description = "Load on each system at first, so that the JVMs have compiled. Default: ${DEFAULT-VALUE}.")
+    @Option(names = "--warmup", paramLabel = "TIME", defaultValue = "90s", converter = Duration.class,
+        description = "Time limit of each system's warm-up. Default: ${DEFAULT-VALUE}.")
     private Duration warmup;
 
-    @Option(names = "--duration", paramLabel = "TIME", defaultValue = "2s", converter = Duration.class,
+    @Option(names = "--duration", paramLabel = "TIME", defaultValue = "1200ms", converter = Duration.class,
         description = "Of each measurement. Default: ${DEFAULT-VALUE}.")
     private Duration duration;
 
@@ -71,34 +72,31 @@ public final class LinksCommand implements Callable<Integer>
     {
         Comparison.requireFigures(rounds, warmup, duration);
         RunDirectories.requireEmpty(found.directory());
-        final List<LoadPlan> open = List.of(
-            LoadPlan.closed(IN_FLIGHT / 4, BYTES, warmup.ns(), 0),
-            LoadPlan.openWarmup(BYTES, warmup.ns() / 3),
-            LoadPlan.open(RATE, BYTES, duration.ns() / 4, duration.ns()));
-        final List<LoadPlan> both = new ArrayList<>(open);
-        both.add(LoadPlan.closed(IN_FLIGHT, BYTES, duration.ns() / 4, duration.ns() / 2));
-        final Comparison comparison = new Comparison(found);
-        comparison.run(List.of(
-            Contenders.belay(Goals.BELAY, settings(), both), sealed(LinkGoals.SEALED, both), sealed(LinkGoals.FLOODED, open)),
-            1, rounds);
+        final List<LoadPlan> plans = List.of(
+            LoadPlan.open(RATE, BYTES, duration.ns() / 6, duration.ns()),
+            LoadPlan.closed(IN_FLIGHT, BYTES, duration.ns() / 6, duration.ns() / 2));
 
-        return comparison.end(found.file(system.profile(), rounds, false, LinkGoals.rows(found.measurements())), output);
+        final Comparison comparison = new Comparison(found, warmup.ns());
+        comparison.run(List.of(Contenders.belay(Goals.BELAY, settings(), plans), encrypted(plans)), 1, rounds);
+        final List<Goal> goals = LinkGoals.rows(found.measurements(), found.figures());
+
+        return comparison.end(found.file(system.profile(), rounds, false, goals), output);
     }
 
     private BelaySettings settings()
     {
-        return system.settings("wait", 1).advised();
+        return system.settings("wait", 1);
     }
 
-    private Contender sealed(final String name, final List<LoadPlan> plans)
+    private Contender encrypted(final List<LoadPlan> plans)
     {
-        return new Contender(name, plans, (site, round) ->
+        return new Contender(LinkGoals.SEALED, plans, (site, round) ->
         {
             final RunSecrets secrets = new RunSecrets(site.directories(), "secret", SecretFile.newSecret());
-            final LoadedSystem sealed =
-                new BelaySystem(site, settings().with(secrets.nodeLines())).load(name, round, plans, null);
+            final LoadedSystem encrypted = new BelaySystem(site, settings().with(secrets.nodeLines()))
+                .loadInTurns(LinkGoals.SEALED, plans, JavaCommand.ofThisProcess());
 
-            return LinkGoals.FLOODED.equals(name) ? new Flood(sealed, site.ownerAddress(), secrets.keyring()) : sealed;
+            return new Flood(encrypted, site.ownerAddress(), secrets.keyring());
         });
     }
 }

@@ -1,8 +1,11 @@
 package io.belay.bench.compare;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.Stream;
 
 import io.belay.bench.result.Goals;
 import io.belay.bench.result.Load;
@@ -10,7 +13,7 @@ import io.belay.bench.result.Measurement;
 import io.belay.bench.result.PerRound;
 
 /**
- * What other settings change: for each load the variant against Belay, as medians of each round's ratios.
+ * What other settings or another build change under each load, as medians of each round's ratios.
  */
 final class VariantRatios
 {
@@ -21,19 +24,31 @@ final class VariantRatios
     /** A line for each load that both were measured under. */
     static List<String> lines(final List<Measurement> all)
     {
-        return all.stream().filter((each) -> Goals.VARIANT.equals(each.system())).map(Measurement::load).distinct()
-            .filter((load) -> !ratios(all, load, Measurement::rate).isEmpty())
-            .map((load) -> String.format(Locale.ROOT,
-                "variant against belay, %-34s frames/s %.2f  p50 %.2f  p99 %.2f  cores %.2f  rounds %d", load.text(),
-                ratios(all, load, Measurement::rate).median(), ratios(all, load, Measurement::p50Ns).median(),
-                ratios(all, load, Measurement::p99Ns).median(), ratios(all, load, Measurement::cpu).median(),
-                ratios(all, load, Measurement::rate).count()))
-            .toList();
+        return Stream.of(
+                lines(all, "variant", Goals.VARIANT, Goals.BELAY),
+                lines(all, Goals.BELAY, Goals.BELAY, Goals.BASELINE),
+                lines(all, "released client", Goals.RELEASED_CLIENT, Goals.BASELINE))
+            .flatMap(List::stream).toList();
     }
 
-    private static PerRound ratios(final List<Measurement> all, final Load load, final ToDoubleFunction<Measurement> value)
+    private static List<String> lines(final List<Measurement> all, final String label, final String system, final String base)
     {
-        return PerRound.of(of(all, Goals.VARIANT, load), value).dividedBy(PerRound.of(of(all, Goals.BELAY, load), value));
+        final List<String> lines = new ArrayList<>();
+        for (final Load load : all.stream().map(Measurement::load).distinct().toList())
+        {
+            final Function<ToDoubleFunction<Measurement>, PerRound> ratios =
+                (value) -> PerRound.of(of(all, system, load), value).dividedBy(PerRound.of(of(all, base, load), value));
+            final PerRound rates = ratios.apply(Measurement::rate);
+            if (!rates.isEmpty())
+            {
+                lines.add(String.format(Locale.ROOT,
+                    "%s against %s, %-34s frames/s %.2f  p50 %.2f  p99 %.2f  cores %.2f  rounds %d", label, base, load.text(),
+                    rates.median(), ratios.apply(Measurement::p50Ns).median(), ratios.apply(Measurement::p99Ns).median(),
+                    ratios.apply(Measurement::cpu).median(), rates.count()));
+            }
+        }
+
+        return lines;
     }
 
     private static List<Measurement> of(final List<Measurement> all, final String system, final Load load)

@@ -4,6 +4,7 @@ import io.aeron.AeronVersion;
 import io.belay.bench.load.LoadException;
 import io.belay.bench.process.LoadProcess;
 import io.belay.bench.result.FanoutGoals;
+import io.belay.bench.result.Goals;
 
 /**
  * The process that loads one floor. Which one, the {@link ChildSpec} says.
@@ -19,7 +20,7 @@ public final class FloorMain
     /** Round trip through shared memory. */
     public static final String IPC = "floor-ipc";
     /** Two bare Java processes. */
-    public static final String NIO_PAIR = "nio-pair";
+    public static final String NIO_PAIR = Goals.PAIR;
 
     private FloorMain()
     {
@@ -37,7 +38,7 @@ public final class FloorMain
         {
             case DISK -> new DiskWriter(spec, answers);
             case UDP, ECHO, IPC -> new AeronRoundTrip(!IPC.equals(spec.system()), spec, answers);
-            case NIO_PAIR -> new NioPair(spec, answers);
+            case NIO_PAIR, Goals.KEEPING_PAIR -> new NioPair(spec, answers);
             case FanoutGoals.ARCHIVE -> new AeronRecording(spec, answers::onAnswered);
             default -> throw new LoadException("there is no floor '" + spec.system() + "'");
         });

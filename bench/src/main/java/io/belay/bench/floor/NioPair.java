@@ -20,6 +20,7 @@ import io.belay.bench.load.LoadException;
 import io.belay.bench.load.Target;
 import io.belay.bench.process.ChildMain;
 import io.belay.bench.process.ChildProcess;
+import io.belay.bench.result.Goals;
 import org.agrona.CloseHelper;
 
 /**
@@ -33,6 +34,9 @@ final class NioPair implements Target
     static final int BATCH_BYTES = 1 << 20;
 
     private static final long FILE_BYTES = 256L << 20;
+
+    /** Large, so that few measurements include the milliseconds that growing takes. */
+    private static final long GROWTH_BYTES = 1L << 30;
     private static final long SELECT_NS_MIN = 1_000_000;
     private static final long READY_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(120);
 
@@ -54,17 +58,20 @@ final class NioPair implements Target
     {
         this.listener = listener;
         recordBytes = spec.bytesUpTo(BATCH_BYTES);
-        final long fileBytes = spec.number("file.bytes", FILE_BYTES);
+        final boolean keepsData = Goals.KEEPING_PAIR.equals(spec.system());
+        final long fileBytes = spec.number("file.bytes", keepsData ? GROWTH_BYTES : FILE_BYTES);
         settings.put("record", recordBytes + " bytes");
-        settings.put("files", "one a side, " + (fileBytes >> 20) + " MiB, zero-filled in 4 KiB writes and synced before");
+        settings.put("files", "one a side, " + (fileBytes >> 20) +
+            (keepsData ? " MiB at a time by fallocate, never overwritten" :
+            " MiB, zero-filled in 4 KiB writes and synced before"));
         settings.put("sync", "FileChannel.force(false) once a batch, both sides at the same time");
         settings.put("batch", "what has gathered, " + (BATCH_BYTES >> 10) + " KiB at most");
         settings.put("network", "SocketChannel on loopback, TCP_NODELAY, direct buffers");
         settings.put("waiting", "standby blocks in read, owner until it has answered");
-        start(Path.of(spec.data()), fileBytes);
+        start(Path.of(spec.data()), fileBytes, keepsData);
     }
 
-    private void start(final Path directory, final long fileBytes)
+    private void start(final Path directory, final long fileBytes, final boolean keepsData)
     {
         try
         {
@@ -72,8 +79,9 @@ final class NioPair implements Target
             standby = ChildProcess.talk("standby of the bare pair", NioStandby.class, List.of(
                 directory.resolve("pair-standby.dat").toString(),
                 Long.toString(fileBytes),
-                Integer.toString(recordBytes)));
-            file = PreparedFile.create(directory.resolve("pair-owner.dat"), fileBytes);
+                Integer.toString(recordBytes),
+                Boolean.toString(keepsData)));
+            file = PreparedFile.create(directory.resolve("pair-owner.dat"), fileBytes, keepsData);
             final int port = Integer.parseInt(standby.await(ChildMain.READY, READY_TIMEOUT_NS));
             socket = SocketChannel.open(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
             socket.setOption(StandardSocketOptions.TCP_NODELAY, true);

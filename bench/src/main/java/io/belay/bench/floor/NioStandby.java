@@ -35,7 +35,7 @@ public final class NioStandby
     }
 
     /**
-     * @param args path of the file, its length and that of a record in bytes.
+     * @param args path of the file, its length and that of a record in bytes, and whether it keeps its data.
      */
     public static void main(final String[] args) throws InterruptedException
     {
@@ -44,7 +44,7 @@ public final class NioStandby
 
     private static void listen(final String[] args) throws IOException
     {
-        try (PreparedFile file = PreparedFile.create(Path.of(args[0]), Long.parseLong(args[1]));
+        try (PreparedFile file = PreparedFile.create(Path.of(args[0]), Long.parseLong(args[1]), Boolean.parseBoolean(args[3]));
             ServerSocketChannel server = ServerSocketChannel.open())
         {
             server.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));

@@ -7,6 +7,7 @@ import java.util.List;
 
 import io.belay.bench.load.LoadException;
 import io.belay.bench.process.JavaCommand;
+import io.belay.bench.process.Pauser;
 
 /**
  * How to start one of the systems that Belay is compared with. They are assembled apart from the product, and nothing
@@ -29,6 +30,12 @@ public final class PeerCommand
         "-XX:GuaranteedSafepointInterval=300000",
         "-Djava.net.preferIPv4Stack=true",
         "-Dagrona.disable.bounds.checks=true");
+
+    private static final List<String> CLUSTER_TIMEOUT_FLAGS = List.of(
+        "-Daeron.archive.connect.timeout=3600s",
+        "-Daeron.cluster.session.timeout=3600s",
+        "-Daeron.cluster.leader.heartbeat.timeout=3600s",
+        "-Daeron.cluster.startup.canvass.timeout=7200s");
 
     /** What BookKeeper's own start script sets. */
     private static final List<String> BOOKKEEPER_FLAGS = List.of(
@@ -74,6 +81,16 @@ public final class PeerCommand
         command.addAll(system.startsWith("aeron-cluster") ? CLUSTER_FLAGS : BOOKKEEPER_FLAGS);
         command.add("-jar");
         command.add(jar.toString());
+
+        return command;
+    }
+
+    /** Returns the command of {@link #of} with timeouts that tolerate a pause. */
+    public static List<String> pausable(final Path jar, final String system)
+    {
+        final List<String> command = of(jar, system);
+        command.addAll(1, Pauser.TIMEOUT_FLAGS);
+        command.addAll(1, system.startsWith("aeron-cluster") ? CLUSTER_TIMEOUT_FLAGS : List.of());
 
         return command;
     }

@@ -6,8 +6,11 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 import io.belay.bench.load.LoadException;
+import io.belay.bench.process.ChildProcess;
 
 /**
  * A file whose blocks were all written and synced before anybody measures, so that a sync pays for the data and not
@@ -15,6 +18,8 @@ import io.belay.bench.load.LoadException;
  * <p>
  * It is filled in writes of 4 KiB: after larger ones the file system writes back far more at each sync than was
  * written since the last.
+ * <p>
+ * A file that keeps its data never overwrites a record. It grows by {@code fallocate} instead, and is not filled.
  */
 final class PreparedFile implements AutoCloseable
 {
@@ -25,10 +30,13 @@ final class PreparedFile implements AutoCloseable
     private final Path path;
     private final FileChannel channel;
     private final long lengthBytes;
+    private final boolean keepsData;
+    private long allocatedBytes;
     private long position;
 
-    private PreparedFile(final Path path, final FileChannel channel, final long lengthBytes)
+    private PreparedFile(final Path path, final FileChannel channel, final long lengthBytes, final boolean keepsData)
     {
+        this.keepsData = keepsData;
         this.path = path;
         this.channel = channel;
         this.lengthBytes = lengthBytes;
@@ -44,6 +52,12 @@ final class PreparedFile implements AutoCloseable
      */
     static PreparedFile create(final Path path, final long lengthBytes)
     {
+        return create(path, lengthBytes, false);
+    }
+
+    /** Creates a file that, if it keeps its data, grows by its initial length whenever it is full. */
+    static PreparedFile create(final Path path, final long lengthBytes, final boolean keepsData)
+    {
         if (lengthBytes < PAGE_BYTES || 0 != lengthBytes % PAGE_BYTES)
         {
             throw new LoadException("a file of " + lengthBytes + " bytes is no multiple of " + PAGE_BYTES);
@@ -56,7 +70,7 @@ final class PreparedFile implements AutoCloseable
             final FileChannel channel = FileChannel.open(
                 path, StandardOpenOption.CREATE_NEW, StandardOpenOption.READ, StandardOpenOption.WRITE);
             path.toFile().deleteOnExit(); // Also when this process is told to end in the middle of it all.
-            final PreparedFile file = new PreparedFile(path, channel, lengthBytes);
+            final PreparedFile file = new PreparedFile(path, channel, lengthBytes, keepsData);
             file.fill(directory);
 
             return file;
@@ -72,9 +86,14 @@ final class PreparedFile implements AutoCloseable
         try (FileChannel parent = FileChannel.open(directory, StandardOpenOption.READ))
         {
             final ByteBuffer zeros = ByteBuffer.allocateDirect(PAGE_BYTES);
-            for (long offset = 0; offset < lengthBytes; offset += PAGE_BYTES)
+            if (keepsData)
             {
-                write(zeros.clear(), offset);
+                grow();
+            }
+
+            for (; allocatedBytes < lengthBytes; allocatedBytes += PAGE_BYTES)
+            {
+                write(zeros.clear(), allocatedBytes);
             }
 
             channel.force(true);
@@ -95,13 +114,29 @@ final class PreparedFile implements AutoCloseable
     void append(final ByteBuffer records)
     {
         final int length = records.remaining();
-        if (position + length > lengthBytes)
+        if (keepsData && position + length > allocatedBytes)
+        {
+            grow();
+        }
+        else if (position + length > allocatedBytes)
         {
             position = 0;
         }
 
         write(records, position);
         position += length;
+    }
+
+    private void grow()
+    {
+        try (ChildProcess fallocate = ChildProcess.talk("fallocate of " + path, List.of(
+            "sh", "-c", "fallocate -o $1 -l $2 -- \"$0\" && echo allocated",
+            path.toString(), Long.toString(allocatedBytes), Long.toString(lengthBytes))))
+        {
+            fallocate.await("allocated", TimeUnit.MINUTES.toNanos(1));
+        }
+
+        allocatedBytes += lengthBytes;
     }
 
     /** Returns when all that was written is durable: one {@code fdatasync}. */

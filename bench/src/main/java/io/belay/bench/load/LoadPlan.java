@@ -140,6 +140,14 @@ public record LoadPlan(
         return new LoadPlan(kind, inFlight, rate, burst, orders, speed, bytes, count, warmupNs, windowNs);
     }
 
+    /** Returns this plan with another total duration, divided between warm-up and window in the same proportion. */
+    public LoadPlan scaledTo(final long totalNs)
+    {
+        final long measuredNs = (long)(totalNs * (windowNs / (double)lengthNs()));
+
+        return new LoadPlan(kind, inFlight, rate, burst, orders, speed, bytes, markets, totalNs - measuredNs, measuredNs);
+    }
+
     /** How long it takes, with its warm-up. */
     public long lengthNs()
     {

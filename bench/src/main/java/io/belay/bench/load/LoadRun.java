@@ -146,8 +146,8 @@ public final class LoadRun implements AnswerListener
             int work = 0;
             while (sent - ended < inFlightMax)
             {
-                final long atNs = null == due ? clock.nanoTime() : startNs + due.dueNs(sent - firstId);
-                if ((null != due && atNs - nowNs > 0) || atNs - untilNs >= 0 || !send(atNs))
+                final long atNs = null == due ? nowNs : startNs + due.dueNs(sent - firstId);
+                if (atNs - nowNs > 0 || !send(atNs))
                 {
                     break;
                 }

@@ -125,6 +125,12 @@ public final class JavaCommand
         return new JavaCommand(java, all, otherwhere);
     }
 
+    /** Returns this command with timeouts that tolerate {@link RunProcesses#pause}. */
+    public JavaCommand pausable()
+    {
+        return with(Pauser.TIMEOUT_FLAGS, classPath);
+    }
+
     /**
      * @param arguments of {@code belay}.
      * @return the whole command.

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 import io.belay.bench.load.ChildSpec;
 import io.belay.bench.load.LoadException;
@@ -13,6 +14,7 @@ import io.belay.bench.result.BenchJson;
 import io.belay.driver.DriverProfile;
 import io.belay.driver.LinkConfig;
 import io.belay.node.cli.ExitCodes;
+import org.agrona.CloseHelper;
 import org.agrona.IoUtil;
 
 /**
@@ -34,6 +36,7 @@ public final class RunProcesses implements AutoCloseable
     private final JavaCommand java;
     private final RunDirectories directories;
     private final List<ChildProcess> children = new ArrayList<>();
+    private Pauser pauser;
     private boolean isClosed;
 
     /**
@@ -184,6 +187,32 @@ public final class RunProcesses implements AutoCloseable
         return children.stream().filter(ChildProcess::isAlive).map(ChildProcess::pid).toList();
     }
 
+    /** Returns the ids of the running processes and of their descendants. */
+    public List<Long> pidsWithDescendants()
+    {
+        return pids().stream().flatMap((pid) -> ProcessHandle.of(pid).stream())
+            .flatMap((child) -> Stream.concat(Stream.of(child), child.descendants())).map(ProcessHandle::pid).toList();
+    }
+
+    /** Stops all processes until {@link #resume} or {@link #close}. They need {@link Pauser#TIMEOUT_FLAGS}. */
+    public synchronized void pause()
+    {
+        if (!isClosed)
+        {
+            pauser = null == pauser ? new Pauser() : pauser;
+            pauser.pauseOnly(pidsWithDescendants());
+        }
+    }
+
+    /** Continues the processes if they are paused. */
+    public synchronized void resume()
+    {
+        if (!isClosed && null != pauser)
+        {
+            pauser.pauseOnly(List.of());
+        }
+    }
+
     /** Starts a {@link ChildMain}, with an object as its argument. */
     public ChildProcess talk(final String name, final List<String> command, final Object argument) throws RunException
     {
@@ -296,6 +325,7 @@ public final class RunProcesses implements AutoCloseable
     public synchronized void close()
     {
         isClosed = true;
+        CloseHelper.close(pauser);
         // All but the driver at once; the driver, the first that was started, when nobody uses it any more.
         for (int i = 1; i < children.size(); i++)
         {

@@ -156,7 +156,7 @@ final class Comparison
             {
                 final String unit = figures.get(0).unit();
                 changes.add(new Change(name, unit, median(figures), median(after.get(name)), !"/s".equals(unit),
-                    name.startsWith(Goals.ALLOCATED_PREFIX) ? ALLOCATED_NEGLIGIBLE : 0));
+                    name.contains(Goals.ALLOCATED_PREFIX) || name.endsWith(Goals.ALLOCATION_MEAN) ? ALLOCATED_NEGLIGIBLE : 0));
             }
         });
     }

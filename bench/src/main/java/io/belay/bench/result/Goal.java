@@ -12,7 +12,7 @@ package io.belay.bench.result;
  * @param aim           what would be good.
  * @param lowerIsBetter whether must and aim are upper bounds.
  * @param met           "aim", "must", "missed", or "unknown" when nothing could be measured.
- * @param note          why a row is missed or unknown; null for none.
+ * @param note          why a row is missed or unknown, or what its value leaves out; null for none.
  */
 public record Goal(
     String name,

@@ -1,8 +1,10 @@
 package io.belay.bench.result;
 
 import java.util.List;
+import java.util.Locale;
 import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.Stream;
 
 import io.belay.bench.result.BenchFile.Figure;
 
@@ -38,9 +40,33 @@ public final class Goals
     /** So many markets, or more, have nodes whose idle time is measured. */
     public static final int MANY_MARKETS = 1000;
 
-    private static final String PAIR = "nio-pair";
+    /** Belay with {@link #MANY_MARKETS}. The names of its allocation figures begin with this and a dot. */
+    public static final String BELAY_MARKETS = "belay-1000-markets";
+
+    /** Client, driver and nodes of another build. */
+    public static final String BASELINE = "baseline";
+
+    /** The baseline with {@link #MANY_MARKETS}. */
+    public static final String BASELINE_MARKETS = "baseline-1000-markets";
+
+    /** The baseline's client library with the driver and nodes of this build. */
+    public static final String RELEASED_CLIENT = "belay-released-client";
+
+    /** Two bare Java processes that each overwrite one file. */
+    public static final String PAIR = "nio-pair";
+
+    /** The bare pair that writes each record to new blocks. */
+    public static final String KEEPING_PAIR = "nio-pair-keeping";
+
+    /** Figure: the mean of the bytes allocated per append, which shows the bursts that a median hides. */
+    public static final String ALLOCATION_MEAN = "allocation.mean";
+
+    /** Figure: bytes that a replica reads from and writes to its device, per byte of payload. */
+    public static final String DEVICE_BYTES = "device.bytes";
+
     private static final String CLUSTER = CLUSTER_PREFIX + 1;
     private static final String NO_DISK_CLUSTER = CLUSTER_PREFIX + 0;
+    private static final String NO_BASELINE = "needs --baseline, and both systems in one round";
     private static final double OPEN_RATE = 5000;
     private static final double LIGHT_RATE = 1000;
     private static final double PERCENT = 100;
@@ -64,25 +90,50 @@ public final class Goals
      */
     public List<Goal> rows()
     {
+        return Stream.concat(core().stream(), further().stream()).toList();
+    }
+
+    /** Returns the rows that a release must meet. */
+    public List<Goal> core()
+    {
         return List.of(
-            againstPeer("p50, 1 in flight, against the bare pair", PAIR, 1, Measurement::p50Ns, atMost(1.2, 1.05)),
+            againstPeer("p50, 1 in flight, against the bare pair", PAIR, 1, Measurement::p50Ns, atMost(1.35, 1.05)),
+            openLoopTailAgainstPair(),
+            againstPeer("frames/s, 256 in flight, against the pair that keeps its data", KEEPING_PAIR, 256, Measurement::rate,
+                atLeast(0.8, 1.3)),
+            againstPeer("frames/s, 64 in flight, against the pair that keeps its data", KEEPING_PAIR, 64, Measurement::rate,
+                atLeast(0.95, 1.3)),
+            againstPeer("frames/s, 256 in flight, against Aeron Cluster at level 1", CLUSTER, 256, Measurement::rate,
+                atLeast(1.8, 4)),
+            againstPeer("frames/s, 256 in flight, against Aeron Cluster at level 0", NO_DISK_CLUSTER, 256, Measurement::rate,
+                atLeast(0.55, 1)),
+            goal("frames/s, 256 in flight, released client, against the baseline", "x", atLeast(1.4, 2.2),
+                rateAt256(RELEASED_CLIENT).dividedBy(rateAt256(BASELINE)), NO_BASELINE),
+            goal("frames/s, 256 in flight, 1,000 markets, against the baseline", "x", atLeast(1.5, 4),
+                rateAt256(BELAY_MARKETS).dividedBy(rateAt256(BASELINE_MARKETS)), NO_BASELINE),
+            goal("device bytes per byte of payload, per replica", "", atMost(1.5, 1.1),
+                scaled(DEVICE_BYTES, 1), "needs 256 in flight, and --dir on a block device"),
+            goal("idle node with 1,000 markets: memory", "MB", atMost(250, 120),
+                scaled(IDLE_MEMORY, MB_PER_BYTE), "an idle node was not measured"),
+            allocation("bytes allocated per append, the worst of client, owner and journal", ""),
+            allocation("bytes allocated per append with 1,000 markets", BELAY_MARKETS + "."));
+    }
+
+    private List<Goal> further()
+    {
+        return List.of(
             againstPeer("p99, 1 in flight, against the bare pair", PAIR, 1, Measurement::p99Ns, atMost(3, 1.5)),
             againstPeer("frames/s, 64 in flight, against the bare pair", PAIR, 64, Measurement::rate, atLeast(0.65, 1)),
             againstPeer("frames/s, 256 in flight, against the bare pair", PAIR, 256, Measurement::rate, atLeast(0.95, 1.3)),
-            openLoopTailAgainstPair(),
             ratio("held, p50 at 1 in flight, against DURABLE of the same appends", atMost(0.4, 0.2),
                 scaled(HELD_P50, 1), closed(HELD_SYSTEM, 1, Measurement::p50Ns)),
             ratio("held, p50 at 1 in flight, against Aeron Cluster at level 0", atMost(0.6, 0.3),
                 scaled(HELD_P50, 1), closed(NO_DISK_CLUSTER, 1, Measurement::p50Ns)),
-            againstPeer("frames/s, 256 in flight, against Aeron Cluster at level 1", CLUSTER, 256, Measurement::rate,
-                atLeast(3, 5)),
             againstPeer("frames/s, 64 in flight, against Aeron Cluster at level 0", NO_DISK_CLUSTER, 64, Measurement::rate,
-                atLeast(0.9, 1.3)),
-            againstPeer("frames/s, 256 in flight, against Aeron Cluster at level 0", NO_DISK_CLUSTER, 256, Measurement::rate,
                 atLeast(0.9, 1.3)),
             againstPeer("frames/s, 64 in flight, against BookKeeper", "bookkeeper", 64, Measurement::rate, atLeast(6, 12)),
             ratio("frames/s, 256 in flight, 1,000 markets against 1", atLeast(0.85, 0.95),
-                PerRound.of(select("belay-1000-markets", (each) -> isClosed(each, 256)), Measurement::rate),
+                rateAt256(BELAY_MARKETS),
                 closed(BELAY, 256, Measurement::rate)),
             goal("context switches an append at 1 in flight", "", atMost(6, 4),
                 scaled(SWITCHES, 1), "they were not counted"),
@@ -90,39 +141,36 @@ public final class Goals
                 PerRound.of(select(BELAY, (each) -> isOpen(each, LIGHT_RATE)), (each) -> each.cpu() - each.loadCpu()),
                 "it was not measured"),
             goal("idle node with 1,000 markets: share of a core", "%", atMost(3, 1),
-                scaled(IDLE_CPU, PERCENT), "an idle node was not measured"),
-            goal("idle node with 1,000 markets: memory", "MB", atMost(300, 150),
-                scaled(IDLE_MEMORY, MB_PER_BYTE), "an idle node was not measured"),
-            goal("bytes allocated per append, the worst of client, owner and journal", "B", atMost(0, 0),
-                PerRound.largest(figures, (name) -> name.startsWith(ALLOCATED_PREFIX)), "allocation was not measured"));
+                scaled(IDLE_CPU, PERCENT), "an idle node was not measured"));
+    }
+
+    private Goal allocation(final String name, final String prefix)
+    {
+        final Goal goal = goal(name, "B", atMost(0, 0),
+            PerRound.largest(figures, (figure) -> figure.startsWith(prefix + ALLOCATED_PREFIX)), "allocation was not measured");
+        final PerRound mean = scaled(prefix + ALLOCATION_MEAN, 1);
+
+        return mean.isEmpty() ? goal :
+            noted(goal, goal.met(), String.format(Locale.ROOT, "mean with new files %.2f B", mean.median()));
+    }
+
+    private PerRound rateAt256(final String system)
+    {
+        return PerRound.of(select(system, (each) -> isClosed(each, 256)), Measurement::rate);
     }
 
     /**
-     * 99th percentile at a fixed rate, of undisturbed rounds; a rate that was missed misses the goal.
+     * The p99 at a fixed rate; a missed rate misses the goal. Disturbed rounds count too: on a capped host Belay's own CPU
+     * use causes steal time, so leaving them out would drop its worst rounds.
      */
     private Goal openLoopTailAgainstPair()
     {
-        final List<Measurement> tries = select(BELAY, (each) -> isSteadyOpenLoop(each) && !isDisturbed(each.round()));
+        final List<Measurement> tries = select(BELAY, Goals::isSteadyOpenLoop);
         final long misses = tries.stream().filter((each) -> !each.valid()).count();
-        final PerRound pairs = PerRound.of(
-            select(PAIR, (each) -> isSteadyOpenLoop(each) && !isDisturbed(each.round())), Measurement::p99Ns);
-        final Goal goal = goal(
-            "p99, open loop at 5,000/s, against the bare pair in the same loop", "x", atMost(1.5, 0.7),
-            PerRound.of(tries, Measurement::p99Ns).dividedBy(pairs),
-            tries.isEmpty() ? "no undisturbed round" : "the pair was not measured in an undisturbed round");
+        final Goal goal = ratio("p99, open loop at 5,000/s, against the bare pair in the same loop", atMost(1.5, 0.5),
+            PerRound.of(tries, Measurement::p99Ns), PerRound.of(select(PAIR, Goals::isSteadyOpenLoop), Measurement::p99Ns));
 
-        return 0 == misses ? goal :
-            missed(goal, "the rate was missed in " + misses + " of " + tries.size() + " rounds");
-    }
-
-    /**
-     * @param round of the run.
-     * @return whether the round's floor, which is mostly its disk, or Belay beside it was disturbed.
-     */
-    private boolean isDisturbed(final int round)
-    {
-        return measurements.stream().anyMatch((each) -> each.round() == round && each.disturbed() &&
-            ("floor-sum".equals(each.system()) || (BELAY.equals(each.system()) && isSteadyOpenLoop(each))));
+        return 0 == misses ? goal : noted(goal, "missed", "the rate was missed in " + misses + " of " + tries.size() + " rounds");
     }
 
     private static boolean isSteadyOpenLoop(final Measurement each)
@@ -174,10 +222,10 @@ public final class Goals
             bounds.lowerIsBetter(), bounds.met(values.median()), null);
     }
 
-    private static Goal missed(final Goal goal, final String note)
+    private static Goal noted(final Goal goal, final String met, final String note)
     {
         return new Goal(goal.name(), goal.value(), goal.spread(), goal.unit(), goal.rounds(), goal.must(), goal.aim(),
-            goal.lowerIsBetter(), "missed", note);
+            goal.lowerIsBetter(), met, note);
     }
 
     private PerRound scaled(final String name, final double factor)

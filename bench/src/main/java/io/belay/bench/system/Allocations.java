@@ -10,6 +10,7 @@ import java.util.Locale;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
+import io.belay.bench.process.NodeFile;
 import io.belay.bench.result.BenchFile;
 import io.belay.node.NodeCounters.NodeField;
 import io.belay.node.NodeStatus;
@@ -34,11 +35,11 @@ final class Allocations
     {
     }
 
-    Allocations(final int round, final Path owner, final Path standby)
+    Allocations(final int round, final Site site)
     {
         this.round = round;
-        this.owner = owner;
-        this.standby = standby;
+        owner = site.directories().node(NodeFile.OWNER);
+        standby = site.directories().node(NodeFile.STANDBY);
     }
 
     /** A load begins, which may be a warm-up. */
@@ -87,6 +88,25 @@ final class Allocations
         return new BenchFile.Figure(name, round, perAppend[perAppend.length / 2], "B/append",
             String.format(Locale.ROOT, "%s, the median of %d looks; %,d bytes in all, for %,d appends", label,
                 perAppend.length, stretches.stream().mapToLong(bytes).sum(), stretches.stream().mapToLong(Seen::appends).sum()));
+    }
+
+    /** Starts a count that leaves nothing out. The result gives the bytes per append since now, of the worst node thread. */
+    Total total() throws IOException
+    {
+        final Seen from = see();
+
+        return () ->
+        {
+            final Seen to = see();
+            final long journal = Math.max(to.ownerJournal - from.ownerJournal, to.standbyJournal - from.standbyJournal);
+
+            return Math.max(to.owner - from.owner, journal) / (double)(to.appends - from.appends);
+        };
+    }
+
+    interface Total
+    {
+        double perAppend() throws IOException;
     }
 
     private static long files(final Path node) throws IOException

@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
+import io.belay.bench.load.ChildResult;
 import io.belay.bench.process.NodeFile;
 import io.belay.driver.DriverProfile;
 
@@ -65,5 +66,14 @@ public record BelaySettings(String profile, String clientIdle, int markets, List
         }
 
         return map;
+    }
+
+    /** Returns these settings together with those that the load generator reports. */
+    Map<String, String> describe(final ChildResult client)
+    {
+        final Map<String, String> all = describe();
+        all.putAll(client.settings());
+
+        return all;
     }
 }

@@ -55,18 +55,33 @@ public final class BelaySystem
         throws RunException
     {
         final Map<String, String> options = new TreeMap<>();
-        options.put(BelayTarget.OPTION_MARKETS, Integer.toString(settings.markets()));
-        options.put(BelayTarget.OPTION_IN_FLIGHT, Integer.toString(most(plans, LoadPlan::inFlight)));
         if (null != readers)
         {
             options.put(BelayTarget.OPTION_COMMITTED, readers.committedFile().toString());
             options.put(BelayTarget.OPTION_READ, readers.readFile().toString());
         }
 
-        final Loader loader = new Loader(processes, "load", JavaCommand.ofThisProcess().running(BelayTarget.class, List.of()),
-            processes.spec(name, round, settings.clientIdle(), most(plans, LoadPlan::bytes), options));
+        return new WatchedLoad(
+            name, round, plans, loader(name, round, plans, JavaCommand.ofThisProcess(), options), site, settings);
+    }
 
-        return new WatchedLoad(name, round, plans, loader, site, settings);
+    /** Starts the load generator of a comparison with the given command. It batches appends if its client library can. */
+    public LoadedSystem loadInTurns(final String name, final List<LoadPlan> plans, final JavaCommand client) throws RunException
+    {
+        return new ComparedLoad(
+            name, plans, loader(name, 1, plans, client.pausable(), Map.of(BelayTarget.OPTION_BATCH, "1")), site, settings);
+    }
+
+    private Loader loader(
+        final String name, final int round, final List<LoadPlan> plans, final JavaCommand java, final Map<String, String> more)
+        throws RunException
+    {
+        final Map<String, String> options = new TreeMap<>(more);
+        options.put(BelayTarget.OPTION_MARKETS, Integer.toString(settings.markets()));
+        options.put(BelayTarget.OPTION_IN_FLIGHT, Integer.toString(most(plans, LoadPlan::inFlight)));
+
+        return new Loader(processes, "load", java.running(BelayTarget.class, List.of()),
+            processes.spec(name, round, settings.clientIdle(), most(plans, LoadPlan::bytes), options));
     }
 
     private static int most(final List<LoadPlan> plans, final ToIntFunction<LoadPlan> value)

@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 
 import io.belay.bench.fanout.FrameTimes;
 import io.belay.bench.latency.StageTimes;
@@ -36,9 +37,15 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 public final class BelayTarget implements Target, OutcomeHandler
 {
+    /** The setting in a report that shows whether the client batched its appends. */
+    public static final String BATCH_SETTING = "client batchAppends";
+
     static final String OPTION_MARKETS = "markets";
     /** The client keeps at most so many in flight. */
     static final String OPTION_IN_FLIGHT = "inFlight";
+    /** 1 if the client is to batch its appends. */
+    static final String OPTION_BATCH = "batch";
+
     /** File for the times at which the owner committed the frames of a window. */
     static final String OPTION_COMMITTED = "committedTimes";
     /** File of the readers, who connect before a measured load: at the rate of a warm-up they would fall behind. */
@@ -48,12 +55,19 @@ public final class BelayTarget implements Target, OutcomeHandler
     private static final long LOOK_NS = 2_000_000;
     private static final int WINDOW_MAX = 8192;
 
+    /** Above this many in flight, stage times are sampled: recording all would cost Belay CPU time that no peer spends. */
+    private static final int ALL_STAGES_IN_FLIGHT_MAX = 16;
+
+    /** A prime, so that samples fall on every position of a batch. */
+    private static final int STAGE_SAMPLE_INTERVAL = 61;
+
     private final AnswerListener answers;
     private final StageTimes stages = new StageTimes();
     private final Histogram heldTimes = HistogramText.empty();
     private final List<BenchFile.Figure> figures = new ArrayList<>();
     private final UnsafeBuffer payload;
     private final int round;
+    private final boolean batchesAppends;
     private final BelayClient client;
     private final Market[] markets;
     private final FrameTimes committed;
@@ -65,6 +79,7 @@ public final class BelayTarget implements Target, OutcomeHandler
     private boolean isLoaded;
     private boolean isMeasured;
     private boolean isClosedLoop;
+    private boolean samplesStages;
     private int bytes;
     private int marketCount;
 
@@ -86,6 +101,7 @@ public final class BelayTarget implements Target, OutcomeHandler
             context.heldHandler(this::onHeld);
         }
 
+        batchesAppends = 1 == spec.number(OPTION_BATCH, 0) && enableBatching(context);
         final IdleStrategy idle = Idles.of(spec.idle());
         client = BelayClient.connect(null == idle ? context : context.idleStrategy(idle));
         markets = new Market[(int)spec.number(OPTION_MARKETS, 1)];
@@ -99,6 +115,33 @@ public final class BelayTarget implements Target, OutcomeHandler
     public static void main(final String[] args) throws InterruptedException
     {
         LoadProcess.run(args, BelayTarget::new);
+    }
+
+    /** Uses reflection, because this class also runs on the client library of a baseline, which may not batch. */
+    private static boolean enableBatching(final BelayClient.Context context)
+    {
+        try
+        {
+            BelayClient.Context.class.getMethod("batchAppends", boolean.class).invoke(context, true);
+
+            return true;
+        }
+        catch (final NoSuchMethodException ex)
+        {
+            return false;
+        }
+        catch (final ReflectiveOperationException ex)
+        {
+            throw new LoadException("cannot enable batchAppends: " + ex.getCause(), ex);
+        }
+    }
+
+    @Override
+    public Map<String, String> settings()
+    {
+        return Map.of(
+            BATCH_SETTING, Boolean.toString(batchesAppends),
+            "client library", BelayClient.class.getProtectionDomain().getCodeSource().getLocation().getPath());
     }
 
     private void goLive()
@@ -173,7 +216,11 @@ public final class BelayTarget implements Target, OutcomeHandler
         final long dueNs = answers.dueNs(id);
         if (answers.onAnswered(id))
         {
-            stages.record(outcome, dueNs);
+            if (!samplesStages || 0 == id % STAGE_SAMPLE_INTERVAL)
+            {
+                stages.record(outcome, dueNs);
+            }
+
             if (null != committed)
             {
                 committed.note(outcome.txid(), outcome.outcomeTimeNs());
@@ -195,6 +242,7 @@ public final class BelayTarget implements Target, OutcomeHandler
         isLoaded = true;
         isMeasured = plan.windowNs() > 0;
         isClosedLoop = LoadPlan.Kind.CLOSED == plan.kind();
+        samplesStages = isClosedLoop && plan.inFlight() > ALL_STAGES_IN_FLIGHT_MAX;
         bytes = plan.bytes();
         marketCount = Math.min(plan.markets(), markets.length);
         next = 0;

@@ -1,7 +1,9 @@
 package io.belay.bench.system;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.concurrent.TimeUnit;
 
 import io.belay.bench.result.BenchFile.Figure;
@@ -16,13 +18,14 @@ final class IdleNodes
     private static final long SETTLE_MS_MAX = 10_000;
     private static final double QUIET_CPU = 0.1;
     private static final long WINDOW_MS = 3_000;
+    private static final long SAMPLE_INTERVAL_MS = 100;
 
     private IdleNodes()
     {
     }
 
     /** Waits until what was begun has ended, such as the next file and a summary, then looks for some seconds. */
-    static List<Figure> measure(final int round, final List<Long> pids) throws InterruptedException
+    static List<Figure> measure(final int round, final int memorySamples, final List<Long> pids) throws InterruptedException
     {
         int quiet = 0;
         for (long waitedMs = 0; quiet < 3 && waitedMs < SETTLE_MS_MAX; waitedMs += LOOK_MS)
@@ -30,10 +33,19 @@ final class IdleNodes
             quiet = cpu(pids, LOOK_MS) < QUIET_CPU ? quiet + 1 : 0;
         }
 
-        return List.of(
-            new Figure(Goals.IDLE_CPU, round, cpu(pids, WINDOW_MS), "share", "an idle node, of one core"),
-            new Figure(Goals.IDLE_MEMORY, round, pids.stream().mapToLong(ResidentMemory::bytesOf).max().orElse(-1), "B",
-                "an idle node, resident"));
+        final List<Figure> figures = new ArrayList<>();
+        figures.add(new Figure(Goals.IDLE_CPU, round, cpu(pids, WINDOW_MS), "share", "an idle node, of one core"));
+        for (int i = 0; i < memorySamples; i++)
+        {
+            TimeUnit.MILLISECONDS.sleep(SAMPLE_INTERVAL_MS);
+            final LongSummaryStatistics bytes = pids.stream().mapToLong(ResidentMemory::bytesOf).summaryStatistics();
+            if (bytes.getMin() > 0)
+            {
+                figures.add(new Figure(Goals.IDLE_MEMORY, round + i, (double)bytes.getMax(), "B", "an idle node, resident"));
+            }
+        }
+
+        return figures;
     }
 
     /** Share of a core of the process that takes most, over some time. */

@@ -1,11 +1,15 @@
 package io.belay.bench.system;
 
+import java.io.File;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.channels.FileChannel;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
@@ -40,9 +44,15 @@ public final class Site implements AutoCloseable
      */
     public Site(final Path directory, final boolean isKept) throws RunException
     {
+        this(directory, isKept, JavaCommand.ofThisProcess());
+    }
+
+    /** Creates a site whose nodes and driver are started with the given command. */
+    public Site(final Path directory, final boolean isKept, final JavaCommand java) throws RunException
+    {
         this.isKept = isKept;
         directories = RunDirectories.create(directory);
-        processes = new RunProcesses(JavaCommand.ofThisProcess(), directories);
+        processes = new RunProcesses(java, directories);
         Runtime.getRuntime().addShutdownHook(cleaner);
     }
 
@@ -119,6 +129,11 @@ public final class Site implements AutoCloseable
         return nodes.get(name);
     }
 
+    List<Long> nodePids()
+    {
+        return nodes.values().stream().map(ChildProcess::pid).toList();
+    }
+
     /** What a node says of its markets now. */
     public List<NodeStatus.Market> markets(final String node)
     {
@@ -135,6 +150,30 @@ public final class Site implements AutoCloseable
     public JournalReplay replay()
     {
         return new JournalReplay(processes, directories.journal(NodeFile.OWNER), directories.aeron());
+    }
+
+    /** Stops the processes, and fsyncs a peer's files, so that their writeback does not slow the next system. */
+    public void pause() throws IOException
+    {
+        processes.pause();
+        fsyncAll(directories.data().toFile());
+    }
+
+    private static void fsyncAll(final File file) throws IOException
+    {
+        for (final File child : Objects.requireNonNullElse(file.listFiles(), new File[0]))
+        {
+            fsyncAll(child);
+        }
+
+        try (FileChannel channel = FileChannel.open(file.toPath()))
+        {
+            channel.force(false);
+        }
+        catch (final NoSuchFileException ignore)
+        {
+            // A deleted file has nothing to write back.
+        }
     }
 
     /** Decides anew whether the journals stay. */

@@ -9,7 +9,6 @@ import io.belay.bench.load.ChildResult;
 import io.belay.bench.load.LoadPlan;
 import io.belay.bench.process.LoadedSystem;
 import io.belay.bench.process.Loader;
-import io.belay.bench.process.NodeFile;
 import io.belay.bench.process.RunException;
 import io.belay.bench.result.BenchFile.Figure;
 import io.belay.bench.result.Goals;
@@ -25,7 +24,6 @@ final class WatchedLoad implements LoadedSystem
     /** A look takes milliseconds of the processors that are measured. */
     private static final long LOOK_INTERVAL_NS_MIN = 100_000_000;
 
-    private final boolean isVariant;
     private final boolean isCompared;
     /** Then allocations are counted there: in an open loop the looks would be the tail, and no peer is looked at. */
     private final boolean hasClosedLoop;
@@ -45,13 +43,12 @@ final class WatchedLoad implements LoadedSystem
         final BelaySettings settings)
     {
         hasClosedLoop = plans.stream().anyMatch((plan) -> plan.windowNs() > 0 && LoadPlan.Kind.CLOSED == plan.kind());
-        isVariant = Goals.VARIANT.equals(name);
-        isCompared = isVariant || Goals.BELAY.equals(name);
+        isCompared = Goals.BELAY.equals(name);
         this.round = round;
         this.loader = loader;
         this.site = site;
         this.settings = settings;
-        allocations = new Allocations(round, site.directories().node(NodeFile.OWNER), site.directories().node(NodeFile.STANDBY));
+        allocations = new Allocations(round, site);
     }
 
     @Override
@@ -69,33 +66,33 @@ final class WatchedLoad implements LoadedSystem
         }
 
         final Measurement found = loader.await(plan);
-        if (isCompared && null != found && 1 == plan.inFlight() && Goals.BYTES == plan.bytes())
+        if (isCompared && ContextSwitches.areCountedIn(plan))
         {
-            final double count = ContextSwitches.of(site.processes().pids()) - switchesBefore;
-            switches.add(new Figure(Goals.SWITCHES, round + switches.size(),
-                count / Math.max(1, found.rate() * plan.lengthNs() / 1e9), "/append", "context switches, " + plan.text()));
+            final long count = ContextSwitches.of(site.processes().pids()) - switchesBefore;
+            switches.add(ContextSwitches.perAppend(count, round + switches.size(), plan, found));
         }
 
         return found;
     }
 
+    /** Returns what the nodes allocated in the loads so far. */
+    List<Figure> nodeAllocations()
+    {
+        return allocations.figures();
+    }
+
     @Override
     public ChildResult end() throws RunException, InterruptedException
     {
-        final List<Figure> figures = new ArrayList<>(loader.end().figures());
+        final ChildResult client = loader.end();
+        final List<Figure> figures = new ArrayList<>(client.figures());
         figures.addAll(allocations.figures());
         figures.addAll(switches);
         if (settings.markets() >= Goals.MANY_MARKETS)
         {
-            figures.addAll(IdleNodes.measure(round, List.of(site.node(NodeFile.OWNER).pid(), site.node(NodeFile.STANDBY).pid())));
+            figures.addAll(IdleNodes.measure(round, 1, site.nodePids()));
         }
 
-        if (isVariant) // No goal is about it.
-        {
-            figures.replaceAll((each) -> new Figure(
-                Goals.VARIANT + "." + each.name(), each.round(), each.value(), each.unit(), "variant: " + each.label()));
-        }
-
-        return new ChildResult(settings.describe(), figures);
+        return new ChildResult(settings.describe(client), figures);
     }
 }

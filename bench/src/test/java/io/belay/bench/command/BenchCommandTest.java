@@ -1,8 +1,5 @@
 package io.belay.bench.command;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
@@ -21,6 +18,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * The command as a user calls it, with real processes where it measures.
@@ -53,6 +53,11 @@ class BenchCommandTest
         "bench throughput --in-flight 100000000",
         "bench sweep --rates 1000,0",
         "bench compare --only nobody",
+        "bench compare --only baseline",
+        "bench compare --only belay --baseline nowhere",
+        "bench compare --only belay --rounds -1",
+        "bench compare --only belay --rates -1",
+        "bench compare --only belay --duration 0s",
         "bench latency --profile nope",
         "bench compare --profile nope",
         "bench floor --profile nope",

@@ -1,9 +1,5 @@
 package io.belay.bench.compare;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.io.PrintWriter;
 import java.io.Writer;
 import java.nio.file.Files;
@@ -24,6 +20,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 /** Floors as the real processes of a comparison. */
 @Timeout(300)
 class ContendersTest
@@ -33,8 +33,8 @@ class ContendersTest
     @TempDir
     private Path directory;
 
-    private final List<Contender> all =
-        new Contenders(new BelaySettings("dev", "wait", 1, List.of()), List.of(256), List.of(1), WINDOW_NS).all(List.of());
+    private final List<Contender> all = new Contenders(new BelaySettings("dev", "wait", 1, List.of()),
+        new Loads(List.of(256), List.of(1), List.of(5000), WINDOW_NS), false).all(List.of());
 
     @Test
     void shouldCountEachRecordThatWasDueAtEitherOfTwoWriters() throws Exception

@@ -50,8 +50,8 @@ class PageTest
     {
         final String shown = show(new Page(new SampleRun(1, SampleRun.START).file("compare", 0, true), List.of()));
 
-        assertTrue(shown.contains("0 of 17 goals met"), shown);
-        assertTrue(shown.contains("17 not measured"), shown);
+        assertTrue(shown.contains("0 of 23 goals met"), shown);
+        assertTrue(shown.contains("23 not measured"), shown);
     }
 
     @Test
@@ -88,7 +88,7 @@ class PageTest
         final Verdict verdict = Verdict.of(new Run(sample.file("compare", 1, true)));
 
         assertFalse(verdict.isGood());
-        assertEquals("0 of 17 goals met, none at the aim; 2 missed; 15 not measured.", verdict.text());
+        assertEquals("0 of 23 goals met, none at the aim; 2 missed; 21 not measured.", verdict.text());
         assertTrue(verdict.details().startsWith("Missed: p50, 1 in flight, against the bare pair (3.3"),
             verdict.details());
         assertTrue(verdict.details().contains("; p99, 1 in flight, against the bare pair (3.3"),

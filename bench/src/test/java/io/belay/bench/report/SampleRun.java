@@ -139,6 +139,13 @@ final class SampleRun
         addThree("aeron-echo", round, inFlight, new double[] {10_000, 100_000, 390_000},
             new double[] {82_000, 528_000, 572_000});
         add("belay-1000-markets", closed(256, 1000), round, 380_000, 560_000, true);
+        addThree(Goals.KEEPING_PAIR, round, new int[] {64, 256}, new double[] {120_000, 220_000},
+            new double[] {250_000, 470_000});
+        add(Goals.BASELINE, closed(256, 1), round, 900_000, 250_000, true);
+        add(Goals.BASELINE_MARKETS, closed(256, 1000), round, 1_800_000, 120_000, true);
+        add(Goals.RELEASED_CLIENT, closed(256, 1), round, 500_000, 450_000, true);
+        figures.add(new Figure(Goals.DEVICE_BYTES, round, 1.2, "B/B", "device bytes per byte of payload"));
+        figures.add(new Figure(Goals.BELAY_MARKETS + ".allocated.owner", round, 0, "B", "bytes allocated, 1,000 markets"));
         add("belay", open(5000), round, 92_000, 5000, true);
         add("belay", open(1000), round, 92_000, 1000, true);
         add(Goals.HELD_SYSTEM, closed(1, 1), round, 82_000, 12_000, true);

@@ -8,7 +8,6 @@ import org.junit.jupiter.api.Test;
 
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class GoalsTest
@@ -110,8 +109,8 @@ class GoalsTest
     {
         assertEquals("aim", metAt(105));
         assertEquals("must", metAt(106));
-        assertEquals("must", metAt(120));
-        assertEquals("missed", metAt(121));
+        assertEquals("must", metAt(135));
+        assertEquals("missed", metAt(136));
     }
 
     @Test
@@ -130,13 +129,13 @@ class GoalsTest
     }
 
     @Test
-    void shouldSkipRoundsWhoseFloorWasDisturbedInTheOpenLoopOnly()
+    void shouldCountDisturbedRounds()
     {
         openRound(1, 200, 100, false);
         openRound(2, 900, 100, true);
 
-        assertEquals(2.0, goal("open loop").value(), 1e-9);
-        assertEquals(1, goal("open loop").rounds());
+        assertEquals(5.5, goal("open loop").value(), 1e-9);
+        assertEquals(2, goal("open loop").rounds());
         assertEquals(2, goal("p99, 1 in flight").rounds());
     }
 
@@ -164,13 +163,19 @@ class GoalsTest
     }
 
     @Test
-    void shouldNotBlameBelayWhenTheRateWasMissedInADisturbedRound()
+    void shouldCompareTheReleasedClientAndManyMarketsWithTheirOwnBaselines()
     {
-        openRound(1, 110, 100, false);
-        add("belay", OPEN, 2, 100, 100, 4000, false, true);
+        final Load markets = new Load("closed", 256, 0, 1, 256, 1000, "");
+        rate(Goals.BELAY, MANY, 1, 900);
+        rate(Goals.KEEPING_PAIR, MANY, 1, 1000);
+        rate(Goals.RELEASED_CLIENT, MANY, 1, 300);
+        rate(Goals.BASELINE, MANY, 1, 200);
+        rate(Goals.BELAY_MARKETS, markets, 1, 140);
+        rate(Goals.BASELINE_MARKETS, markets, 1, 100);
 
-        assertEquals("must", goal("open loop").met());
-        assertNull(goal("open loop").note());
+        assertEquals(0.9, goal("256 in flight, against the pair that keeps").value(), 1e-9);
+        assertEquals(1.5, goal("released client").value(), 1e-9);
+        assertEquals(1.4, goal("markets, against the baseline").value(), 1e-9);
     }
 
     @Test
@@ -191,20 +196,22 @@ class GoalsTest
         figure("allocated.client", 1, 0);
         figure("allocated.owner", 1, 24);
         figure("allocated.journal", 1, 0);
+        figure("belay-1000-markets.allocated.owner", 1, 60);
 
-        assertEquals(24, goal("bytes allocated").value());
-        assertEquals("missed", goal("bytes allocated").met());
+        assertEquals(60, goal("per append with 1,000").value());
+        assertEquals(24, goal("the worst of").value());
+        assertEquals("missed", goal("the worst of").met());
     }
 
     @Test
     void shouldTellAnIdleNodesShareInPercentAndItsMemoryInMegabytes()
     {
         figure(Goals.IDLE_CPU, 1, 0.03);
-        figure(Goals.IDLE_MEMORY, 1, 140e6);
+        figure(Goals.IDLE_MEMORY, 1, 110e6);
 
         assertEquals(3, goal("share of a core").value(), 1e-9);
         assertEquals("must", goal("share of a core").met());
-        assertEquals(140, goal("memory").value(), 1e-9);
+        assertEquals(110, goal("memory").value(), 1e-9);
         assertEquals("aim", goal("memory").met());
     }
 

@@ -1,10 +1,14 @@
 package io.belay.bench.peers;
 
+import java.io.File;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 import io.aeron.AeronVersion;
 import io.aeron.Publication;
@@ -20,6 +24,7 @@ import io.belay.bench.load.LoadPlan;
 import io.belay.bench.load.Target;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
+import org.agrona.IoUtil;
 import org.agrona.concurrent.YieldingIdleStrategy;
 
 /**
@@ -72,8 +77,10 @@ public final class AeronClusterPeer implements Target, EgressListener
         settings.put("file sync level", syncLevel + " for archive, catalogue and consensus module: " +
             (0 == syncLevel ? "an answer promises the page cache only" : "an answer promises the disk of a majority"));
         settings.put("idle strategy", "yielding everywhere while it is loaded");
-        settings.put("media driver", "SHARED, one a member and one for the client; sparse terms of " +
+        settings.put("media driver", "SHARED, one a member; sparse terms of " +
             (ClusterLayout.LOG_TERM_BYTES >> 20) + " MiB");
+        settings.put("client", "ingress and egress through the leader's shared memory (IPC)");
+        settings.put("fragment limits", ClusterLayout.FRAGMENT_LIMIT + " for ingress and log");
         settings.put("archive", "SHARED, segments of " + (ClusterLayout.SEGMENT_BYTES >> 20) + " MiB");
         settings.put("network", "UDP on loopback, MTU " + ClusterLayout.MTU_BYTES + ", window and socket buffers " +
             (ClusterLayout.WINDOW_BYTES >> 20) + " MiB");
@@ -89,7 +96,6 @@ public final class AeronClusterPeer implements Target, EgressListener
             members.add(new ClusterMember(site.layout(), ClusterManner.RATE, i, "member-" + i, this::onError));
         }
 
-        site.startDriver(ClusterManner.RATE, this::onError);
         client = site.connect(() -> new AeronCluster.Context()
             .messageTimeoutNs(ATTEMPT_TIMEOUT_NS)
             .idleStrategy(YieldingIdleStrategy.INSTANCE)
@@ -122,6 +128,20 @@ public final class AeronClusterPeer implements Target, EgressListener
     public void endLoad()
     {
         YieldUnderLoad.isResting = true;
+        if (0 == site.layout().syncLevel())
+        {
+            IntStream.range(0, ClusterLayout.MEMBERS).forEach(this::deleteFullSegments);
+        }
+    }
+
+    /** Without fsync a load leaves gigabytes of dirty pages. Deleting them spares this system and the next the writeback. */
+    private void deleteFullSegments(final int member)
+    {
+        // Names end in the segment's position, without leading zeros.
+        Stream.of(site.layout().dataOf(member).resolve("archive").toFile().listFiles((folder, name) -> name.endsWith(".rec")))
+            .sorted(Comparator.comparingInt((File file) -> file.getName().length()).thenComparing(File::getName).reversed())
+            .skip(1)
+            .forEach((file) -> IoUtil.delete(file, false));
     }
 
     @Override
@@ -166,7 +186,12 @@ public final class AeronClusterPeer implements Target, EgressListener
     @Override
     public int poll()
     {
-        final int work = client.pollEgress();
+        int work = 0;
+        for (int polled = client.pollEgress(); polled > 0; polled = client.pollEgress()) // One poll takes 10 at most.
+        {
+            work += polled;
+        }
+
         final long nowNs = System.nanoTime();
         if (nowNs - keepAliveNs > KEEP_ALIVE_INTERVAL_NS)
         {

@@ -88,6 +88,7 @@ public final class BookKeeperPeer
         final ClientConfiguration configuration = new ClientConfiguration();
         configuration.setMetadataServiceUri(bookies.metadataServiceUri());
         configuration.setAddEntryTimeout(ADD_TIMEOUT_S);
+        configuration.setZkTimeout(LocalBookies.SESSION_TIMEOUT_MS);
         configuration.setThrottleValue(NO_THROTTLE);
         configuration.setUseV2WireProtocol(true);
         client = new BookKeeper(configuration);

@@ -18,6 +18,7 @@ record ClusterLayout(Path data, Path memory, int firstPort, int syncLevel)
     static final int LOG_TERM_BYTES = 16 << 20;
     static final int SEGMENT_BYTES = 64 << 20;
     static final int WINDOW_BYTES = 2 << 20;
+    static final int FRAGMENT_LIMIT = 256;
     static final String CONTROL_CHANNEL = "aeron:ipc?term-length=64k";
     static final String ANY_PORT_CHANNEL = "aeron:udp?endpoint=127.0.0.1:0";
 

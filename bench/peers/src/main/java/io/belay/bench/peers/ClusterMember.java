@@ -109,6 +109,9 @@ final class ClusterMember implements AutoCloseable
             .clusterMemberId(id)
             .clusterMembers(layout.members())
             .ingressChannel("aeron:udp")
+            .isIpcIngressAllowed(ClusterManner.RATE == manner)
+            .ingressFragmentLimit(ClusterLayout.FRAGMENT_LIMIT)
+            .logFragmentLimit(ClusterLayout.FRAGMENT_LIMIT)
             .logChannel("aeron:udp?term-length=" + ClusterLayout.LOG_TERM_BYTES)
             .replicationChannel(ClusterLayout.ANY_PORT_CHANNEL)
             .archiveContext(archiveClient())
@@ -129,6 +132,7 @@ final class ClusterMember implements AutoCloseable
                 .clusterDir(layout.dataOf(id).resolve("cluster").toFile())
                 .markFileDir(manner.markDirectory(layout, who))
                 .archiveContext(archiveClient())
+                .logFragmentLimit(ClusterLayout.FRAGMENT_LIMIT)
                 .clusteredService(new EchoService())
                 .idleStrategySupplier(manner::idle)
                 .errorHandler(errors));

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
+import io.aeron.CommonContext;
 import io.aeron.cluster.client.AeronCluster;
 import io.aeron.driver.MediaDriver;
 import io.aeron.exceptions.TimeoutException;
@@ -40,7 +41,10 @@ final class ClusterSite
         driver = MediaDriver.launch(ClusterMember.mediaDriver(layout, manner, "client", errors));
     }
 
-    /** Tries until there is a leader, each time with a new context, to which it adds where the members are. */
+    /**
+     * Retries with a new context until there is a leader. A client that has no driver of its own uses that of the appointed
+     * leader, through shared memory, as Belay's client does.
+     */
     AeronCluster connect(final Supplier<AeronCluster.Context> contexts)
     {
         final long startNs = System.nanoTime();
@@ -48,6 +52,14 @@ final class ClusterSite
         {
             try
             {
+                if (null == driver)
+                {
+                    return AeronCluster.connect(contexts.get()
+                        .aeronDirectoryName(layout.aeronDirectoryOf("member-0"))
+                        .ingressChannel(CommonContext.IPC_CHANNEL)
+                        .egressChannel(CommonContext.IPC_CHANNEL));
+                }
+
                 return AeronCluster.connect(contexts.get()
                     .aeronDirectoryName(driver.aeronDirectoryName())
                     .ingressChannel("aeron:udp")

@@ -1,8 +1,9 @@
 package io.belay.bench.peers;
 
+import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.ServerSocket;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.logging.Level;
@@ -11,8 +12,9 @@ import java.util.logging.Logger;
 import io.belay.bench.load.LoadException;
 import org.apache.bookkeeper.bookie.SortedLedgerStorage;
 import org.apache.bookkeeper.conf.ServerConfiguration;
-import org.apache.bookkeeper.shims.zk.ZooKeeperServerShim;
 import org.apache.bookkeeper.util.LocalBookKeeper;
+import org.apache.zookeeper.server.ServerCnxnFactory;
+import org.apache.zookeeper.server.ZooKeeperServer;
 
 /**
  * Two bookies and the ZooKeeper that knows them, in this process, with their files in one directory.
@@ -22,6 +24,9 @@ final class LocalBookies implements AutoCloseable
     static final int COUNT = 2;
     static final int GROUP_WAIT_MS = 1;
 
+    /** Sessions must outlast the time for which a comparison stops this process. */
+    static final int SESSION_TIMEOUT_MS = 3_600_000;
+
     /** Held, or its level would be forgotten with it. */
     private static final Logger LOGGER = Logger.getLogger("org.apache");
     private static final String HOST = "127.0.0.1";
@@ -29,11 +34,11 @@ final class LocalBookies implements AutoCloseable
     private static final float DISK_USAGE_MAX = 0.99f;
 
     private final String metadataServiceUri;
-    private final ZooKeeperServerShim zooKeeper;
+    private final ServerCnxnFactory zooKeeper;
     private final LocalBookKeeper bookies;
 
     private LocalBookies(
-        final String metadataServiceUri, final ZooKeeperServerShim zooKeeper, final LocalBookKeeper bookies)
+        final String metadataServiceUri, final ServerCnxnFactory zooKeeper, final LocalBookKeeper bookies)
     {
         this.metadataServiceUri = metadataServiceUri;
         this.zooKeeper = zooKeeper;
@@ -43,7 +48,6 @@ final class LocalBookies implements AutoCloseable
     /** To be called before any class of ZooKeeper is loaded. */
     private static void setProperties()
     {
-        System.setProperty("zookeeper.4lw.commands.whitelist", "stat"); // How its start is waited for.
         System.setProperty("zookeeper.admin.enableServer", "false");
         LOGGER.setLevel(Level.SEVERE);
     }
@@ -55,15 +59,14 @@ final class LocalBookies implements AutoCloseable
     static LocalBookies start(final Path directory) throws Exception
     {
         setProperties();
-        final int port;
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress()))
-        {
-            port = socket.getLocalPort();
-        }
-
+        final File data = directory(directory, "zookeeper").toFile();
+        final ZooKeeperServer server = new ZooKeeperServer(data, data, ZooKeeperServer.DEFAULT_TICK_TIME);
+        server.setMaxSessionTimeout(SESSION_TIMEOUT_MS);
+        final ServerCnxnFactory zooKeeper = ServerCnxnFactory.createFactory(
+            new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), CONNECTIONS_MAX);
+        zooKeeper.startup(server);
+        final int port = zooKeeper.getLocalPort();
         final String uri = "zk+hierarchical://" + HOST + ":" + port + "/ledgers";
-        final ZooKeeperServerShim zooKeeper =
-            LocalBookKeeper.runZookeeper(CONNECTIONS_MAX, port, directory(directory, "zookeeper").toFile());
         final LocalBookKeeper bookies = new LocalBookKeeper(
             COUNT, configuration(directory, uri), directory(directory, "conf").toString(), true, "", HOST, port);
         final LocalBookies local = new LocalBookies(uri, zooKeeper, bookies);
@@ -91,6 +94,7 @@ final class LocalBookies implements AutoCloseable
     {
         final ServerConfiguration configuration = new ServerConfiguration();
         configuration.setMetadataServiceUri(metadataServiceUri);
+        configuration.setZkTimeout(SESSION_TIMEOUT_MS);
         configuration.setAllowLoopback(true);
         configuration.setListeningInterface("lo");
         configuration.setJournalDirName(directory(directory, "journal").toString());
@@ -124,7 +128,7 @@ final class LocalBookies implements AutoCloseable
         }
         finally
         {
-            zooKeeper.stop();
+            zooKeeper.shutdown();
         }
     }
 }

@@ -6,13 +6,13 @@ import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.YieldingIdleStrategy;
 
 /**
- * Yields, but leaves the processors to the system whose turn it is while the one cluster of this process rests.
+ * Yields, but parks between loads, so that the JIT compiler can finish its work.
  */
 final class YieldUnderLoad implements IdleStrategy
 {
     static volatile boolean isResting;
 
-    private static final long REST_NS = 50_000_000;
+    private static final long REST_NS = 10_000_000;
 
     @Override
     public void idle(final int workCount)

@@ -1,0 +1,53 @@
+package io.belay.bench.compare;
+
+import java.io.File;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+
+import io.belay.bench.load.LoadException;
+import io.belay.bench.process.JavaCommand;
+
+/**
+ * Another build of Belay. It runs with the JVM and the JVM flags of this process.
+ *
+ * @param directory that contains {@code belay.jar} and {@code lib}.
+ */
+record Baseline(Path directory)
+{
+    /** Finds the build in a directory, which may also be the root of a built clone. */
+    static Baseline in(final Path named)
+    {
+        if (named.toString().isEmpty()) // It would mean the current directory, which may hold this very build.
+        {
+            throw new LoadException("--baseline is empty: if scripts/baseline failed, see its message");
+        }
+
+        return Stream.of(named, named.resolve("bench/target/belay"))
+            .filter((each) -> Files.isRegularFile(each.resolve("belay.jar")) && hasClient(each.resolve("lib")))
+            .map((each) -> new Baseline(each.toAbsolutePath().normalize()))
+            .findFirst()
+            .orElseThrow(() -> new LoadException("--baseline: " + named + " does not contain belay.jar and " +
+                "lib/belay-client-*.jar; in a git clone, use --baseline \"$(scripts/baseline)\""));
+    }
+
+    private static boolean hasClient(final Path lib)
+    {
+        return Stream.ofNullable(lib.toFile().list()).flatMap(Stream::of).anyMatch((jar) -> jar.startsWith("belay-client-"));
+    }
+
+    /** Returns the command for its nodes and driver. */
+    JavaCommand nodes()
+    {
+        return JavaCommand.ofThisProcess().with(List.of(), directory.resolve("belay.jar").toString());
+    }
+
+    /** Returns the command that runs this build's load generator on the baseline's client library. */
+    JavaCommand client()
+    {
+        final JavaCommand own = JavaCommand.ofThisProcess();
+
+        return own.with(List.of(), directory.resolve("lib/*") + File.pathSeparator + own.classPath());
+    }
+}

@@ -1,0 +1,56 @@
+package io.belay.bench.compare;
+
+import java.util.List;
+import java.util.stream.Stream;
+
+import io.belay.bench.load.LoadPlan;
+
+/**
+ * The loads of a comparison.
+ *
+ * @param sizes    of frames in bytes. All systems get the first, Belay also the others.
+ * @param inFlight of the closed loops.
+ * @param rates    of the open loops, per second. The floors and the bare pair get the first only.
+ * @param windowNs of each measurement.
+ */
+record Loads(List<Integer> sizes, List<Integer> inFlight, List<Integer> rates, long windowNs)
+{
+    private static final long SETTLE_NS = 200_000_000;
+
+    /** A p99 needs thousands of samples. */
+    private static final long OPEN_WINDOW_NS_MIN = 1_200_000_000;
+
+    int bytes()
+    {
+        return sizes.get(0);
+    }
+
+    LoadPlan closed(final int count)
+    {
+        return LoadPlan.closed(count, bytes(), SETTLE_NS, windowNs);
+    }
+
+    List<LoadPlan> closedLoops()
+    {
+        return inFlight.stream().map(this::closed).toList();
+    }
+
+    List<LoadPlan> withFirstOpenLoop(final List<LoadPlan> closedLoops)
+    {
+        return Stream.concat(closedLoops.stream(), openLoops().limit(1)).toList();
+    }
+
+    List<LoadPlan> all()
+    {
+        final Stream<LoadPlan> closedLoops = sizes.stream()
+            .flatMap((size) -> inFlight.stream().map((count) -> LoadPlan.closed(count, size, SETTLE_NS, windowNs)));
+
+        return Stream.concat(closedLoops, openLoops()).toList();
+    }
+
+    private Stream<LoadPlan> openLoops()
+    {
+        return rates.stream().filter((rate) -> 0 != rate)
+            .map((rate) -> LoadPlan.open(rate, bytes(), SETTLE_NS, Math.max(windowNs, OPEN_WINDOW_NS_MIN)));
+    }
+}

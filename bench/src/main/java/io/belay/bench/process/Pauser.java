@@ -1,0 +1,53 @@
+package io.belay.bench.process;
+
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+
+/**
+ * Stops and continues processes with SIGSTOP and SIGCONT.
+ * <p>
+ * A stopped process can neither handle SIGTERM nor notice that its parent died. So a shell sends the signals, and continues
+ * the processes when its standard input closes, which also happens if this process is killed.
+ */
+public final class Pauser implements AutoCloseable
+{
+    /** JVM flags with which Aeron and Belay tolerate a pause of up to an hour. They change failure detection only. */
+    public static final List<String> TIMEOUT_FLAGS = List.of(
+        "-Daeron.driver.timeout=3600000",
+        "-Daeron.client.liveness.timeout=3600s",
+        "-Daeron.publication.unblock.timeout=7200s",
+        "-Daeron.publication.connection.timeout=3600s",
+        "-Daeron.image.liveness.timeout=3600s",
+        "-Daeron.flow.control.receiver.timeout=3600s",
+        "-Dbelay.driver.timeout=3600s",
+        "-Dbelay.replica.timeout=3600s",
+        "-Dbelay.disk.timeout=3600s");
+
+    private static final long REPLY_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(60);
+
+    /** Each line lists the processes that must be stopped from now on. */
+    private static final String SCRIPT = """
+        trap '' HUP INT QUIT PIPE TERM
+        stopped=
+        signal() { [ -z "$stopped" ] || kill -s "$1" $stopped; }
+        while read -r pids; do signal CONT; stopped=$pids; signal STOP; echo sent; done
+        signal CONT
+        """;
+
+    private final ChildProcess shell = ChildProcess.talk("the shell that pauses idle systems", List.of("sh", "-c", SCRIPT));
+
+    /** Continues the processes of the previous call, and stops these. */
+    void pauseOnly(final List<Long> pids)
+    {
+        shell.tell(pids.stream().map(String::valueOf).collect(Collectors.joining(" ")));
+        shell.await("sent", REPLY_TIMEOUT_NS);
+    }
+
+    /** Continues all stopped processes. */
+    @Override
+    public void close()
+    {
+        shell.close();
+    }
+}
