@@ -217,4 +217,34 @@
     <field name="epoch" id="3" type="uint64"/>
     <field name="txid" id="4" type="uint64"/>
   </sbe:message>
+  <!-- 0xA0A0 -->
+  <sbe:message name="AppendBatch" id="41120" description="Client to node: first attempts with consecutive sequences">
+    <field name="clientSession" id="1" type="uint64"/>
+    <field name="clientSequence" id="2" type="uint64" description="Of the first append"/>
+    <group name="runs" id="10" dimensionType="groupSizeEncoding" description="Consecutive appends to one market">
+      <field name="marketId" id="11" type="uint64"/>
+      <field name="incarnation" id="12" type="uint64"/>
+      <field name="refusalsSeen" id="13" type="uint32"/>
+      <field name="appendCount" id="14" type="uint16"/>
+    </group>
+    <data name="payloads" id="20" type="bytesEncoding" description="For each append: payload length, payload"/>
+  </sbe:message>
+  <!-- 0xA0A1 -->
+  <sbe:message name="OutcomeRange" id="41121" description="Node to client: the Outcome of the first of several appends with consecutive sequences, txids and timestamps">
+    <field name="kind" id="1" type="OutcomeKind"/>
+    <field name="code" id="2" type="RefusalCode"/>
+    <field name="w" id="3" type="uint8"/>
+    <field name="marketId" id="4" type="uint64"/>
+    <field name="clientSequence" id="5" type="uint64"/>
+    <field name="epoch" id="6" type="uint64"/>
+    <field name="txid" id="7" type="uint64"/>
+    <field name="hlc" id="8" type="uint64"/>
+    <field name="ownerTimeNs" id="9" type="int64"/>
+    <field name="walTimeNs" id="10" type="int64"/>
+    <field name="journalTimeNs" id="11" type="int64"/>
+    <field name="standbyTimeNs" id="12" type="int64"/>
+    <field name="outcomeTimeNs" id="13" type="int64"/>
+    <field name="repeated" id="14" type="BooleanType"/>
+    <field name="appendCount" id="15" type="uint16"/>
+  </sbe:message>
 </sbe:messageSchema>

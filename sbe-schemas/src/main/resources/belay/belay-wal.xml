@@ -373,4 +373,27 @@
     <field name="journalId" id="4" type="uint64"/>
     <field name="session" id="5" type="uint64"/>
   </sbe:message>
+  <!-- 0xA03D -->
+  <sbe:message name="WalBatch" id="41021" description="Consecutive WalFrames of one market and client; the fields are those of the first">
+    <field name="marketId" id="1" type="uint64"/>
+    <field name="epoch" id="2" type="uint64"/>
+    <field name="position" id="3" type="uint64"/>
+    <field name="txid" id="4" type="uint64"/>
+    <field name="committedTxid" id="5" type="uint64"/>
+    <field name="hlc" id="6" type="uint64"/>
+    <field name="clientId" id="7" type="uint64"/>
+    <field name="clientSequence" id="8" type="uint64"/>
+    <field name="crc32c" id="9" type="uint32"/>
+    <field name="frameCount" id="10" type="uint16"/>
+    <field name="compact" id="11" type="BooleanType" description="Whether a journal may store the batch as one record"/>
+    <data name="frames" id="20" type="bytesEncoding" description="For each frame: payload length, CRC32C of the payload, payload"/>
+  </sbe:message>
+  <!-- 0xA03E -->
+  <sbe:message name="FeatureHeartbeat" id="41022" description="Replica to owner: replaces ReplicaHeartbeat when the owner asks for features">
+    <field name="replicaInstance" id="1" type="uint64"/>
+    <field name="journalId" id="2" type="uint64"/>
+    <field name="ownerInstance" id="3" type="uint64"/>
+    <field name="replicaNodeId" id="4" type="uint16"/>
+    <field name="features" id="5" type="uint64" description="Bit 0: the replica accepts WalBatch"/>
+  </sbe:message>
 </sbe:messageSchema>

@@ -2,6 +2,7 @@ package io.belay.journal;
 
 import io.belay.wire.Entry;
 import io.belay.wire.Epoch;
+import io.belay.wire.FrameBatch;
 import org.agrona.DirectBuffer;
 
 /**
@@ -30,7 +31,7 @@ public final class EntryOrder
 
         return switch (Entry.templateId(buffer, offset))
         {
-            case Entry.WAL_FRAME -> epoch == history.lastEpoch() && txid == history.lastTxid() + 1;
+            case Entry.WAL_FRAME, FrameBatch.TEMPLATE_ID -> epoch == history.lastEpoch() && txid == history.lastTxid() + 1;
             case Entry.EPOCH_START ->
                 epoch > history.lastEpoch() && epoch <= sessionEpoch && txid == history.lastTxid() + 1;
             case Entry.EPOCH_ESTABLISHED, Entry.SNAPSHOT_MARK, Entry.CEILING_LEASE, Entry.CLIENT_SESSION ->

@@ -1,5 +1,6 @@
 package io.belay.journal;
 
+import io.belay.wire.FrameBatch;
 import org.agrona.DirectBuffer;
 
 /**
@@ -28,6 +29,21 @@ public interface Journal extends AutoCloseable
      * @throws JournalFailedException when the journal has failed for good; nothing is appended any more.
      */
     long append(DirectBuffer buffer, int offset, int length);
+
+    /**
+     * Appends the frames of a batch. Each frame takes one sequence, and readers get it as a WalFrame. Fails as {@link #append}
+     * does, possibly after the first frames were appended: {@link #appendedSequence()} tells how many.
+     *
+     * @param batch with a valid structure and checksum.
+     */
+    default void appendBatch(final FrameBatch batch)
+    {
+        batch.rewind();
+        while (batch.next())
+        {
+            append(batch.frame(), 0, batch.frameLength());
+        }
+    }
 
     /**
      * Whether an owner should number more frames. When a journal finds no room for its next file, the rest of the present

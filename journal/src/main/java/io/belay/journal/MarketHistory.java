@@ -1,13 +1,14 @@
 package io.belay.journal;
 
-import java.nio.ByteOrder;
-
 import io.belay.sbe.wal.EpochStartDecoder;
 import io.belay.sbe.wal.MessageHeaderDecoder;
 import io.belay.wire.Crc32c;
 import io.belay.wire.Entry;
 import io.belay.wire.Epoch;
+import io.belay.wire.FrameBatch;
 import org.agrona.DirectBuffer;
+
+import java.nio.ByteOrder;
 
 /**
  * What a journal holds of one market: its last numbers, its chain of epochs and its clients' windows. Of one thread.
@@ -185,6 +186,34 @@ public final class MarketHistory
         lastHlc = Math.max(lastHlc, hlc);
         committedTxid = Math.max(committedTxid, committed);
         clients.onFrame(clientId, clientSequence, txid, lastEpoch, payloadCrc);
+    }
+
+    /**
+     * Applies the next frames of this market, with the same result as {@link #onEntry} for each.
+     *
+     * @param batch that holds the frames.
+     */
+    public void onBatch(final FrameBatch batch)
+    {
+        final DirectBuffer buffer = batch.buffer();
+        final int offset = batch.offset();
+        final long clientId = Entry.firstWord(buffer, offset);
+        final long firstSequence = Entry.secondWord(buffer, offset);
+        final long firstTxid = Entry.txid(buffer, offset);
+        final int lastIndex = batch.count() - 1;
+
+        lastEpoch = Entry.epoch(buffer, offset);
+        highestEpoch = Math.max(lastEpoch, highestEpoch);
+        lastPosition = Entry.position(buffer, offset) + lastIndex;
+        lastTxid = firstTxid + lastIndex;
+        lastHlc = Math.max(lastHlc, Entry.hlc(buffer, offset) + lastIndex);
+        committedTxid = Math.max(Entry.committedTxid(buffer, offset), committedTxid);
+
+        batch.rewind();
+        while (batch.next())
+        {
+            clients.onFrame(clientId, firstSequence + batch.index(), firstTxid + batch.index(), lastEpoch, batch.payloadCrc());
+        }
     }
 
     /**

@@ -80,7 +80,7 @@ class MessageGuardTest
         assertEquals(Defect.UNKNOWN_TEMPLATE, MessageGuard.check(buffer, 0, buffer.capacity()));
 
         buffer.putShort(SCHEMA_ID_OFFSET, schemaId, LITTLE_ENDIAN);
-        for (final int templateId : new int[]{ 0, 0xA01F, 0xA02F, 0xA0A0, 0xFFFF })
+        for (final int templateId : new int[]{ 0, 0xA01F, 0xA02F, 0xA0FF, 0xFFFF })
         {
             buffer.putShort(TEMPLATE_ID_OFFSET, (short)templateId, LITTLE_ENDIAN);
             assertEquals(Defect.UNKNOWN_TEMPLATE, MessageGuard.check(buffer, 0, buffer.capacity()));

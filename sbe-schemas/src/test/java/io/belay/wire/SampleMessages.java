@@ -35,6 +35,7 @@ public final class SampleMessages
         new HeldSamples(this).addAll();
         new FileSamples(this).addAll();
         new KvSamples(this).addAll();
+        new BatchSamples(this).addAll();
     }
 
     /**

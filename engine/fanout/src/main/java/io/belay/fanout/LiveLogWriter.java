@@ -1,16 +1,17 @@
 package io.belay.fanout;
 
-import java.nio.MappedByteBuffer;
-import java.nio.file.Path;
-import java.util.List;
-
 import io.belay.journal.EntryHandler;
 import io.belay.journal.Watermarks;
 import io.belay.wake.Sleeper;
+import io.belay.wire.FrameBatch;
 import io.belay.wire.MarketId;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.broadcast.BroadcastTransmitter;
+
+import java.nio.MappedByteBuffer;
+import java.nio.file.Path;
+import java.util.List;
 
 /**
  * Shows a node's log to the readers of its machine, at the price of one copy for each entry and one store for each commit. It
@@ -130,6 +131,20 @@ public final class LiveLogWriter implements EntryHandler
         log.appended(sequence);
 
         return true;
+    }
+
+    /** Expands the frames only while somebody reads. */
+    @Override
+    public void onBatch(final long firstSequence, final FrameBatch batch, final int count)
+    {
+        if (quietLooks < PATIENCE)
+        {
+            EntryHandler.super.onBatch(firstSequence, batch, count);
+        }
+        else
+        {
+            log.appended(firstSequence + count - 1);
+        }
     }
 
     /** The node lives. Ten times a second, on the journal's thread. */
