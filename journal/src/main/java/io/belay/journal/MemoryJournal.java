@@ -24,7 +24,7 @@ public final class MemoryJournal implements Journal
     private volatile long sealedSequence;
     private JournalFailedException failure;
     private boolean isSyncRefused;
-    private boolean isFull;
+    private long sequenceMax = Long.MAX_VALUE;
     private volatile boolean hasRoom = true;
     private boolean isClosed;
 
@@ -66,7 +66,7 @@ public final class MemoryJournal implements Journal
                 "an entry has " + Entry.HEADER_LENGTH + " to " + entryLengthMax + " bytes, not " + length);
         }
 
-        if (isFull)
+        if (appendedSequence() >= sequenceMax)
         {
             throw new JournalFullException(
                 "journal in memory is full at sequence " + appendedSequence() + " on command");
@@ -270,7 +270,17 @@ public final class MemoryJournal implements Journal
      */
     public void full(final boolean full)
     {
-        isFull = full;
+        sequenceMax = full ? 0 : Long.MAX_VALUE;
+    }
+
+    /**
+     * Lets the disk fill up later, for example within a batch.
+     *
+     * @param count of entries that are still accepted.
+     */
+    public void fullAfter(final int count)
+    {
+        sequenceMax = appendedSequence() + count;
     }
 
     /**

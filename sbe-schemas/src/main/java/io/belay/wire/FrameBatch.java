@@ -13,9 +13,9 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 /**
  * Iterates over a WalBatch, which encodes consecutive frames of one market and one client.
  * <p>
- * The batch starts with the {@link Entry prefix} of its first frame. Position, txid, timestamp and client sequence increase by one
- * with each frame. Every frame expands to the WalFrame that the owner would have written for it alone, so replicas hold the same
- * frames whether they received them in a batch or not.
+ * The batch starts with the {@link Entry prefix} of its first frame. Position, txid, timestamp and client sequence increase by
+ * one with each frame. Every frame expands to the WalFrame that the owner would have written for it alone, so replicas hold the
+ * same frames whether they received them in a batch or not.
  * <p>
  * Not thread-safe. Allocates only when {@link #frame()} meets a longer frame than before.
  */

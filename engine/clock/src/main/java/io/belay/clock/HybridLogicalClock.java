@@ -58,22 +58,7 @@ public final class HybridLogicalClock
      */
     public long next()
     {
-        // Asked before the addition, which would overflow at the last timestamp of all.
-        if (last >= ceiling)
-        {
-            return CEILING_REACHED;
-        }
-
-        // The carry out of the logical count is the next millisecond: the layout makes it one addition.
-        final long next = Math.max(last + 1, Hlc.of(wallMs(), 0));
-        if (next > ceiling)
-        {
-            return CEILING_REACHED;
-        }
-
-        last = next;
-
-        return next;
+        return next(ceiling);
     }
 
     /**
@@ -84,9 +69,27 @@ public final class HybridLogicalClock
      */
     public long next(final long bound)
     {
-        final long next = Math.max(last, Hlc.of(wallMs(), 0) - 1);
+        return nextRange(1, bound);
+    }
 
-        return next < bound ? next() : CEILING_REACHED;
+    /**
+     * Issues consecutive timestamps, all or none.
+     *
+     * @param count of timestamps, at least 1.
+     * @param bound highest timestamp that may be issued.
+     * @return the first one, or {@link #CEILING_REACHED} if the last would be above the bound or the ceiling.
+     */
+    public long nextRange(final int count, final long bound)
+    {
+        // A carry out of the logical count is the next millisecond. The comparison comes first, as the sum could overflow.
+        final long previous = Math.max(last, Hlc.of(wallMs(), 0) - 1);
+        if (bound < 0 || previous > Math.min(bound, ceiling) - count)
+        {
+            return CEILING_REACHED;
+        }
+        last = previous + count;
+
+        return previous + 1;
     }
 
     /**

@@ -27,9 +27,18 @@ public final class TimeBuckets
      */
     public void record(final long durationNs)
     {
-        counts[indexOf(durationNs)]++;
-        count++;
-        sumNs += Math.max(0, durationNs);
+        record(durationNs, 1);
+    }
+
+    /**
+     * @param durationNs to count.
+     * @param times      that it occurred.
+     */
+    public void record(final long durationNs, final int times)
+    {
+        counts[indexOf(durationNs)] += times;
+        count += times;
+        sumNs += Math.max(0, durationNs) * times;
         if (durationNs > maxNs)
         {
             maxNs = durationNs;

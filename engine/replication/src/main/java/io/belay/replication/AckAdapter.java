@@ -7,6 +7,7 @@ import io.belay.replication.log.Defects;
 import io.belay.replication.replica.AckPublisher;
 import io.belay.replication.term.OwnerMarket;
 import io.belay.replication.term.OwnerMarkets;
+import io.belay.sbe.wal.FeatureHeartbeatDecoder;
 import io.belay.sbe.wal.MessageHeaderDecoder;
 import io.belay.sbe.wal.ReplicaHeartbeatDecoder;
 import io.belay.sbe.wal.ReplicaStateDecoder;
@@ -33,6 +34,7 @@ final class AckAdapter implements MessageHandler
     private final WalFrameHeldDecoder held = new WalFrameHeldDecoder();
     private final ReplicaStateDecoder state = new ReplicaStateDecoder();
     private final ReplicaHeartbeatDecoder heartbeat = new ReplicaHeartbeatDecoder();
+    private final FeatureHeartbeatDecoder features = new FeatureHeartbeatDecoder();
     private final Statement statement = new Statement();
     private long standbyHeldCount;
 
@@ -49,9 +51,17 @@ final class AckAdapter implements MessageHandler
     {
         if (length > AckPublisher.ACK_LENGTH && 0 == length % AckPublisher.ACK_LENGTH && isAck(buffer, offset))
         {
-            for (int at = 0; at < length; at += AckPublisher.ACK_LENGTH)
+            final long nowNs = clock.nanoTime();
+            for (int at = offset; at < offset + length; at += AckPublisher.ACK_LENGTH)
             {
-                onMessage(buffer, offset + at, AckPublisher.ACK_LENGTH, sourceId);
+                if (isAck(buffer, at))
+                {
+                    onAck(buffer, at, nowNs);
+                }
+                else
+                {
+                    onMessage(buffer, at, AckPublisher.ACK_LENGTH, sourceId);
+                }
             }
 
             return true;
@@ -67,10 +77,11 @@ final class AckAdapter implements MessageHandler
 
         switch (Entry.templateId(buffer, offset))
         {
-            case WalFrameAckDecoder.TEMPLATE_ID -> onAck(buffer, offset);
+            case WalFrameAckDecoder.TEMPLATE_ID -> onAck(buffer, offset, clock.nanoTime());
             case WalFrameHeldDecoder.TEMPLATE_ID -> onHeld(buffer, offset);
             case ReplicaStateDecoder.TEMPLATE_ID -> onState(buffer, offset);
             case ReplicaHeartbeatDecoder.TEMPLATE_ID -> onHeartbeat(buffer, offset);
+            case FeatureHeartbeatDecoder.TEMPLATE_ID -> onFeatureHeartbeat(buffer, offset);
             case Entry.WAL_FRAME, Entry.EPOCH_START, Entry.EPOCH_ESTABLISHED, Entry.SNAPSHOT_MARK, Entry.CEILING_LEASE,
                 Entry.CLIENT_SESSION ->
             {
@@ -88,14 +99,14 @@ final class AckAdapter implements MessageHandler
             Defect.NONE == MessageGuard.check(buffer, offset, AckPublisher.ACK_LENGTH);
     }
 
-    private void onAck(final DirectBuffer buffer, final int offset)
+    private void onAck(final DirectBuffer buffer, final int offset, final long nowNs)
     {
         ack.wrapAndApplyHeader(buffer, offset, header);
         final OwnerMarket market = markets.get(ack.marketId());
         if (null != market)
         {
             market.quorum.onAck(
-                ack.code(), ack.epoch(), ack.position(), ack.journalId(), ack.session(), clock.nanoTime());
+                ack.code(), ack.epoch(), ack.position(), ack.journalId(), ack.session(), nowNs);
         }
     }
 
@@ -142,6 +153,14 @@ final class AckAdapter implements MessageHandler
     {
         heartbeat.wrapAndApplyHeader(buffer, offset, header);
         links.onReplicaHeartbeat(
-            heartbeat.replicaNodeId(), heartbeat.replicaInstance(), heartbeat.ownerInstance(), clock.nanoTime());
+            heartbeat.replicaNodeId(), heartbeat.replicaInstance(), heartbeat.ownerInstance(), 0, clock.nanoTime());
+    }
+
+    private void onFeatureHeartbeat(final DirectBuffer buffer, final int offset)
+    {
+        features.wrapAndApplyHeader(buffer, offset, header);
+        links.onReplicaHeartbeat(
+            features.replicaNodeId(), features.replicaInstance(), features.ownerInstance(), features.features(),
+            clock.nanoTime());
     }
 }

@@ -6,6 +6,7 @@ import io.belay.replication.client.ClientSession;
 import io.belay.replication.client.SessionRequest;
 import io.belay.replication.log.Defects;
 import io.belay.replication.term.OperatorCommands;
+import io.belay.sbe.client.AppendBatchDecoder;
 import io.belay.sbe.client.AppendDecoder;
 import io.belay.sbe.client.BooleanType;
 import io.belay.sbe.client.CloseSessionDecoder;
@@ -21,6 +22,7 @@ import io.belay.transport.HostAddress;
 import io.belay.transport.MessageHandler;
 import io.belay.wire.Defect;
 import io.belay.wire.Entry;
+import io.belay.wire.FrameBatch;
 import io.belay.wire.MessageGuard;
 import org.agrona.DirectBuffer;
 
@@ -40,12 +42,14 @@ final class ClientAdapter implements MessageHandler
     private final OpenRemoteSessionDecoder openRemoteSession = new OpenRemoteSessionDecoder();
     private final OpenMarketDecoder openMarket = new OpenMarketDecoder();
     private final AppendDecoder appendDecoder = new AppendDecoder();
+    private final AppendBatchDecoder batch = new AppendBatchDecoder();
     private final Append append = new Append();
     private final CommandRequestDecoder command = new CommandRequestDecoder();
     private final HeldRequestDecoder heldRequest = new HeldRequestDecoder();
     private final CloseSessionDecoder closeSession = new CloseSessionDecoder();
     private OwnerSnapshots snapshots;
     private boolean isRemoteTaken;
+    private long extraAppendCount;
 
     ClientAdapter(final ClientRequests clients, final OperatorCommands commands, final Defects defects)
     {
@@ -83,6 +87,15 @@ final class ClientAdapter implements MessageHandler
         return switch (Entry.templateId(buffer, offset))
         {
             case AppendDecoder.TEMPLATE_ID -> onAppend(buffer, offset, length);
+            case AppendBatchDecoder.TEMPLATE_ID -> onAppendBatch(buffer, offset, length);
+            default -> clients.flush() && onRequest(buffer, offset, length, sourceId);
+        };
+    }
+
+    private boolean onRequest(final DirectBuffer buffer, final int offset, final int length, final int sourceId)
+    {
+        return switch (Entry.templateId(buffer, offset))
+        {
             case OpenSessionDecoder.TEMPLATE_ID -> onOpenSession(buffer, offset, sourceId);
             case OpenRemoteSessionDecoder.TEMPLATE_ID -> onOpenRemoteSession(buffer, offset, sourceId);
             case OpenMarketDecoder.TEMPLATE_ID -> onOpenMarket(buffer, offset);
@@ -104,6 +117,38 @@ final class ClientAdapter implements MessageHandler
         append.wrap(appendDecoder, buffer, offset + APPEND_BYTES_OFFSET, length - APPEND_BYTES_OFFSET);
 
         return clients.onAppend(appendDecoder.clientSession(), appendDecoder.marketId(), append);
+    }
+
+    private boolean onAppendBatch(final DirectBuffer buffer, final int offset, final int length)
+    {
+        long count = 0;
+        boolean hasEmptyRun = false;
+        for (final AppendBatchDecoder.RunsDecoder run : batch.wrapAndApplyHeader(buffer, offset, header).runs())
+        {
+            count += run.appendCount();
+            hasEmptyRun |= 0 == run.appendCount();
+        }
+
+        final int payloadsLength = batch.payloadsLength();
+        final int payloadsOffset = offset + length - payloadsLength;
+        if (0 == count || hasEmptyRun || length > FrameBatch.LENGTH_MAX || batch.clientSequence() > Long.MAX_VALUE - count ||
+            count != FrameBatch.countPayloads(buffer, payloadsOffset, payloadsLength, Integer.BYTES))
+        {
+            defects.add("a client", "a batch with an invalid count or length");
+
+            return true;
+        }
+
+        final boolean isTaken = clients.onAppendBatch(batch.sbeRewind(), payloadsOffset, payloadsLength);
+        extraAppendCount += isTaken ? count - 1 : 0;
+
+        return isTaken;
+    }
+
+    /** Returns how many appends batches have brought beyond one per message. */
+    long extraAppendCount()
+    {
+        return extraAppendCount;
     }
 
     /** The leading fields of a newer OpenSession stand where they always did: enough to tell its sender. */

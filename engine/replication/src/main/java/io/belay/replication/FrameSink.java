@@ -2,6 +2,7 @@ package io.belay.replication;
 
 import io.belay.journal.JournalReader;
 import io.belay.journal.MarketHistory;
+import io.belay.wire.FrameBatch;
 import org.agrona.DirectBuffer;
 
 /**
@@ -34,6 +35,20 @@ public interface FrameSink
      * @param length of the entry in bytes.
      */
     void apply(DirectBuffer buffer, int offset, int length);
+
+    /**
+     * Stores the next frames of a market, as {@link #apply} does for each. If it throws, the first frames may have been stored.
+     *
+     * @param batch already checked, valid during the call only.
+     */
+    default void applyBatch(final FrameBatch batch)
+    {
+        batch.rewind();
+        while (batch.next())
+        {
+            apply(batch.frame(), 0, batch.frameLength());
+        }
+    }
 
     /** Returns when all that was applied is durable. */
     void sync();

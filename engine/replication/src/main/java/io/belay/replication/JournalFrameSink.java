@@ -5,6 +5,7 @@ import io.belay.journal.Journal;
 import io.belay.journal.JournalFailedException;
 import io.belay.journal.JournalReader;
 import io.belay.journal.MarketHistory;
+import io.belay.wire.FrameBatch;
 import org.agrona.DirectBuffer;
 
 /**
@@ -55,6 +56,26 @@ public final class JournalFrameSink implements FrameSink
         {
             failed = true;
             throw ex;
+        }
+    }
+
+    @Override
+    public void applyBatch(final FrameBatch batch)
+    {
+        final long before = journal.appendedSequence();
+        try
+        {
+            journal.appendBatch(batch);
+            appliedBytes += batch.expandedLength();
+        }
+        catch (final JournalFailedException ex)
+        {
+            failed = true;
+            throw ex;
+        }
+        finally
+        {
+            listener.onBatch(before + 1, batch, (int)(journal.appendedSequence() - before));
         }
     }
 

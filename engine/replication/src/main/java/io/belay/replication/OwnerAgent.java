@@ -245,10 +245,10 @@ public final class OwnerAgent implements Agent
         return sessions.awaitedCount();
     }
 
-    /** How many messages of clients were taken. */
+    /** Returns how many requests of clients were taken; each append of a batch counts. */
     public long requestCount()
     {
-        return requestCount;
+        return requestCount + clientAdapter.extraAppendCount();
     }
 
     /** How often a standby has said that it holds entries. */
@@ -312,6 +312,7 @@ public final class OwnerAgent implements Agent
             requestCount += requests;
             work += requests;
         }
+        work += clients.admitQueued();
 
         return work + (null == snapshots ? 0 : snapshots.work()) + pass(node.nanoTime());
     }

@@ -265,6 +265,7 @@ class OwnerAndStandbyTest
     {
         final TestCluster cluster = TestCluster.live();
         cluster.append("a");
+        cluster.owner.doWork();
         cluster.append("b");
         cluster.append("c");
         cluster.owner.doWork();

@@ -1,11 +1,6 @@
 package io.belay.replication;
 
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Deque;
-import java.util.List;
-
-import io.belay.sbe.wal.ReplicaHeartbeatDecoder;
+import io.belay.sbe.wal.FeatureHeartbeatDecoder;
 import io.belay.transport.InboundStream;
 import io.belay.transport.MessageHandler;
 import io.belay.transport.OutboundStream;
@@ -16,6 +11,11 @@ import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
 
 /**
  * One stream in memory: ordered, with a source that can die and listeners that come and go.
@@ -103,13 +103,13 @@ public final class Pipe implements OutboundStream
         void dropHeartbeats()
         {
             messages.removeIf((message) ->
-                ReplicaHeartbeatDecoder.TEMPLATE_ID == Entry.templateId(new UnsafeBuffer(message.bytes), 0));
+                FeatureHeartbeatDecoder.TEMPLATE_ID == Entry.templateId(new UnsafeBuffer(message.bytes), 0));
         }
 
         void dropAllButHeartbeats()
         {
             messages.removeIf((message) ->
-                ReplicaHeartbeatDecoder.TEMPLATE_ID != Entry.templateId(new UnsafeBuffer(message.bytes), 0));
+                FeatureHeartbeatDecoder.TEMPLATE_ID != Entry.templateId(new UnsafeBuffer(message.bytes), 0));
         }
 
         /** Flips one bit of the last message that waits to be polled. */

@@ -1,12 +1,5 @@
 package io.belay.replication;
 
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
-import java.util.function.IntFunction;
-
 import io.belay.clock.HybridLogicalClock;
 import io.belay.journal.JournalReader;
 import io.belay.journal.MemoryJournal;
@@ -25,13 +18,22 @@ import io.belay.sbe.client.OpenMarketEncoder;
 import io.belay.sbe.client.OpenSessionEncoder;
 import io.belay.sbe.client.OutcomeDecoder;
 import io.belay.sbe.client.OutcomeKind;
+import io.belay.sbe.client.OutcomeRangeDecoder;
 import io.belay.sbe.client.RefusalCode;
 import io.belay.sbe.client.SessionOpenedDecoder;
 import io.belay.transport.OutboundStream;
 import io.belay.wire.Entry;
+import io.belay.wire.Features;
 import io.belay.wire.MarketId;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.IntFunction;
 
 /**
  * An owner and its standby in one thread: the classes of production over pipes, journals in memory and a clock that the
@@ -224,11 +226,17 @@ public final class TestCluster
         pass(2 * HEARTBEAT_NS);
     }
 
+    public void askForBatches()
+    {
+        requests.openMarket(sessionId, MarketId.NONE, Features.CLIENT_BATCHES, 0);
+        step();
+    }
+
     /** Opens the market, as a life of the client that knows its number or has none yet. */
     public void openMarket()
     {
         marketCode = null;
-        requests.openMarket(sessionId, market, incarnation);
+        requests.openMarket(sessionId, market.marketId(), market.name(), incarnation);
         while (null == marketCode)
         {
             step();
@@ -407,6 +415,11 @@ public final class TestCluster
             final HeldDecoder word = new HeldDecoder().wrapAndApplyHeader(buffer, offset, header);
             held.add(word.clientSequence() + " as " + word.txid());
         }
+        else if (OutcomeRangeDecoder.TEMPLATE_ID == Entry.templateId(buffer, offset))
+        {
+            final OutcomeRangeDecoder range = new OutcomeRangeDecoder().wrapAndApplyHeader(buffer, offset, header);
+            outcomes.add(range.clientSequence() + "-" + (range.clientSequence() + range.appendCount() - 1) + " " + range.kind());
+        }
         else if (OutcomeDecoder.TEMPLATE_ID == Entry.templateId(buffer, offset))
         {
             final OutcomeDecoder outcome = new OutcomeDecoder();
@@ -455,15 +468,15 @@ public final class TestCluster
             stream.offer(buffer, 0, open.limit());
         }
 
-        void openMarket(final long session, final MarketDefinition market, final long incarnation)
+        void openMarket(final long session, final long marketId, final String name, final long incarnation)
         {
             final OpenMarketEncoder open = new OpenMarketEncoder();
             open.wrapAndApplyHeader(buffer, 0, header)
                 .correlationId(8)
                 .clientSession(session)
-                .marketId(market.marketId())
+                .marketId(marketId)
                 .incarnation(incarnation)
-                .name(market.name());
+                .name(name);
             stream.offer(buffer, 0, open.limit());
         }
 

@@ -1,14 +1,15 @@
 package io.belay.replication.client;
 
-import java.util.function.BooleanSupplier;
-
 import io.belay.journal.ClientWindows;
 import io.belay.journal.Remembered;
 import io.belay.replication.log.MarketLog;
+import io.belay.replication.log.OwnerConfig;
 import io.belay.replication.log.OwnerState;
 import io.belay.sbe.client.OutcomeKind;
 import io.belay.sbe.client.RefusalCode;
 import io.belay.wire.Crc32c;
+
+import java.util.function.BooleanSupplier;
 
 /**
  * Lets the appends of one market into its log, each once, however often it is sent; in their order, or not at all.
@@ -109,6 +110,42 @@ public final class Admission
         market.unsettle();
 
         return null;
+    }
+
+    /**
+     * Writes the first appends of a run as one batch, and removes them from the run. Returns false, having written none, unless
+     * {@link #append} would write at least two of them immediately.
+     */
+    boolean appendBatch(final AppendRun run, final OwnerConfig config, final long nowNs)
+    {
+        final Append first = run.first;
+        final ClientSession session = first.session;
+        final boolean isOpen = OwnerState.LIVE == market.state() && !isHeld(nowNs) && isIdle() && hasRoom.getAsBoolean();
+        if (!isOpen || !session.isInTurn(run.marketId, first.refusalsSeen) || !areAllNew(first) ||
+            null != incarnations.admit(session, first.incarnation, null, nowNs))
+        {
+            return false;
+        }
+
+        final long window = Math.min(config.clientWindowMax() - session.inFlight(run.marketId), answers.pending().room());
+        final int count = run.countFitting(window, config.frameLengthMax(), log.batchLengthMax());
+        if (count < 2 || !log.batch(run, count))
+        {
+            return false;
+        }
+        answers.await(run, count, nowNs);
+
+        return true;
+    }
+
+    /** Returns whether the sequence of an append and all higher ones are unused. A gap below a used one is not enough. */
+    private boolean areAllNew(final Append first)
+    {
+        final ClientWindows windows = log.history().clients();
+        final long clientId = first.session.clientId;
+
+        return first.clientSequence > windows.lastSequence(clientId) &&
+            Remembered.NEW == windows.find(clientId, first.clientSequence);
     }
 
     /** Numbers the frames that have waited, once the market goes on, or refuses them. */

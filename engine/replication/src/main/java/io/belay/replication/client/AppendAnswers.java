@@ -78,10 +78,25 @@ public final class AppendAnswers
     /** The frame of an append was written last. */
     void await(final Append append)
     {
-        pending.assignLast(append.session, append.clientSequence, append.arrivalNs, append.length);
+        pending.assign(pending.lastPosition(), append.session, append.clientSequence, append.arrivalNs, append.length);
         held.awaited(pending.lastPosition());
         appendCount++;
         append.session.took(log.marketId());
+    }
+
+    /** Removes the first appends of a run, whose frames were written last. */
+    void await(final AppendRun run, final int count, final long arrivalNs)
+    {
+        final ClientSession session = run.first.session;
+        final long firstPosition = pending.lastPosition() - count + 1;
+        for (int i = 0; i < count; i++)
+        {
+            pending.assign(firstPosition + i, session, run.first.clientSequence, arrivalNs, run.first.length);
+            run.removeFirst();
+        }
+        held.awaited(firstPosition);
+        appendCount += count;
+        session.addInFlight(run.marketId, count);
     }
 
     /**
@@ -176,43 +191,49 @@ public final class AppendAnswers
                 return count;
             }
 
-            pending.removeFirst();
             count++;
         }
 
         return count;
     }
 
+    /** Answers and removes the first entry, or a range of frames if their client reads ranges. */
     private boolean answerFirst(final long nowNs)
     {
         final long position = pending.firstPosition();
         final ClientSession session = pending.session(position);
+        final int count = null != session && session.usesBatches ?
+            pending.rangeLength(Math.min(committedPosition, position + ClientPublisher.RANGE_LENGTH_MAX - 1)) : 1;
         if (null != session)
         {
-            if (!session.isClosed() && !answerDurable(session, position, nowNs) &&
+            if (!session.isClosed() && !answerDurable(session, position, count, nowNs) &&
                 session.stream.isConnected() && !sessions.cutOffWhenStuck(session, nowNs))
             {
                 return false;
             }
 
             session.isStuck = false;
-            session.answered(log.marketId());
+            session.addInFlight(log.marketId(), -count);
         }
 
-        log.commit(pending.txid(position));
+        log.commit(pending.txid(position + count - 1));
+        for (int i = 0; i < count; i++)
+        {
+            pending.removeFirst();
+        }
 
         return true;
     }
 
-    private boolean answerDurable(final ClientSession session, final long position, final long nowNs)
+    private boolean answerDurable(final ClientSession session, final long position, final int count, final long nowNs)
     {
-        if (!sessions.publisher().durable(session, w, log.marketId(), pending, position, nowNs))
+        if (!sessions.publisher().durable(session, w, log.marketId(), pending, position, count, nowNs))
         {
             return false;
         }
 
-        durableCount++;
-        outcomeTimes.record(nowNs - pending.ownerTimeNs(position));
+        durableCount += count;
+        outcomeTimes.record(nowNs - pending.ownerTimeNs(position), count);
 
         return true;
     }

@@ -1,7 +1,5 @@
 package io.belay.replication.client;
 
-import java.nio.charset.StandardCharsets;
-
 import io.belay.replication.log.MarketLog;
 import io.belay.replication.log.OwnerConfig;
 import io.belay.sbe.client.BooleanType;
@@ -12,17 +10,24 @@ import io.belay.sbe.client.MarketOpenedEncoder;
 import io.belay.sbe.client.MessageHeaderEncoder;
 import io.belay.sbe.client.OutcomeEncoder;
 import io.belay.sbe.client.OutcomeKind;
+import io.belay.sbe.client.OutcomeRangeEncoder;
 import io.belay.sbe.client.RefusalCode;
 import io.belay.sbe.client.SessionClosedEncoder;
 import io.belay.sbe.client.SessionOpenedEncoder;
 import io.belay.transport.OutboundStream;
 import org.agrona.ExpandableArrayBuffer;
 
+import java.nio.charset.StandardCharsets;
+
 /**
  * Encodes what a node sends to its clients. Each call answers false when there is no room now.
  */
 public final class ClientPublisher
 {
+    /** Maximum number of appends in one OutcomeRange. */
+    static final int RANGE_LENGTH_MAX = OutcomeRangeEncoder.appendCountMaxValue();
+
+    private static final int RANGE_BYTES = MessageHeaderEncoder.ENCODED_LENGTH + OutcomeRangeEncoder.BLOCK_LENGTH;
     private static final int OUTCOME_LENGTH = MessageHeaderEncoder.ENCODED_LENGTH + OutcomeEncoder.BLOCK_LENGTH;
     private static final int HELD_LENGTH = MessageHeaderEncoder.ENCODED_LENGTH + HeldEncoder.BLOCK_LENGTH;
     /** Of what an operator is told, in bytes: it may repeat a name of any length, and the smallest stream takes 8 KiB. */
@@ -31,6 +36,7 @@ public final class ClientPublisher
     private final ExpandableArrayBuffer staging = new ExpandableArrayBuffer(512);
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
     private final OutcomeEncoder outcome = new OutcomeEncoder();
+    private final OutcomeRangeEncoder range = new OutcomeRangeEncoder();
     private final HeldEncoder held = new HeldEncoder();
     private final SessionOpenedEncoder sessionOpened = new SessionOpenedEncoder();
     private final CommandAnswerEncoder commandAnswer = new CommandAnswerEncoder();
@@ -61,10 +67,11 @@ public final class ClientPublisher
         final long marketId,
         final PendingAppends pending,
         final long position,
+        final int count,
         final long nowNs)
     {
         final OutboundStream stream = session.stream;
-        if (!stream.claim(OUTCOME_LENGTH))
+        if (!stream.claim(count > 1 ? RANGE_BYTES : OUTCOME_LENGTH))
         {
             return false;
         }
@@ -84,6 +91,10 @@ public final class ClientPublisher
             .standbyTimeNs(pending.standbyTimeNs(position))
             .outcomeTimeNs(nowNs)
             .repeated(pending.isRepeated(position) ? BooleanType.T : BooleanType.F);
+        if (count > 1) // An OutcomeRange starts with the fields of its first Outcome.
+        {
+            range.wrapAndApplyHeader(stream.buffer(), stream.offset(), header).appendCount(count);
+        }
         stream.commit();
 
         return true;

@@ -1,11 +1,14 @@
 package io.belay.replication.client;
 
-import java.util.function.Consumer;
-
 import io.belay.replication.log.OwnerNode;
+import io.belay.sbe.client.AppendBatchDecoder;
 import io.belay.sbe.client.OutcomeKind;
 import io.belay.sbe.client.RefusalCode;
+import io.belay.wire.Features;
+import io.belay.wire.MarketId;
 import org.agrona.collections.Long2ObjectHashMap;
+
+import java.util.function.Consumer;
 
 /**
  * What trading processes ask of their node: sessions, markets, appends.
@@ -16,6 +19,7 @@ public final class ClientRequests
     private final ClientSessions sessions;
     private final Consumer<String> onDefect;
     private final Long2ObjectHashMap<ClientMarket> markets = new Long2ObjectHashMap<>();
+    private final AppendQueue queue = new AppendQueue();
 
     public ClientRequests(final OwnerNode node, final ClientSessions sessions, final Consumer<String> onDefect)
     {
@@ -73,6 +77,13 @@ public final class ClientRequests
             return true;
         }
 
+        if (MarketId.NONE == marketId && Features.CLIENT_BATCHES.equals(name))
+        {
+            session.usesBatches = true;
+
+            return answered(session, sessions.publisher().noMarket(session, RefusalCode.NONE, correlationId, marketId));
+        }
+
         final ClientMarket market = markets.get(marketId);
         if (null == market || !name.equals(market.market.name()))
         {
@@ -99,8 +110,97 @@ public final class ClientRequests
             return true;
         }
 
-        final long nowNs = node.nanoTime();
         append.session = session;
+        if (Attempt.FIRST != append.attempt || append.length > AppendQueue.FRAME_LENGTH_MAX)
+        {
+            return flush() && admit(marketId, append, node.nanoTime());
+        }
+
+        if (!queue.hasRoom(AppendRun.HEADER_LENGTH + append.length) && !flush())
+        {
+            return false;
+        }
+        queue.add(marketId, append);
+
+        return true;
+    }
+
+    /** Queues a valid batch whose payloads are in the given range. Returns false if the message must be delivered again. */
+    public boolean onAppendBatch(final AppendBatchDecoder batch, final int offset, final int length)
+    {
+        if (!queue.hasRoom(length) && !flush())
+        {
+            return false;
+        }
+
+        final ClientSession session = session(batch.clientSession());
+        if (null != session)
+        {
+            queue.add(session, batch, offset, length);
+        }
+
+        return true;
+    }
+
+    /** Admits the queued appends, which no other request may overtake. Returns false if some must wait. */
+    public boolean flush()
+    {
+        admitQueued();
+
+        return queue.isEmpty();
+    }
+
+    /** Admits queued appends until one must wait, and returns the amount of work done. */
+    public int admitQueued()
+    {
+        if (queue.isEmpty())
+        {
+            return 0;
+        }
+
+        final long nowNs = node.nanoTime();
+        int work = 0;
+        while (!queue.isEmpty())
+        {
+            final AppendRun run = queue.first();
+            if (0 == run.count || run.first.session.isClosed())
+            {
+                queue.removeFirst();
+            }
+            else if (admitSome(run, nowNs))
+            {
+                work++;
+            }
+            else
+            {
+                break;
+            }
+        }
+
+        return work;
+    }
+
+    /** A batch takes only new appends that can be written now. Any other append is decided by itself. */
+    private boolean admitSome(final AppendRun run, final long nowNs)
+    {
+        final ClientMarket market = run.count > 1 ? markets.get(run.marketId) : null;
+        if (null != market && market.admission.appendBatch(run, node.config(), nowNs))
+        {
+            return true;
+        }
+
+        final boolean isDecided = admit(run.marketId, run.first, nowNs);
+        if (isDecided)
+        {
+            run.removeFirst();
+        }
+
+        return isDecided;
+    }
+
+    private boolean admit(final long marketId, final Append append, final long nowNs)
+    {
+        final ClientSession session = append.session;
         append.arrivalNs = nowNs;
         final RefusalCode refusal = append(marketId, append, nowNs);
         if (RefusalCode.NULL_VAL == refusal)

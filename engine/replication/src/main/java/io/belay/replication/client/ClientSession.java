@@ -41,6 +41,8 @@ public final class ClientSession
     private final LongHashSet usedByOthers = new LongHashSet();
     /** Whether it hears of its appends as soon as both replicas hold them. */
     boolean wantsHeld;
+    /** Whether the client has asked for batches, and so reads ranges of outcomes. */
+    boolean usesBatches;
     boolean isStuck;
     long stuckSinceNs;
     private int nextOwnerNodeId;
@@ -75,14 +77,18 @@ public final class ClientSession
 
     void took(final long marketId)
     {
-        inFlight.incrementAndGet(marketId);
-        awaited.increment();
+        addInFlight(marketId, 1);
+    }
+
+    void addInFlight(final long marketId, final int count)
+    {
+        inFlight.addAndGet(marketId, count);
+        awaited.addAndGet(count);
     }
 
     void answered(final long marketId)
     {
-        inFlight.decrementAndGet(marketId);
-        awaited.decrement();
+        addInFlight(marketId, -1);
     }
 
     /** An append ended otherwise than DURABLE, and the client is told. */

@@ -9,7 +9,7 @@ import org.agrona.BitUtil;
  */
 public final class PendingAppends implements WrittenEntries
 {
-    private static final int INITIAL_CAPACITY = 16;
+    private static final int INITIAL_CAPACITY = 2;
 
     /** Places in a row. All that is known of an entry stands together, since it is written and read together. */
     private static final int CLIENT_SEQUENCE = 0;
@@ -41,6 +41,12 @@ public final class PendingAppends implements WrittenEntries
     boolean isFull()
     {
         return size >= limit; // Control entries come on top.
+    }
+
+    /** Returns how many more frames may be pending; negative if control entries exceed the limit. */
+    int room()
+    {
+        return limit - size;
     }
 
     @Override
@@ -117,12 +123,37 @@ public final class PendingAppends implements WrittenEntries
         size++;
     }
 
-    void assignLast(final ClientSession session, final long clientSequence, final long arrivalNs, final int length)
+    /** Records who waits for a frame that was just added. Frames are assigned in order. */
+    void assign(
+        final long position, final ClientSession session, final long clientSequence, final long arrivalNs, final int length)
     {
-        sessions[heldIndex(lastPosition())] = session;
-        set(lastPosition(), CLIENT_SEQUENCE, clientSequence);
-        set(lastPosition(), OWNER_TIME_NS, arrivalNs);
+        sessions[heldIndex(position)] = session;
+        set(position, CLIENT_SEQUENCE, clientSequence);
+        set(position, OWNER_TIME_NS, arrivalNs);
+        set(position, BYTES_BEFORE, bytes);
         bytes += length;
+    }
+
+    /** Returns how many of the first frames, up to a position, have outcomes that differ only by consecutive numbers. */
+    int rangeLength(final long positionMax)
+    {
+        final long end = Math.min(positionMax, lastPosition());
+        long last = firstPosition;
+        while (last < end && continues(last, last + 1))
+        {
+            last++;
+        }
+
+        return (int)(last - firstPosition) + 1;
+    }
+
+    /** Adjacent frames always have the same epoch and consecutive txids. */
+    private boolean continues(final long a, final long b)
+    {
+        return session(a) == session(b) && isRepeated(a) == isRepeated(b) &&
+            clientSequence(a) + 1 == clientSequence(b) && hlc(a) + 1 == hlc(b) &&
+            ownerTimeNs(a) == ownerTimeNs(b) && walTimeNs(a) == walTimeNs(b) &&
+            journalTimeNs(a) == journalTimeNs(b) && standbyTimeNs(a) == standbyTimeNs(b);
     }
 
     /** The position of a frame that is not answered yet, 0 when it is not among these. */

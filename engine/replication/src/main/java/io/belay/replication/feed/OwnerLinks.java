@@ -1,11 +1,12 @@
 package io.belay.replication.feed;
 
+import io.belay.replication.MarketDefinition;
+import io.belay.replication.log.OwnerNode;
+import io.belay.wire.Features;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntPredicate;
-
-import io.belay.replication.MarketDefinition;
-import io.belay.replication.log.OwnerNode;
 
 /**
  * The WAL streams of a node: which one leads to whom, and who is heard on them.
@@ -27,6 +28,7 @@ public final class OwnerLinks
     public void add(final OwnerLink link)
     {
         links.add(link);
+        link.entries.allowBatches(MarketDefinition.NOBODY == link.standbyNodeId);
     }
 
     /** The WAL stream to a node, or to nobody but the own journal; null when there is none. */
@@ -92,7 +94,7 @@ public final class OwnerLinks
     }
 
     public void onReplicaHeartbeat(
-        final int replicaNodeId, final long replicaInstance, final long ownerInstance, final long nowNs)
+        final int replicaNodeId, final long replicaInstance, final long ownerInstance, final long features, final long nowNs)
     {
         final OwnerLink link = to(replicaNodeId);
         if (null == link || ownerInstance != node.instance())
@@ -100,6 +102,7 @@ public final class OwnerLinks
             return;
         }
 
+        link.entries.allowBatches(0 != (features & Features.WAL_BATCH));
         final boolean wasAlive = link.isAlive();
         if (link.heard(replicaInstance, nowNs))
         {

@@ -14,6 +14,7 @@ import io.belay.sbe.wal.TailRequestEncoder;
 import io.belay.transport.OutboundStream;
 import io.belay.wire.Entry;
 import io.belay.wire.Epoch;
+import io.belay.wire.Features;
 import io.belay.wire.MarketId;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
@@ -139,7 +140,7 @@ public final class WalPublisher
             .session(0)
             .epoch(Epoch.NONE)
             .position(heldWishes)
-            .txid(0)
+            .txid(Features.QUERY)
             .committedTxid(0);
     }
 

@@ -15,6 +15,8 @@ import io.belay.sbe.wal.WalFrameEncoder;
 import io.belay.transport.OutboundStream;
 import io.belay.wire.Crc32c;
 import io.belay.wire.Entry;
+import io.belay.wire.FrameBatch;
+import io.belay.wire.FrameBatchBuilder;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.MutableDirectBuffer;
@@ -37,6 +39,8 @@ public final class EntryPublisher
     private final CeilingLeaseEncoder ceilingLease = new CeilingLeaseEncoder();
     private final ClientSessionEncoder clientSession = new ClientSessionEncoder();
     private final SnapshotMarkEncoder snapshotMark = new SnapshotMarkEncoder();
+    private final FrameBatchBuilder builder = new FrameBatchBuilder();
+    private int batchLengthMax;
 
     public EntryPublisher(final int ownerNodeId, final OutboundStream stream)
     {
@@ -48,6 +52,35 @@ public final class EntryPublisher
     EntryPublisher(final int ownerNodeId)
     {
         this(ownerNodeId, null);
+    }
+
+    /** Sets whether every replica on this stream accepts batches. */
+    public void allowBatches(final boolean isAllowed)
+    {
+        batchLengthMax = isAllowed ? Math.min(FrameBatch.LENGTH_MAX, stream.messageLengthMax()) : 0;
+    }
+
+    int batchLengthMax()
+    {
+        return batchLengthMax;
+    }
+
+    /** Sends the first frames of a run as one message and returns it, valid until the next call. */
+    FrameBatch batch(final EntryNumbers first, final FrameRun run, final int count)
+    {
+        builder.begin(run.isCompact())
+            .marketId(first.marketId)
+            .epoch(first.epoch)
+            .position(first.position)
+            .txid(first.txid)
+            .committedTxid(first.committedTxid)
+            .hlc(first.hlc)
+            .clientId(run.clientId())
+            .clientSequence(run.firstSequence());
+        run.addTo(builder, count);
+        final FrameBatch batch = builder.end();
+
+        return stream.offer(batch.buffer(), batch.offset(), batch.length()) ? batch : null;
     }
 
     boolean frame(

@@ -7,6 +7,7 @@ import io.belay.journal.MarketHistory;
 import io.belay.journal.StoredSnapshot;
 import io.belay.wire.Entry;
 import io.belay.wire.Epoch;
+import io.belay.wire.FrameBatch;
 import org.agrona.DirectBuffer;
 
 /**
@@ -145,6 +146,32 @@ public final class MarketLog
         written.add(next.position, epoch, next.txid, hlc, node.nanoTime());
 
         return Outcome.WRITTEN;
+    }
+
+    /** Returns the maximum length of a batch in the current term, or 0 if a replica does not accept batches. */
+    public int batchLengthMax()
+    {
+        return entries.batchLengthMax();
+    }
+
+    /** Writes the first frames of a run as one batch. Returns false, having written none, if the clock or the stream refuses. */
+    public boolean batch(final FrameRun run, final int count)
+    {
+        final long firstHlc = node.clock().nextRange(count, lease.bound());
+        final FrameBatch batch = firstHlc < 0 ? null : entries.batch(number(firstHlc, lastTxid() + 1), run, count);
+        if (null == batch)
+        {
+            return false;
+        }
+
+        history.onBatch(batch);
+        final long nowNs = node.nanoTime();
+        for (int i = 0; i < count; i++)
+        {
+            written.add(next.position + i, epoch, next.txid + i, firstHlc + i, nowNs);
+        }
+
+        return true;
     }
 
     /** Writes the start of the term's epoch, and with it the ceiling up to which its entries may be stamped. */

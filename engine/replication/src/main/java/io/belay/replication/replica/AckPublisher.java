@@ -1,11 +1,10 @@
 package io.belay.replication.replica;
 
-import java.util.function.Consumer;
-
 import io.belay.journal.EpochChain;
 import io.belay.journal.MarketHistory;
 import io.belay.replication.FrameSink;
 import io.belay.sbe.wal.BooleanType;
+import io.belay.sbe.wal.FeatureHeartbeatEncoder;
 import io.belay.sbe.wal.MessageHeaderEncoder;
 import io.belay.sbe.wal.ReplicaHeartbeatEncoder;
 import io.belay.sbe.wal.ReplicaStateEncoder;
@@ -14,11 +13,14 @@ import io.belay.sbe.wal.StateReason;
 import io.belay.sbe.wal.WalFrameAckEncoder;
 import io.belay.sbe.wal.WalFrameHeldEncoder;
 import io.belay.transport.OutboundStream;
+import io.belay.wire.Features;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.collections.Int2ObjectHashMap;
 import org.agrona.concurrent.UnsafeBuffer;
+
+import java.util.function.Consumer;
 
 /**
  * Encodes what a replica sends to owners, each on the ack stream to its node.
@@ -40,6 +42,7 @@ public final class AckPublisher implements ReplicaOutput
     private final WalFrameHeldEncoder held = new WalFrameHeldEncoder();
     private final ReplicaStateEncoder state = new ReplicaStateEncoder();
     private final ReplicaHeartbeatEncoder heartbeat = new ReplicaHeartbeatEncoder();
+    private final FeatureHeartbeatEncoder featureHeartbeat = new FeatureHeartbeatEncoder();
     private long ownHeldCount;
 
     /** A node that owns markets, and the acks that gather for it. */
@@ -273,12 +276,24 @@ public final class AckPublisher implements ReplicaOutput
     }
 
     @Override
-    public boolean heartbeat(final int ownerNodeId, final long journalId, final long ownerInstance)
+    public boolean heartbeat(final int ownerNodeId, final long journalId, final long ownerInstance, final boolean withFeatures)
     {
         final Owner owner = owners.get(ownerNodeId);
         if (null == owner)
         {
             return true;
+        }
+
+        if (withFeatures)
+        {
+            featureHeartbeat.wrapAndApplyHeader(staging, 0, header)
+                .replicaInstance(replicaInstance)
+                .journalId(journalId)
+                .ownerInstance(ownerInstance)
+                .replicaNodeId(nodeId)
+                .features(Features.WAL_BATCH);
+
+            return owner.stream.offer(staging, 0, featureHeartbeat.limit());
         }
 
         heartbeat.wrapAndApplyHeader(staging, 0, header)

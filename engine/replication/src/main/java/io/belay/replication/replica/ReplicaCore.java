@@ -1,8 +1,5 @@
 package io.belay.replication.replica;
 
-import java.util.ArrayDeque;
-import java.util.function.BiConsumer;
-
 import io.belay.journal.CommonPoint;
 import io.belay.journal.EntryOrder;
 import io.belay.journal.MarketHistory;
@@ -18,10 +15,14 @@ import io.belay.wire.Crc32c;
 import io.belay.wire.Defect;
 import io.belay.wire.Entry;
 import io.belay.wire.Epoch;
+import io.belay.wire.FrameBatch;
 import org.agrona.DirectBuffer;
 import org.agrona.ErrorHandler;
 import org.agrona.collections.Int2IntCounterMap;
 import org.agrona.collections.Long2ObjectHashMap;
+
+import java.util.ArrayDeque;
+import java.util.function.BiConsumer;
 
 /**
  * The replica's side of replication: its sessions with the owners of all markets of a node.
@@ -46,6 +47,7 @@ public final class ReplicaCore
     private final StoredEntries stored;
     private final TailSender tailSender;
     private final Crc32c crc = new Crc32c();
+    private final FrameBatch batch = new FrameBatch();
     private long defectCount;
 
     public ReplicaCore(
@@ -308,7 +310,7 @@ public final class ReplicaCore
         touch(market);
     }
 
-    /** An entry whose form was already found right. */
+    /** Handles an entry or a batch of frames whose structure has been validated. */
     public void onEntry(final long source, final DirectBuffer buffer, final int offset, final int length)
     {
         final ReplicaMarket market = markets.get(Entry.marketId(buffer, offset));
@@ -319,7 +321,8 @@ public final class ReplicaCore
 
         final long expected = market.history.lastPosition() + 1;
         final long position = Entry.position(buffer, offset);
-        if (position < expected)
+        final int count = isBatch(buffer, offset) ? FrameBatch.count(buffer, offset) : 1;
+        if (position <= expected - count)
         {
             return; // The own journal hears what is sent again to a standby: it is not worth a checksum.
         }
@@ -335,11 +338,25 @@ public final class ReplicaCore
         {
             take(market, buffer, offset, length);
         }
+        else if (position < expected)
+        {
+            // The first frames of the batch are duplicates.
+            batch.wrap(buffer, offset);
+            while (batch.next())
+            {
+                onEntry(source, batch.frame(), 0, batch.frameLength());
+            }
+        }
         else
         {
             market.become(ReplicaState.BROKEN);
             owed.state(market, StateReason.GAP, ResponseCode.OK, market.session);
         }
+    }
+
+    private static boolean isBatch(final DirectBuffer buffer, final int offset)
+    {
+        return FrameBatch.TEMPLATE_ID == Entry.templateId(buffer, offset);
     }
 
     private void take(final ReplicaMarket market, final DirectBuffer buffer, final int offset, final int length)
@@ -350,7 +367,8 @@ public final class ReplicaCore
             breakSession(market, ResponseCode.SERVER_INTERNAL, new IllegalStateException(
                 "market " + market.name + EntryOrder.defect(history, buffer, offset)));
         }
-        else if (stored.add(market, buffer, offset, length))
+        else if (isBatch(buffer, offset) ?
+            stored.add(market, batch.wrap(buffer, offset)) : stored.add(market, buffer, offset, length))
         {
             touch(market);
             owed.held(market);
@@ -406,10 +424,10 @@ public final class ReplicaCore
         return heardCounts.get(otherNodeId);
     }
 
-    void onHeartbeat(final long ownerInstance, final int ownerNodeId)
+    void onHeartbeat(final long ownerInstance, final int ownerNodeId, final boolean withFeatures)
     {
         heardCounts.incrementAndGet(ownerNodeId);
-        output.heartbeat(ownerNodeId, sink.journalId(), ownerInstance);
+        output.heartbeat(ownerNodeId, sink.journalId(), ownerInstance, withFeatures);
     }
 
     void onGatheredAcksRead(final long ownerInstance, final int ownerNodeId)

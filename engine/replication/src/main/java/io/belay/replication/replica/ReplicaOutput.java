@@ -32,5 +32,6 @@ public interface ReplicaOutput
     /** An owner is not followed. */
     boolean refuse(Answer answer, long fenceEpoch, int entryLengthMax, MarketHistory history);
 
-    boolean heartbeat(int ownerNodeId, long journalId, long ownerInstance);
+    /** Answers a heartbeat, with the features of this replica if the owner asked for them. */
+    boolean heartbeat(int ownerNodeId, long journalId, long ownerInstance, boolean withFeatures);
 }

@@ -1,7 +1,5 @@
 package io.belay.replication.replica;
 
-import java.util.function.BiConsumer;
-
 import io.belay.journal.MarketHistory;
 import io.belay.journal.SnapshotHead;
 import io.belay.replication.FrameSink;
@@ -9,10 +7,13 @@ import io.belay.sbe.wal.MessageHeaderEncoder;
 import io.belay.sbe.wal.SupersededEncoder;
 import io.belay.wire.Crc32c;
 import io.belay.wire.Entry;
+import io.belay.wire.FrameBatch;
 import org.agrona.DirectBuffer;
 import org.agrona.ErrorHandler;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+
+import java.util.function.BiConsumer;
 
 /**
  * What a replica writes to its journal, for all markets and owners, and makes durable by one sync.
@@ -62,6 +63,29 @@ final class StoredEntries
             onFailed.accept(market, ex);
 
             return false;
+        }
+    }
+
+    /** Stores the next frames of a market; returns false unless all were stored. */
+    boolean add(final ReplicaMarket market, final FrameBatch batch)
+    {
+        final long before = market.history.lastPosition();
+        try
+        {
+            sink.applyBatch(batch);
+
+            return true;
+        }
+        catch (final RuntimeException ex)
+        {
+            onFailed.accept(market, ex);
+
+            return false;
+        }
+        finally
+        {
+            // A disk that fills up within a batch keeps its first frames, which the next session acknowledges.
+            unsynced |= market.history.lastPosition() != before;
         }
     }
 

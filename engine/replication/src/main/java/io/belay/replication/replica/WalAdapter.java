@@ -9,6 +9,8 @@ import io.belay.sbe.wal.MessageHeaderDecoder;
 import io.belay.sbe.wal.TailRequestDecoder;
 import io.belay.wire.Defect;
 import io.belay.wire.Entry;
+import io.belay.wire.Features;
+import io.belay.wire.FrameBatch;
 import io.belay.wire.MarketId;
 import io.belay.wire.MessageGuard;
 import org.agrona.DirectBuffer;
@@ -40,7 +42,8 @@ public final class WalAdapter
      */
     public void onMessage(final long source, final DirectBuffer buffer, final int offset, final int length)
     {
-        final Defect defect = MessageGuard.check(buffer, offset, length);
+        final boolean isBatch = length >= Entry.HEADER_LENGTH && FrameBatch.TEMPLATE_ID == Entry.templateId(buffer, offset);
+        final Defect defect = isBatch ? FrameBatch.check(buffer, offset, length) : MessageGuard.check(buffer, offset, length);
         if (Defect.NONE != defect)
         {
             core.onDefect(source, marketIdOf(buffer, offset, length), defect.name());
@@ -69,7 +72,7 @@ public final class WalAdapter
         switch (Entry.templateId(buffer, offset))
         {
             case Entry.WAL_FRAME, Entry.EPOCH_START, Entry.EPOCH_ESTABLISHED, Entry.SNAPSHOT_MARK, Entry.CEILING_LEASE,
-                Entry.CLIENT_SESSION -> core.onEntry(source, buffer, offset, length);
+                Entry.CLIENT_SESSION, FrameBatch.TEMPLATE_ID -> core.onEntry(source, buffer, offset, length);
             case HeartbeatDecoder.TEMPLATE_ID -> onHeartbeat(source, buffer, offset);
             case MarketOpenDecoder.TEMPLATE_ID -> onMarketOpen(source, buffer, offset);
             case MatchDecoder.TEMPLATE_ID -> onMatch(source, buffer, offset);
@@ -149,17 +152,14 @@ public final class WalAdapter
         heartbeat.wrapAndApplyHeader(buffer, offset, header);
         final int ownerNodeId = heartbeat.ownerNodeId();
         final boolean isStandby = ownerNodeId != core.nodeId(); // The own journal listens to the same stream.
-        if (isStandby)
-        {
-            core.onHeartbeat(heartbeat.ownerInstance(), ownerNodeId);
-        }
-
+        boolean asksForFeatures = false;
         long heldWishes = 0;
         for (final HeartbeatDecoder.MarketsDecoder market : heartbeat.markets())
         {
             if (MarketId.NONE == market.marketId())
             {
                 heldWishes = market.position();
+                asksForFeatures = Features.QUERY == market.txid();
                 core.onGatheredAcksRead(heartbeat.ownerInstance(), ownerNodeId);
                 continue;
             }
@@ -171,6 +171,11 @@ public final class WalAdapter
                 core.onHeartbeatMarket(
                     source, ownerNodeId, market.marketId(), market.session(), market.position(), market.committedTxid());
             }
+        }
+
+        if (isStandby)
+        {
+            core.onHeartbeat(heartbeat.ownerInstance(), ownerNodeId, asksForFeatures);
         }
     }
 }

@@ -28,7 +28,8 @@ class PendingAppendsChecksTest
 
         assertRefused("position 6 is not among the 0 that are pending from 6 on", pending::removeFirst);
         assertRefused("position 5 is not among the 0 that are pending from 6 on", pending::removeLast);
-        assertRefused("position 5 is not among the 0 that are pending from 6 on", () -> pending.assignLast(null, 1, 0, 8));
+        assertRefused("position 5 is not among the 0 that are pending from 6 on", () ->
+            pending.assign(pending.lastPosition(), null, 1, 0, 8));
     }
 
     private static void assertRefused(final String words, final Executable step)

@@ -60,7 +60,7 @@ class PendingAppendsTest
             if (dice < 5 && !pending.isFull())
             {
                 pending.add(next, next * 17, next * 5, next * 7, next * 13);
-                pending.assignLast(null, next * 3, next * 11, bytesOf(next));
+                pending.assign(pending.lastPosition(), null, next * 3, next * 11, bytesOf(next));
                 model.addLast(next++);
             }
             else if (dice < 8 && !model.isEmpty())

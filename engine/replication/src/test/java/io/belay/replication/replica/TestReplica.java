@@ -174,7 +174,7 @@ public final class TestReplica
         }
 
         @Override
-        public boolean heartbeat(final int ownerNodeId, final long journalId, final long ownerInstance)
+        public boolean heartbeat(final int ownerNodeId, final long journalId, final long ownerInstance, final boolean features)
         {
             return true;
         }

@@ -1,0 +1,113 @@
+package io.belay.replication.client;
+
+import io.belay.replication.log.FrameRun;
+import io.belay.wire.FrameBatch;
+import io.belay.wire.FrameBatchBuilder;
+import org.agrona.DirectBuffer;
+
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+
+/**
+ * First attempts of one session to one market, with consecutive sequences. Their payloads follow each other in a buffer, each
+ * after its length.
+ */
+final class AppendRun implements FrameRun
+{
+    static final int HEADER_LENGTH = Integer.BYTES;
+
+    /** The first append that is left. The others differ from it only in sequence and payload. */
+    final Append first = new Append();
+    long marketId;
+    int count;
+
+    /** Returns whether an append can join the end of this run. */
+    boolean isContinuedBy(final long otherMarketId, final Append append)
+    {
+        return marketId == otherMarketId && first.session == append.session &&
+            first.clientSequence + count == append.clientSequence && append.clientSequence > first.clientSequence &&
+            first.incarnation == append.incarnation && first.refusalsSeen == append.refusalsSeen;
+    }
+
+    /** Starts a run without appends, like the given one, whose first header is at an offset. */
+    void begin(final long ofMarketId, final Append like, final DirectBuffer payloads, final int headerOffset)
+    {
+        marketId = ofMarketId;
+        count = 0;
+        first.session = like.session;
+        first.clientSequence = like.clientSequence;
+        first.incarnation = like.incarnation;
+        first.refusalsSeen = like.refusalsSeen;
+        first.attempt = Attempt.FIRST;
+        first.buffer = payloads;
+        moveTo(headerOffset);
+    }
+
+    void removeFirst()
+    {
+        count--;
+        if (count > 0)
+        {
+            first.clientSequence++;
+            moveTo(first.offset + first.length);
+        }
+    }
+
+    private void moveTo(final int headerOffset)
+    {
+        first.offset = headerOffset + HEADER_LENGTH;
+        first.length = lengthOf(first.offset);
+    }
+
+    /** Returns how many of the first appends fit into one batch, stopping before a frame that is too long. */
+    int countFitting(final long countMax, final int frameLengthMax, final int batchLengthMax)
+    {
+        int fitting = 0;
+        int batchLength = FrameBatch.FRAMES_OFFSET;
+        for (int at = first.offset; fitting < Math.min(count, countMax); fitting++)
+        {
+            final int length = lengthOf(at);
+            batchLength += FrameBatch.FRAME_HEADER_LENGTH + length;
+            if (length > frameLengthMax || batchLength > batchLengthMax)
+            {
+                break;
+            }
+            at += length + HEADER_LENGTH;
+        }
+
+        return fitting;
+    }
+
+    @Override
+    public void addTo(final FrameBatchBuilder builder, final int frameCount)
+    {
+        for (int i = 0, at = first.offset; i < frameCount; i++)
+        {
+            final int length = lengthOf(at);
+            builder.add(first.buffer, at, length);
+            at += length + HEADER_LENGTH;
+        }
+    }
+
+    private int lengthOf(final int payloadOffset)
+    {
+        return first.buffer.getInt(payloadOffset - HEADER_LENGTH, LITTLE_ENDIAN);
+    }
+
+    @Override
+    public long clientId()
+    {
+        return first.session.clientId;
+    }
+
+    @Override
+    public long firstSequence()
+    {
+        return first.clientSequence;
+    }
+
+    @Override
+    public boolean isCompact()
+    {
+        return first.session.usesBatches;
+    }
+}
