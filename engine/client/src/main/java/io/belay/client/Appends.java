@@ -151,12 +151,14 @@ final class Appends implements Session.Listener
         isPolling = true;
         try
         {
+            flush();
             sessions.receive(inFlight.count());
             notice();
             if (inFlight.count() > 0 || outcomes.retries().count() > 0 || owners.isSeeking())
             {
                 work(clock.nanoTime());
             }
+            flush(); // Handlers may have appended.
         }
         finally
         {
@@ -167,6 +169,11 @@ final class Appends implements Session.Listener
         outcomes.throwFailure();
 
         return delivered;
+    }
+
+    boolean flush()
+    {
+        return !context.isBatching || (end.isOpen() && sessions.flush());
     }
 
     private void notice()
@@ -252,9 +259,15 @@ final class Appends implements Session.Listener
         final long sequence = inFlight.nextSequence();
         try
         {
-            if (!session.requests().append(
-                session.id(), market.id(), market.incarnation(), session.refusalsSeen(market), false, sequence, nowNs, buffer,
-                offset, length))
+            // An append with nothing in flight before it is sent immediately, unless the end of a poll is about to send it.
+            final AppendBatcher batcher = session.requests().batcher();
+            final boolean isBatched = null != batcher && batcher.accepts(length) && (inFlight.count() > 0 || isPolling);
+            final long refusalsSeen = session.refusalsSeen(market);
+            final boolean isTaken = isBatched ?
+                batcher.add(market, refusalsSeen, sequence, buffer, offset, length) :
+                session.requests().append(session.id(), market.id(), market.incarnation(), refusalsSeen,
+                    false, sequence, nowNs, buffer, offset, length);
+            if (!isTaken)
             {
                 return Market.TRY_LATER;
             }
@@ -443,9 +456,8 @@ final class Appends implements Session.Listener
     }
 
     @Override
-    public boolean onOutcome(final Session session, final OutcomeDecoder decoder)
+    public boolean onOutcome(final Session session, final OutcomeDecoder decoder, final int index, final long nowNs)
     {
-        final long nowNs = clock.nanoTime();
         final RefusalCode code = RefusalCode.of(decoder.codeRaw());
         final Market market = RefusalCode.NONE == code ? null : owners.market(decoder.marketId());
         if (null != market && market.whereabouts().isAt(session))
@@ -453,7 +465,7 @@ final class Appends implements Session.Listener
             onRefused(market, OutcomeKind.of(decoder.kindRaw()), code, nowNs);
         }
 
-        return outcomes.onOutcome(decoder, session.isRemote(), nowNs);
+        return outcomes.onOutcome(decoder, index, session.isRemote(), nowNs);
     }
 
     @Override

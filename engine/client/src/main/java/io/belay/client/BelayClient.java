@@ -305,6 +305,18 @@ public final class BelayClient implements AutoCloseable
     }
 
     /**
+     * Sends the appends that {@link Context#batchAppends} has collected. {@link #poll}, {@link #await} and {@link #close} do this
+     * too. Does not block, and does not wait for outcomes.
+     *
+     * @return false if appends remain unsent because the node's stream is full or lost. The next poll tries again, and each
+     *     append still gets its outcome.
+     */
+    public boolean flush()
+    {
+        return appends.flush();
+    }
+
+    /**
      * Takes outcomes as {@link #poll} does, and waits for the first one: so a trading loop need not burn a core. Where the node
      * sleeps as well, as on machines with capped processor time, this thread blocks until the node has answered.
      *
@@ -420,6 +432,7 @@ public final class BelayClient implements AutoCloseable
         String clientName = "client-" + ProcessHandle.current().pid();
         int window = 1024;
         int resendBufferLength;
+        boolean isBatching;
         long outcomeTimeoutNs = OUTCOME_TIMEOUT_NS;
         private boolean isTimeoutChosen;
         long connectTimeoutNs = 5_000_000_000L;
@@ -634,6 +647,26 @@ public final class BelayClient implements AutoCloseable
             return this;
         }
 
+        /**
+         * Sends appends in batches, which raises throughput. An append made while others are in flight is sent by the next
+         * {@link BelayClient#poll}, {@link BelayClient#await} or {@link BelayClient#flush}, or when its batch is full. There is
+         * no timer, so call one of these after each burst. An append with nothing in flight is sent immediately, as are claims
+         * and retries.
+         * <p>
+         * A batch is not a transaction: every append has its own sequence, txid, timestamp and outcome. A node that does not
+         * support batches is sent single appends. Nodes may store batches in a journal format that earlier readers cannot open,
+         * so upgrade the readers on the nodes' machines first.
+         *
+         * @param isEnabled whether to batch; by default every append is sent immediately.
+         * @return this.
+         */
+        public Context batchAppends(final boolean isEnabled)
+        {
+            isBatching = isEnabled;
+
+            return this;
+        }
+
         Context copy()
         {
             final Context copy = new Context()
@@ -646,6 +679,7 @@ public final class BelayClient implements AutoCloseable
                 .clientName(clientName)
                 .window(window)
                 .resendBufferLength(resendBufferLength)
+                .batchAppends(isBatching)
                 .outcomeTimeoutNs(outcomeTimeoutNs)
                 .connectTimeoutNs(connectTimeoutNs)
                 .idleStrategy(null == idleStrategy ? newIdleStrategy() : idleStrategy)

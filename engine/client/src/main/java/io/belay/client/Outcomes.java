@@ -50,15 +50,16 @@ final class Outcomes
     /**
      * Takes what a node says; false when it never was asked that.
      *
+     * @param index    of the outcome in its range; 0 for a single one.
      * @param isRemote whether its times are of another machine's clock.
      */
-    boolean onOutcome(final OutcomeDecoder decoder, final boolean isRemote, final long nowNs)
+    boolean onOutcome(final OutcomeDecoder decoder, final int index, final boolean isRemote, final long nowNs)
     {
-        final long sequence = decoder.clientSequence();
+        final long sequence = decoder.clientSequence() + index;
         final Retries.Attempt retry = 0 == retries.count() ? null : retries.get(sequence);
         if (null != retry)
         {
-            return onRetried(retry, decoder, isRemote, nowNs);
+            return onRetried(retry, decoder, index, isRemote, nowNs);
         }
 
         if (!inFlight.contains(sequence))
@@ -74,7 +75,7 @@ final class Outcomes
         if (null == resends || !resends.take(
             sequence, OutcomeKind.of(decoder.kindRaw()), RefusalCode.of(decoder.codeRaw()), nowNs))
         {
-            take(decoder, inFlight.market(sequence), inFlight.appendTimeNs(sequence), isRemote, nowNs);
+            take(decoder, index, inFlight.market(sequence), inFlight.appendTimeNs(sequence), isRemote, nowNs);
             if (outcome.isRefused() && inFlight.isInDoubt(sequence))
             {
                 outcome.doubt(); // This attempt was refused, but the caller knows of one append only.
@@ -131,7 +132,7 @@ final class Outcomes
     }
 
     private boolean onRetried(
-        final Retries.Attempt retry, final OutcomeDecoder decoder, final boolean isRemote, final long nowNs)
+        final Retries.Attempt retry, final OutcomeDecoder decoder, final int index, final boolean isRemote, final long nowNs)
     {
         if (retry.market().id() != decoder.marketId())
         {
@@ -143,7 +144,7 @@ final class Outcomes
             return true;
         }
 
-        take(decoder, retry.market(), retry.timeNs(), isRemote, nowNs);
+        take(decoder, index, retry.market(), retry.timeNs(), isRemote, nowNs);
         if (outcome.isRefused() && RefusalCode.SEQUENCE_USED == outcome.code())
         {
             outcome.doubt(); // Of two numbers that this process may have had, the node knows one.
@@ -153,13 +154,14 @@ final class Outcomes
             outcome.repeated(true); // The owner had the first attempt by then, and answers that one late.
         }
 
-        deliver(decoder.clientSequence());
+        deliver(outcome.clientSequence());
 
         return true;
     }
 
     private void take(
         final OutcomeDecoder decoder,
+        final int index,
         final Market market,
         final long appendTimeNs,
         final boolean isRemote,
@@ -168,13 +170,13 @@ final class Outcomes
         outcome
             .begin(
                 market,
-                decoder.clientSequence(),
+                decoder.clientSequence() + index,
                 OutcomeKind.of(decoder.kindRaw()),
                 RefusalCode.of(decoder.codeRaw()),
                 appendTimeNs,
                 nowNs)
             .repeated(1 == decoder.repeatedRaw())
-            .numbers(decoder.w(), decoder.epoch(), decoder.txid(), decoder.hlc())
+            .numbers(decoder.w(), decoder.epoch(), decoder.txid() + index, decoder.hlc() + index)
             .times(
                 decoder.ownerTimeNs(),
                 decoder.walTimeNs(),

@@ -37,10 +37,39 @@ final class RequestPublisher
     private final ExpandableArrayBuffer staging = new ExpandableArrayBuffer(512);
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
     private final AppendEncoder append = new AppendEncoder();
+    private AppendBatcher batcher;
 
     RequestPublisher(final OutboundStream stream)
     {
         this.stream = stream;
+    }
+
+    /** Starts batching, once the node has agreed to it. */
+    void enableBatches(final long sessionId)
+    {
+        batcher = new AppendBatcher(stream, sessionId);
+    }
+
+    /** Returns the batcher, or null if this session does not use batches. */
+    AppendBatcher batcher()
+    {
+        return batcher;
+    }
+
+    /** Sends the batched appends, which no other request may overtake. */
+    boolean flush()
+    {
+        return null == batcher || batcher.flush();
+    }
+
+    private boolean offer(final int length)
+    {
+        return flush() && stream.offer(staging, 0, length);
+    }
+
+    private boolean claim(final int length)
+    {
+        return flush() && stream.claim(length);
     }
 
     boolean openSession(
@@ -58,7 +87,7 @@ final class RequestPublisher
             .newClient(isNewClient ? BooleanType.T : BooleanType.F)
             .name(name);
 
-        return stream.offer(staging, 0, open.limit());
+        return offer(open.limit());
     }
 
     /** Asks a node of another machine, which must be told where to answer. */
@@ -77,7 +106,7 @@ final class RequestPublisher
             .endpoint(responseEndpoint)
             .name(name);
 
-        return stream.offer(staging, 0, open.limit());
+        return offer(open.limit());
     }
 
     boolean openMarket(
@@ -95,7 +124,7 @@ final class RequestPublisher
             .incarnation(incarnation)
             .name(name);
 
-        return stream.offer(staging, 0, open.limit());
+        return offer(open.limit());
     }
 
     boolean command(
@@ -117,13 +146,12 @@ final class RequestPublisher
             .vouched(isVouched ? BooleanType.T : BooleanType.F)
             .nodeName(nodeName);
 
-        return stream.offer(staging, 0, request.limit());
+        return offer(request.limit());
     }
 
     boolean heldRequest(final long sessionId)
     {
-        return stream.offer(
-            staging, 0, new HeldRequestEncoder().wrapAndApplyHeader(staging, 0, header).clientSession(sessionId).limit());
+        return offer(new HeldRequestEncoder().wrapAndApplyHeader(staging, 0, header).clientSession(sessionId).limit());
     }
 
     boolean closeSession(final long sessionId)
@@ -131,7 +159,7 @@ final class RequestPublisher
         final CloseSessionEncoder close = new CloseSessionEncoder();
         close.wrapAndApplyHeader(staging, 0, header).clientSession(sessionId);
 
-        return stream.offer(staging, 0, close.limit());
+        return offer(close.limit());
     }
 
     boolean append(
@@ -149,7 +177,7 @@ final class RequestPublisher
         final int messageLength = APPEND_BYTES_OFFSET + length;
         if (messageLength <= stream.claimLengthMax())
         {
-            if (!stream.claim(messageLength))
+            if (!claim(messageLength))
             {
                 return false;
             }
@@ -178,7 +206,7 @@ final class RequestPublisher
             .again(isAgain ? BooleanType.T : BooleanType.F)
             .putBytes(buffer, offset, length);
 
-        return stream.offer(staging, 0, messageLength);
+        return offer(messageLength);
     }
 
     /**
@@ -192,7 +220,7 @@ final class RequestPublisher
         final long sequence,
         final int length)
     {
-        if (!stream.claim(APPEND_BYTES_OFFSET + length))
+        if (!claim(APPEND_BYTES_OFFSET + length))
         {
             return false;
         }

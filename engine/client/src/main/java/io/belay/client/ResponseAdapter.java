@@ -1,12 +1,11 @@
 package io.belay.client;
 
-import static java.nio.ByteOrder.LITTLE_ENDIAN;
-
 import io.belay.sbe.client.CommandAnswerDecoder;
 import io.belay.sbe.client.HeldDecoder;
 import io.belay.sbe.client.MarketOpenedDecoder;
 import io.belay.sbe.client.MessageHeaderDecoder;
 import io.belay.sbe.client.OutcomeDecoder;
+import io.belay.sbe.client.OutcomeRangeDecoder;
 import io.belay.sbe.client.SessionClosedDecoder;
 import io.belay.sbe.client.SessionOpenedDecoder;
 import io.belay.sbe.client.SnapshotPutAnswerDecoder;
@@ -14,6 +13,9 @@ import io.belay.transport.MessageHandler;
 import io.belay.wire.Defect;
 import io.belay.wire.MessageGuard;
 import org.agrona.DirectBuffer;
+import org.agrona.concurrent.NanoClock;
+
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 /**
  * Decodes what a node sends to its client. What cannot be read is counted and passed over: an append that it was about
@@ -24,14 +26,18 @@ final class ResponseAdapter implements MessageHandler
     private static final int TEXT_HEADER_LENGTH = 4;
 
     private final Listener listener;
+    private final NanoClock clock;
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final OutcomeDecoder outcome = new OutcomeDecoder();
+    private final OutcomeRangeDecoder range = new OutcomeRangeDecoder();
     private final HeldDecoder held = new HeldDecoder();
     private final SessionOpenedDecoder sessionOpened = new SessionOpenedDecoder();
     private final MarketOpenedDecoder marketOpened = new MarketOpenedDecoder();
     private final CommandAnswerDecoder commandAnswer = new CommandAnswerDecoder();
     private final SessionClosedDecoder sessionClosed = new SessionClosedDecoder();
     private long invalidCount;
+    /** Where to resume in a range whose delivery was interrupted, and which the stream delivers again. */
+    private int resumeIndex;
 
     /** Is told what the node says; false when it makes no sense. */
     interface Listener
@@ -44,7 +50,11 @@ final class ResponseAdapter implements MessageHandler
             RefusalCode code, long correlationId, long marketId, long epoch, String ownerName, long incarnation,
             long lastSequence);
 
-        boolean onOutcome(OutcomeDecoder decoder);
+        /** Returns whether messages must stay in the stream for now, because a handler has thrown. */
+        boolean isInterrupted();
+
+        /** The index is the outcome's place in its range, and is added to the decoder's sequence, txid and timestamp. */
+        boolean onOutcome(OutcomeDecoder decoder, int index, long nowNs);
 
         boolean onHeld(HeldDecoder decoder);
 
@@ -56,9 +66,10 @@ final class ResponseAdapter implements MessageHandler
         boolean onSessionClosed(RefusalCode code, long sessionId);
     }
 
-    ResponseAdapter(final Listener listener)
+    ResponseAdapter(final Listener listener, final NanoClock clock)
     {
         this.listener = listener;
+        this.clock = clock;
     }
 
     long invalidCount()
@@ -69,12 +80,17 @@ final class ResponseAdapter implements MessageHandler
     @Override
     public boolean onMessage(final DirectBuffer buffer, final int offset, final int length, final int sourceId)
     {
+        if (listener.isInterrupted())
+        {
+            return false;
+        }
+
         if (!isOfSchema(buffer, offset, length) || !dispatch(buffer, offset, length))
         {
             invalidCount++;
         }
 
-        return true;
+        return 0 == resumeIndex;
     }
 
     private boolean isOfSchema(final DirectBuffer buffer, final int offset, final int length)
@@ -88,6 +104,7 @@ final class ResponseAdapter implements MessageHandler
         return switch (header.templateId())
         {
             case OutcomeDecoder.TEMPLATE_ID -> onOutcome(buffer, offset, length);
+            case OutcomeRangeDecoder.TEMPLATE_ID -> onRange(buffer, offset, length);
             case HeldDecoder.TEMPLATE_ID ->
                 isWhole(length, HeldDecoder.BLOCK_LENGTH) && listener.onHeld(held.wrapAndApplyHeader(buffer, offset, header));
             case SessionOpenedDecoder.TEMPLATE_ID -> onSessionOpened(buffer, offset, length);
@@ -107,7 +124,29 @@ final class ResponseAdapter implements MessageHandler
         }
         outcome.wrapAndApplyHeader(buffer, offset, header);
 
-        return listener.onOutcome(outcome);
+        return listener.onOutcome(outcome, 0, clock.nanoTime());
+    }
+
+    private boolean onRange(final DirectBuffer buffer, final int offset, final int length)
+    {
+        if (!isWhole(length, OutcomeRangeDecoder.BLOCK_LENGTH))
+        {
+            return false;
+        }
+
+        // An OutcomeRange starts with the fields of its first Outcome.
+        final int count = range.wrapAndApplyHeader(buffer, offset, header).appendCount();
+        outcome.wrap(buffer, range.offset(), header.blockLength(), header.version());
+        final long nowNs = clock.nanoTime();
+        boolean isValid = count > 0;
+        int index = resumeIndex;
+        while (isValid && index < count && !listener.isInterrupted())
+        {
+            isValid = listener.onOutcome(outcome, index++, nowNs);
+        }
+        resumeIndex = isValid && index < count ? index : 0;
+
+        return isValid;
     }
 
     private boolean onSessionOpened(final DirectBuffer buffer, final int offset, final int length)

@@ -1,18 +1,19 @@
 package io.belay.client;
 
-import java.util.function.BooleanSupplier;
-
 import io.belay.sbe.client.AppendEncoder;
 import io.belay.sbe.client.CommandAnswerDecoder;
 import io.belay.sbe.client.HeldDecoder;
 import io.belay.sbe.client.OutcomeDecoder;
-import io.belay.transport.MessageHandler;
 import io.belay.transport.NodeConnection;
 import io.belay.transport.TransportException;
+import io.belay.wire.Features;
+import io.belay.wire.MarketId;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.Long2LongCounterMap;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.NanoClock;
+
+import java.util.function.BooleanSupplier;
 
 /**
  * A client's conversation with one node over two streams. Of one thread.
@@ -35,8 +36,7 @@ final class Session implements ResponseAdapter.Listener
     private final ResponseSource source;
     private final Listener listener;
     private final RequestPublisher requests;
-    private final ResponseAdapter adapter = new ResponseAdapter(this);
-    private final MessageHandler messages = this::onMessage;
+    private final ResponseAdapter adapter;
     private final Answer answer = new Answer();
     private final SessionEnd end = new SessionEnd();
     private final NanoClock clock;
@@ -44,6 +44,8 @@ final class Session implements ResponseAdapter.Listener
     private final Long2LongCounterMap refusals = new Long2LongCounterMap(0);
     private boolean isInOrder;
     private boolean isHeldToAsk;
+    private boolean wantsBatches;
+    private boolean hasAskedForBatches;
     private boolean isHeard = true;
     private long askedNs;
     private long unansweredSinceNs;
@@ -59,7 +61,7 @@ final class Session implements ResponseAdapter.Listener
     /** Is told what the node says of appends and markets; false when it makes no sense. */
     interface Listener
     {
-        boolean onOutcome(Session session, OutcomeDecoder decoder);
+        boolean onOutcome(Session session, OutcomeDecoder decoder, int index, long nowNs);
 
         boolean onHeld(HeldDecoder decoder);
 
@@ -88,6 +90,7 @@ final class Session implements ResponseAdapter.Listener
         this.source = source;
         this.listener = listener;
         this.clock = clock;
+        adapter = new ResponseAdapter(this, clock);
         requests = new RequestPublisher(connection.requests());
         snapshots = new SnapshotCalls(
             () -> id, connection.requests(), listener::poll, end::requireOpen, clock, idleStrategy);
@@ -106,6 +109,7 @@ final class Session implements ResponseAdapter.Listener
         {
             isInOrder = context.resendBufferLength > 0;
             isHeldToAsk = null != context.heldHandler;
+            wantsBatches = context.isBatching;
             final long correlationId = answer.ask();
             openingNs = clock.nanoTime();
             openingId = isSent(() -> isRemote() ?
@@ -149,8 +153,34 @@ final class Session implements ResponseAdapter.Listener
         askedMarketId = LOOKING == correlationId ? askedMarketId : market.id();
         isHeldToAsk = isHeldToAsk && !isSent(() -> requests.heldRequest(id));
 
-        return !isHeldToAsk &&
+        return !isHeldToAsk && askForBatches() &&
             isSent(() -> requests.openMarket(correlationId, id, market.id(), market.incarnation(), market.name()));
+    }
+
+    /** A released node answers that it does not know market 0, and is then sent single appends. */
+    private boolean askForBatches()
+    {
+        if (wantsBatches && !hasAskedForBatches)
+        {
+            hasAskedForBatches = isSent(() -> requests.openMarket(LOOKING, id, MarketId.NONE, 0, Features.CLIENT_BATCHES));
+        }
+
+        return wantsBatches == hasAskedForBatches;
+    }
+
+    /** Sends the batched appends; returns false if some remain. */
+    boolean flush()
+    {
+        try
+        {
+            return requests.flush();
+        }
+        catch (final TransportException ex)
+        {
+            lose();
+
+            return false;
+        }
     }
 
     /**
@@ -262,7 +292,7 @@ final class Session implements ResponseAdapter.Listener
         int received;
         do
         {
-            received = connection.responses().poll(messages, POLL_LIMIT);
+            received = connection.responses().poll(adapter, POLL_LIMIT);
             remaining -= received;
             isHeard |= received > 0;
         }
@@ -302,11 +332,6 @@ final class Session implements ResponseAdapter.Listener
         {
             isSent(() -> requests.closeSession(id));
         }
-    }
-
-    private boolean onMessage(final DirectBuffer buffer, final int offset, final int length, final int sourceId)
-    {
-        return !listener.isInterrupted() && adapter.onMessage(buffer, offset, length, sourceId);
     }
 
     @Override
@@ -355,6 +380,16 @@ final class Session implements ResponseAdapter.Listener
         final long incarnation,
         final long lastSequence)
     {
+        if (MarketId.NONE == marketId && hasAskedForBatches)
+        {
+            if (RefusalCode.NONE == code && null == requests.batcher())
+            {
+                requests.enableBatches(id);
+            }
+
+            return true;
+        }
+
         final boolean isAwaited = marketId == askedMarketId && answer.isTo(correlationId);
         final boolean isAnswer = isGranted() && (isAwaited || LOOKING == correlationId || UNASKED == correlationId) &&
             listener.onMarketOpened(this, code, marketId, epoch, ownerName, incarnation, lastSequence);
@@ -367,14 +402,20 @@ final class Session implements ResponseAdapter.Listener
     }
 
     @Override
-    public boolean onOutcome(final OutcomeDecoder decoder)
+    public boolean isInterrupted()
+    {
+        return listener.isInterrupted();
+    }
+
+    @Override
+    public boolean onOutcome(final OutcomeDecoder decoder, final int index, final long nowNs)
     {
         if (isGranted() && OutcomeKind.DURABLE != OutcomeKind.of(decoder.kindRaw()))
         {
             refusals.incrementAndGet(decoder.marketId());
         }
 
-        return isGranted() && listener.onOutcome(this, decoder);
+        return isGranted() && listener.onOutcome(this, decoder, index, nowNs);
     }
 
     @Override

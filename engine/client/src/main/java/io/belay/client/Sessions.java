@@ -120,6 +120,18 @@ final class Sessions implements AutoCloseable
         return false;
     }
 
+    /** Sends the batched appends of every session; returns false if some remain. */
+    boolean flush()
+    {
+        boolean isFlushed = true;
+        for (int i = sessions.size() - 1; i >= 0; i--)
+        {
+            isFlushed &= sessions.get(i).flush();
+        }
+
+        return isFlushed;
+    }
+
     void receive(final int inFlightCount)
     {
         for (int i = sessions.size() - 1; i >= 0; i--)

@@ -1,11 +1,12 @@
 package io.belay.client;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.lang.management.ManagementFactory;
 
-import org.junit.jupiter.api.Test;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class ClientAllocationTest
 {
@@ -17,9 +18,11 @@ class ClientAllocationTest
     private long durableCount;
     private long endedCount;
 
-    @Test
-    void shouldAllocateNothingWhenAppendingAndPolling()
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldAllocateNothingWhenAppendingAndPolling(final boolean isBatching)
     {
+        rig.context.batchAppends(isBatching);
         rig.context.outcomeHandler((outcome) ->
         {
             endedCount++;
@@ -59,12 +62,14 @@ class ClientAllocationTest
             market.buffer().setMemory(market.offset(), 128, (byte)i);
             market.commit();
             require(rig.append(market, 3000));
+            rig.client.flush();
             rig.node.doWork();
             rig.client.poll();
             if (0 == i % 100)
             {
                 require(rig.append(market, 8));
                 rig.node.answersAtOnce = false;
+                rig.client.flush();
                 rig.node.doWork();
                 rig.node.answersAtOnce = true;
                 rig.nowNs += rig.context.outcomeTimeoutNs;

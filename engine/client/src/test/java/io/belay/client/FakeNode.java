@@ -1,11 +1,6 @@
 package io.belay.client;
 
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Deque;
-import java.util.HexFormat;
-import java.util.List;
-
+import io.belay.sbe.client.AppendBatchDecoder;
 import io.belay.sbe.client.AppendDecoder;
 import io.belay.sbe.client.BooleanType;
 import io.belay.sbe.client.CloseSessionDecoder;
@@ -18,6 +13,7 @@ import io.belay.sbe.client.MessageHeaderEncoder;
 import io.belay.sbe.client.OpenMarketDecoder;
 import io.belay.sbe.client.OpenSessionDecoder;
 import io.belay.sbe.client.OutcomeEncoder;
+import io.belay.sbe.client.OutcomeRangeEncoder;
 import io.belay.sbe.client.SessionClosedEncoder;
 import io.belay.sbe.client.SessionOpenedEncoder;
 import io.belay.transport.Channels;
@@ -28,6 +24,12 @@ import io.belay.transport.SourceListener;
 import io.belay.transport.Streams;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HexFormat;
+import java.util.List;
 
 /**
  * The node's side of a client's conversation, which says what the test tells it to.
@@ -54,6 +56,8 @@ final class FakeNode implements MessageHandler, SourceListener
     }
 
     final List<Received> appends = new ArrayList<>();
+    /** How many appends each AppendBatch held. */
+    final List<Integer> batches = new ArrayList<>();
     final List<String> openedMarkets = new ArrayList<>();
     final Deque<Integer> sessionCodes = new ArrayDeque<>();
     final Deque<Integer> marketCodes = new ArrayDeque<>();
@@ -97,6 +101,8 @@ final class FakeNode implements MessageHandler, SourceListener
     private final MessageHeaderEncoder headerEncoder = new MessageHeaderEncoder();
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final AppendDecoder append = new AppendDecoder();
+    private final AppendBatchDecoder batch = new AppendBatchDecoder();
+    private final OutcomeRangeEncoder range = new OutcomeRangeEncoder();
     private final HeldEncoder held = new HeldEncoder();
     private final OutcomeEncoder outcome = new OutcomeEncoder();
 
@@ -128,6 +134,7 @@ final class FakeNode implements MessageHandler, SourceListener
                 onOpenSession(new OpenSessionDecoder().wrapAndApplyHeader(buffer, offset, header));
             case OpenMarketDecoder.TEMPLATE_ID ->
                 onOpenMarket(new OpenMarketDecoder().wrapAndApplyHeader(buffer, offset, header));
+            case AppendBatchDecoder.TEMPLATE_ID -> onBatch(buffer, offset);
             case HeldRequestDecoder.TEMPLATE_ID -> openedBeforeHeldRequest = openedMarkets.size();
             case CloseSessionDecoder.TEMPLATE_ID -> clientHasLeft = true;
             case CommandRequestDecoder.TEMPLATE_ID ->
@@ -214,6 +221,41 @@ final class FakeNode implements MessageHandler, SourceListener
         }
 
         return true;
+    }
+
+    private void onBatch(final DirectBuffer buffer, final int offset)
+    {
+        final long first = batch.wrapAndApplyHeader(buffer, offset, header).clientSequence();
+        final AppendBatchDecoder.RunsDecoder runs = batch.runs();
+        int at = batch.limit() + runs.count() * AppendBatchDecoder.RunsDecoder.sbeBlockLength() + Integer.BYTES;
+        long sequence = first;
+        for (final AppendBatchDecoder.RunsDecoder run : runs)
+        {
+            for (int i = 0; keepsAppends && i < run.appendCount(); i++)
+            {
+                final byte[] bytes = new byte[buffer.getInt(at)];
+                buffer.getBytes(at + Integer.BYTES, bytes);
+                at += Integer.BYTES + bytes.length;
+                appends.add(new Received(batch.clientSession(), run.marketId(), sequence + i, 0,
+                    HexFormat.of().formatHex(bytes)));
+            }
+            if (answersAtOnce)
+            {
+                durableRange(sequence, run.appendCount(), run.marketId());
+            }
+            sequence += run.appendCount();
+        }
+
+        if (keepsAppends)
+        {
+            batches.add((int)(sequence - first));
+        }
+    }
+
+    void durableRange(final long firstSequence, final int count, final long marketId)
+    {
+        encodeOutcome(DURABLE, 0, firstSequence, marketId);
+        answer(range.wrapAndApplyHeader(message, 0, headerEncoder).appendCount(count).limit());
     }
 
     private void onOpenSession(final OpenSessionDecoder open)

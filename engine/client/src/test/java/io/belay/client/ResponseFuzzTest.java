@@ -74,7 +74,7 @@ class ResponseFuzzTest
     private static String told(final UnsafeBuffer buffer, final int offset, final int length)
     {
         final List<String> heard = new ArrayList<>();
-        final ResponseAdapter adapter = new ResponseAdapter(new Hearing(heard));
+        final ResponseAdapter adapter = new ResponseAdapter(new Hearing(heard), () -> 0);
         assertTrue(adapter.onMessage(buffer, offset, length, 1), "it would come again for ever");
         assertEquals(1, heard.size() + adapter.invalidCount());
 
@@ -171,9 +171,15 @@ class ResponseFuzzTest
         }
 
         @Override
-        public boolean onOutcome(final OutcomeDecoder decoder)
+        public boolean isInterrupted()
         {
-            return heard.add("outcome " + decoder.kindRaw() + ' ' + decoder.codeRaw() + ' ' + decoder.w() + ' ' +
+            return false;
+        }
+
+        @Override
+        public boolean onOutcome(final OutcomeDecoder decoder, final int index, final long nowNs)
+        {
+            return index > 0 || heard.add("outcome " + decoder.kindRaw() + ' ' + decoder.codeRaw() + ' ' + decoder.w() + ' ' +
                 decoder.marketId() + ' ' + decoder.clientSequence() + ' ' + decoder.epoch() + ' ' + decoder.txid() +
                 ' ' + decoder.hlc() + ' ' + decoder.outcomeTimeNs() + ' ' + decoder.repeatedRaw());
         }

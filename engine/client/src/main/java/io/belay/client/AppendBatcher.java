@@ -1,0 +1,122 @@
+package io.belay.client;
+
+import io.belay.sbe.client.AppendBatchEncoder;
+import io.belay.sbe.client.MessageHeaderEncoder;
+import io.belay.transport.OutboundStream;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+
+/**
+ * Packs consecutive appends to one node into an AppendBatch. An append counts as sent once it is here: like the stream's own
+ * buffer, this one keeps the order of requests and is lost with the session. Not thread-safe; allocates nothing.
+ */
+final class AppendBatcher
+{
+    private static final int LENGTH_MAX = 96 << 10;
+    private static final int RUN_LENGTH = AppendBatchEncoder.RunsEncoder.sbeBlockLength();
+    private static final int EMPTY_LENGTH = MessageHeaderEncoder.ENCODED_LENGTH + AppendBatchEncoder.BLOCK_LENGTH +
+        AppendBatchEncoder.RunsEncoder.HEADER_SIZE + AppendBatchEncoder.payloadsHeaderLength();
+
+    private final OutboundStream stream;
+    private final long sessionId;
+    private final UnsafeBuffer message;
+    private final UnsafeBuffer payloads;
+    private final MessageHeaderEncoder header = new MessageHeaderEncoder();
+    private final AppendBatchEncoder encoder = new AppendBatchEncoder();
+    private AppendBatchEncoder.RunsEncoder runs;
+    private int payloadsLength;
+    private long nextSequence;
+    private long runMarketId;
+    private long runIncarnation;
+    private long runRefusalsSeen;
+    private int runCount;
+    /** Whether the message is complete, but the stream had no room for it. */
+    private boolean isBlocked;
+
+    AppendBatcher(final OutboundStream stream, final long sessionId)
+    {
+        this.stream = stream;
+        this.sessionId = sessionId;
+        message = new UnsafeBuffer(new byte[Math.min(LENGTH_MAX, stream.messageLengthMax())]);
+        payloads = new UnsafeBuffer(new byte[message.capacity()]);
+    }
+
+    /** Returns whether a frame is short enough to share a batch. */
+    boolean accepts(final int length)
+    {
+        return EMPTY_LENGTH + 2L * (RUN_LENGTH + Integer.BYTES + (long)length) <= message.capacity();
+    }
+
+    /** Adds an append that {@link #accepts} allows. Returns false if the batch before it cannot be sent now. */
+    boolean add(
+        final Market market,
+        final long refusalsSeen,
+        final long sequence,
+        final DirectBuffer buffer,
+        final int offset,
+        final int length)
+    {
+        if (payloadsLength > 0 && (isBlocked || sequence != nextSequence || !fits(length)) && !flush())
+        {
+            return false;
+        }
+
+        // This comes first, so that an invalid range of the caller's buffer leaves the batch unchanged.
+        payloads.putBytes(payloadsLength + Integer.BYTES, buffer, offset, length);
+        payloads.putInt(payloadsLength, length, LITTLE_ENDIAN);
+        if (0 == payloadsLength)
+        {
+            runs = encoder.wrapAndApplyHeader(message, 0, header).clientSession(sessionId).clientSequence(sequence)
+                .runsCount(AppendBatchEncoder.RunsEncoder.countMaxValue());
+        }
+
+        if (0 == payloadsLength || market.id() != runMarketId || market.incarnation() != runIncarnation ||
+            refusalsSeen != runRefusalsSeen)
+        {
+            runMarketId = market.id();
+            runIncarnation = market.incarnation();
+            runRefusalsSeen = refusalsSeen;
+            runCount = 0;
+            runs.next().marketId(runMarketId).incarnation(runIncarnation).refusalsSeen(refusalsSeen);
+        }
+
+        runs.appendCount(++runCount);
+        payloadsLength += Integer.BYTES + length;
+        nextSequence = sequence + 1;
+
+        return true;
+    }
+
+    private boolean fits(final int length)
+    {
+        final int used = encoder.limit() + AppendBatchEncoder.payloadsHeaderLength() + payloadsLength;
+
+        return used + RUN_LENGTH + Integer.BYTES + length <= message.capacity();
+    }
+
+    /** Sends the batch, if there is one. Returns false if the stream has no room for it. */
+    boolean flush()
+    {
+        if (0 == payloadsLength)
+        {
+            return true;
+        }
+
+        if (!isBlocked)
+        {
+            runs.resetCountToIndex();
+            encoder.putPayloads(payloads, 0, payloadsLength);
+            isBlocked = true;
+        }
+
+        if (stream.offer(message, 0, encoder.limit()))
+        {
+            isBlocked = false;
+            payloadsLength = 0;
+        }
+
+        return !isBlocked;
+    }
+}

@@ -1,0 +1,199 @@
+package io.belay.client;
+
+import io.belay.wire.MarketId;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Test;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.LongStream;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/** A client with {@link BelayClient.Context#batchAppends}. */
+class BatchingTest
+{
+    private static final long BTC = MarketId.of("BTC-USD");
+    private static final int UNKNOWN_MARKET = 1;
+
+    private final SessionRig rig = new SessionRig();
+    private final FakeNode node = rig.node;
+
+    @Test
+    void shouldKeepTheBatchIntactWhenARangeOfBytesIsInvalid()
+    {
+        final Market market = burst(2);
+        assertThrows(IndexOutOfBoundsException.class, () -> market.append(new UnsafeBuffer(new byte[4]), 2, 3));
+        rig.append(market, 1);
+        rig.client.flush();
+
+        assertReceived(3);
+        assertEquals(List.of(2), node.batches);
+    }
+
+    @Test
+    void shouldSendSingleAppendsImmediatelyToANodeWithoutBatches()
+    {
+        node.marketCodes.add(UNKNOWN_MARKET);
+        burst(3);
+
+        assertReceived(3);
+        assertEquals(List.of(), node.batches);
+        assertEquals(0, rig.client.invalidMessages());
+    }
+
+    @Test
+    void shouldSendALoneAppendImmediatelyAndTheOthersAtThePoll()
+    {
+        burst(4);
+        assertReceived(1);
+
+        rig.client.poll();
+        assertReceived(4);
+        assertEquals(List.of(3), node.batches);
+    }
+
+    @Test
+    void shouldSendTheLastBatchOnCloseAndEndEachAppend()
+    {
+        burst(3);
+        rig.client.close();
+
+        assertReceived(3);
+        assertEquals(3, rig.outcomes.stream().filter(Outcome::isUnknown).count());
+    }
+
+    @Test
+    void shouldSpanMarketsAndCopyTheBytes()
+    {
+        final Market btc = burst(1);
+        final Market eth = rig.client.market("ETH-USD");
+        for (final Market market : List.of(eth, eth, btc))
+        {
+            rig.bytes.putByte(0, (byte)rig.client.inFlight());
+            rig.append(market, 1);
+        }
+        assertTrue(rig.client.flush());
+
+        assertReceived(4);
+        assertEquals(List.of(3), node.batches);
+        assertEquals(List.of(BTC, eth.id(), eth.id(), BTC), node.appends.stream().map(FakeNode.Received::marketId).toList());
+        assertEquals(List.of("00", "01", "02", "03"), node.appends.stream().map(FakeNode.Received::hex).toList());
+    }
+
+    @Test
+    void shouldNotLetClaimsOrLongFramesOvertakeABatch()
+    {
+        node.frameLengthMax = 1 << 20;
+        final Market market = burst(3);
+        market.claim(8);
+        market.commit();
+        rig.append(market, 1);
+        rig.append(market, Math.min(rig.client.frameLengthMax(), rig.bytes.capacity()));
+
+        assertReceived(6);
+    }
+
+    @Test
+    void shouldLoseNothingWhenTheStreamIsFull()
+    {
+        final Market market = burst(0);
+        int count = 0;
+        while (Market.TRY_LATER != rig.append(market, 4_000))
+        {
+            count++;
+        }
+        assertFalse(rig.client.flush());
+        assertEquals(Market.TRY_LATER, rig.append(market, 0));
+
+        rig.pass(3);
+        assertReceived(count);
+    }
+
+    @Test
+    void shouldResumeARangeAfterAHandlerHasThrown()
+    {
+        final List<String> seen = new ArrayList<>();
+        rig.context.outcomeHandler((outcome) ->
+        {
+            seen.add(outcome.clientSequence() + " " + outcome.txid() + " " + outcome.hlc());
+            if (outcome.clientSequence() > 1)
+            {
+                throw new IllegalStateException("handler");
+            }
+        });
+        burst(3);
+        node.durableRange(1, 3, BTC);
+
+        assertThrows(IllegalStateException.class, rig.client::poll);
+        assertEquals(2, seen.size());
+        assertThrows(IllegalStateException.class, rig.client::poll);
+        assertEquals(0, rig.client.poll());
+        assertEquals(List.of("1 1001 12345", "2 1002 12346", "3 1003 12347"), seen);
+        assertEquals(0, rig.client.lateOutcomes());
+    }
+
+    @Test
+    void shouldDeliverTheRestOfARangeWhoseStartHasTimedOut()
+    {
+        final Market market = burst(2);
+        rig.nowNs += rig.context.outcomeTimeoutNs;
+        rig.append(market, 1);
+        rig.client.poll();
+        node.durableRange(1, 3, BTC);
+        rig.client.poll();
+
+        assertEquals(List.of(false, false, true), rig.outcomes.stream().map(Outcome::isDurable).toList());
+        assertEquals(2, rig.client.lateOutcomes());
+    }
+
+    @Test
+    void shouldSendWhatHandlersAppendBeforeThePollReturns()
+    {
+        rig.context.outcomeHandler((outcome) -> rig.append(outcome.market(), 1));
+        burst(2);
+        node.durableRange(1, 2, BTC);
+        rig.client.poll();
+
+        assertReceived(4);
+    }
+
+    @Test
+    void shouldResendTheUnansweredEndOfABatchToTheNextOwnerInOrder()
+    {
+        rig.context.resendBufferLength(4096);
+        burst(4);
+        final FakeNode beta = rig.beside("beta");
+        beta.isOwner = true;
+        beta.epoch++;
+        node.isOwner = false;
+        node.durableRange(1, 2, BTC);
+        node.outcome(FakeNode.UNKNOWN, FakeNode.NOT_OWNER, 3, BTC);
+        rig.pass(200);
+
+        assertEquals(List.of(3L, 4L), beta.appends.stream().map(FakeNode.Received::sequence).toList());
+        assertEquals(4, rig.outcomes.stream().filter(Outcome::isDurable).count());
+    }
+
+    private Market burst(final int count)
+    {
+        rig.context.batchAppends(true).window(1024);
+        final Market market = rig.connect().market();
+        for (int i = 0; i < count; i++)
+        {
+            rig.append(market, 1);
+        }
+
+        return market;
+    }
+
+    private void assertReceived(final int count)
+    {
+        node.doWork();
+        assertEquals(LongStream.rangeClosed(1, count).boxed().toList(),
+            node.appends.stream().map(FakeNode.Received::sequence).toList());
+    }
+}
