@@ -56,6 +56,9 @@ enum Act
     DISTURBED_TRADER(10, false, SimActs::disturbTrader, Mix::hasTraders),
     /** Else a node seldom dies between its word and its sync. */
     DEATH_WHILE_HOLDING(30, true, SimActs::killHolders, Mix::asksForHeld),
+    TORN_BATCH(20, false, SimActs::tearBatch, Mix.BATCHES::equals),
+    OVERLAPPING_BATCH(30, true, SimActs::overlapBatch, Mix.BATCHES::equals),
+    SPLIT_BATCH(6, false, SimActs::splitBatch, Mix.BATCHES::equals),
     ENTRIES(60, true, (acts) -> acts.files().append(), Mix.FILES::equals),
     SYNC(40, true, (acts) -> acts.files().sync(), Mix.FILES::equals),
     HOUSEKEEPING(30, true, (acts) -> acts.files().keepHouse(), Mix.FILES::equals),

@@ -45,7 +45,11 @@ enum Mix
     /** No nodes, but machines that pull announced files from each other. */
     PULLS(0),
     /** As RESTARTS, with a key-value store on one market: a copy beside each node, and clients. */
-    KV(2);
+    KV(2),
+    /**
+     * As HELD, with bursts of appends, clients that batch them, and batches that are torn, overlap or are split by a failover.
+     */
+    BATCHES(2);
 
     private static final List<Mix> CLUSTERS = Stream.of(values())
         .filter((mix) -> mix.hasNodes() && TRADERS != mix && COLD != mix && !mix.failsOver()).toList();
@@ -88,7 +92,7 @@ enum Mix
 
     boolean asksForHeld()
     {
-        return HELD == this || HELD_ARBITER == this;
+        return HELD == this || HELD_ARBITER == this || BATCHES == this;
     }
 
     boolean stopsNodes()

@@ -498,16 +498,36 @@ final class PlantedFaults
             edit("RemoteFrames",
                 "if (alive.frames() != sessionFrameCount)",
                 "if (alive.frames() < 0)")),
+        fault("skip-the-fsync-of-a-torn-batch", "S2: the stored part of a batch is fsynced before it is acknowledged",
+            Mix.BATCHES, 1,
+            edit("StoredEntries",
+                "market.history.lastPosition() != before;",
+                "market.history.lastPosition() == before + batch.count();")),
+        fault("drop-a-partly-duplicated-batch", "S4: the new frames of a batch are stored", Mix.BATCHES, 1,
+            edit("ReplicaCore", "if (position <= expected - count)", "if (position < expected)")),
+        fault("acknowledge-the-lost-end-of-a-split-batch", "R15: after a failover each frame of a batch is looked up",
+            Mix.BATCHES, 1,
+            edit("Admission",
+                "if (Remembered.NEW != remembered)",
+                "if (Remembered.NEW == remembered && Attempt.FIRST != append.attempt && session.usesBatches &&\n" +
+                "    Remembered.KNOWN == clients.find(session.clientId, append.clientSequence - 1) &&\n" +
+                "    (short)clients.foundEpoch() != (short)log.epoch() &&\n" +
+                "    answers.repeat(session, append.clientSequence, clients.foundTxid(), clients.foundEpoch(), nowNs))\n" +
+                "    return null;\n" +
+                "if (Remembered.NEW != remembered)")),
+        fault("deduplicate-only-the-start-of-a-batch", "R15: every frame of a batch is deduplicated", Mix.BATCHES, 1,
+            edit("MarketHistory", "while (batch.next())", "if (batch.next())")),
+        fault("store-a-corrupt-batch", "S8: a batch is verified before it is expanded", Mix.BATCHES, 1,
+            edit("ReplicaCore", "if (!crc.matches(buffer, offset, length))",
+                "if (1 == count && !crc.matches(buffer, offset, length))")),
         fault("hear-the-first-ack-of-a-message", "ALIVE: each ack of a message counts",
             Mix.TWO_WAY, 1,
             edit("AckAdapter",
-                "onMessage(buffer, offset + at, AckPublisher.ACK_LENGTH, sourceId);",
-                "onMessage(buffer, offset, AckPublisher.ACK_LENGTH, sourceId);")),
+                "onAck(buffer, at, nowNs);",
+                "onAck(buffer, offset, nowNs);")),
         fault("lose-an-outcome", "S9: an append has one outcome", Mix.TWO_WAY, 1,
             edit("AppendAnswers",
-                "            pending.removeFirst();\n" +
                 "            count++;",
-                "            pending.removeFirst();\n" +
                 "            count++;\n" +
                 "            if (0 == count % 3 && !pending.isEmpty())\n" +
                 "            {\n" +

@@ -25,6 +25,7 @@ final class SimActs
     private final SimLeaders leaders;
     private final SimCold cold;
     private final SimPulls pulls;
+    private MarketDefinition lastMarket;
 
     SimActs(final SimWorld world)
     {
@@ -173,12 +174,65 @@ final class SimActs
         {
             for (int i = dice.nextInt(6); i >= 0; i--)
             {
-                final long marketId = dice.oneIn(60) ? UNKNOWN_MARKET : dice.any(world.markets()).marketId();
+                final long marketId = dice.oneIn(60) ? UNKNOWN_MARKET : nextMarket().marketId();
                 if (null == store() || store().bears(marketId))
                 {
                     client.append(marketId);
                 }
             }
+        }
+    }
+
+    /** Appends form batches only if they go to the same market. */
+    private MarketDefinition nextMarket()
+    {
+        if (Mix.BATCHES != world.mix() || null == lastMarket || dice.oneIn(6))
+        {
+            lastMarket = dice.any(world.markets());
+        }
+
+        return lastMarket;
+    }
+
+    /** Takes bursts of appends as far as the WAL streams. */
+    private void sendBatches()
+    {
+        world.round();
+        trade();
+        world.traders().forEach(SimTrader::step);
+        append();
+        world.nodes().forEach(SimNode::stepOwner);
+    }
+
+    /** A disk fills up within a batch, and then has space again. */
+    void tearBatch()
+    {
+        sendBatches();
+        final SimNode node = anyNode();
+        world.becomeLossy();
+        world.inject(Fault.FULL_DISK, () -> "the disk of " + node + " fills up for a moment");
+        node.disk.journal().fullAfter(1 + dice.nextInt(3));
+        node.stepJournal();
+        world.pass(dice.nextLong(2 * SimNode.HEARTBEAT_NS));
+        node.disk.journal().full(false);
+    }
+
+    void overlapBatch()
+    {
+        sendBatches();
+        network.overlapBatches();
+    }
+
+    /** A node dies while the other one may hold only the first frames of a batch, and stays down until that one takes over. */
+    void splitBatch()
+    {
+        tearBatch();
+        final SimNode node = anyRunningNode();
+        if (null != node)
+        {
+            world.kill(node);
+            world.pass(SimNode.REPLICA_TIMEOUT_NS);
+            node.start();
         }
     }
 
@@ -197,7 +251,7 @@ final class SimActs
         {
             for (int i = dice.nextInt(6); i >= 0; i--)
             {
-                trader.append(dice.any(world.markets()));
+                trader.append(nextMarket());
             }
         }
     }

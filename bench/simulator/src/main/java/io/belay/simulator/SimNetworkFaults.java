@@ -89,12 +89,28 @@ final class SimNetworkFaults
         final SimEar.Lane lane = anyBusy(world.network().walLanes());
         if (null != lane)
         {
-            final byte[] bytes = lane.messages.peekLast();
-            if (Entry.isEntry(Entry.templateId(new UnsafeBuffer(bytes), 0)))
+            final List<byte[]> entries = SimBatches.entriesOf(lane.messages.peekLast());
+            if (!entries.isEmpty())
             {
                 flipLast(lane);
                 world.becomeLossy();
-                world.inject(Fault.DAMAGED_MESSAGE, () -> lane + ": a bit of " + new SimEntry(bytes) + " is flipped");
+                world.inject(Fault.DAMAGED_MESSAGE, () -> lane + ": a bit of " + new SimEntry(entries.get(0)) + " is flipped");
+            }
+        }
+    }
+
+    /** The first frames of a batch arrive singly before it, so that the batch is partly a duplicate. */
+    void overlapBatches()
+    {
+        for (final SimEar.Lane lane : world.network().walLanes())
+        {
+            final List<byte[]> frames = lane.messages.isEmpty() ? List.of() : SimBatches.entriesOf(lane.messages.peekLast());
+            if (frames.size() > 1)
+            {
+                final byte[] batch = lane.messages.pollLast();
+                lane.messages.addAll(frames.subList(0, 1 + dice.nextInt(frames.size() - 1)));
+                lane.messages.addLast(batch);
+                world.inject(Fault.REPEATED_MESSAGE, () -> lane + " brings the first frames of a batch twice");
             }
         }
     }

@@ -91,6 +91,7 @@ final class SimTrader
             .clientName(toString())
             .window(SimNode.CLIENT_WINDOW)
             .resendBufferLength(RESEND_BUFFER_LENGTH)
+            .batchAppends(Mix.BATCHES == world.mix())
             .outcomeTimeoutNs(OUTCOME_TIMEOUT_NS)
             .connectTimeoutNs(CONNECT_TIMEOUT_NS)
             .idleStrategy(new Waiting())

@@ -1,9 +1,5 @@
 package io.belay.simulator;
 
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-
 import io.belay.clock.Hlc;
 import io.belay.replication.OwnerView;
 import io.belay.replication.ReplicaView;
@@ -15,8 +11,13 @@ import io.belay.sbe.wal.ResponseCode;
 import io.belay.sbe.wal.StateReason;
 import io.belay.sbe.wal.WalFrameAckDecoder;
 import io.belay.wire.Entry;
+import io.belay.wire.FrameBatch;
 import io.belay.wire.MarketId;
 import org.agrona.concurrent.UnsafeBuffer;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 
 /**
  * Sees each message at the moment at which a node sends it. Oracle: what is said to be durable or committed is, and
@@ -58,9 +59,10 @@ final class SimWire
         world.refreshDurable();
         buffer.wrap(message);
         final int templateId = Entry.templateId(buffer, 0);
-        if (Entry.isEntry(templateId))
+        if (Entry.isEntry(templateId) || FrameBatch.TEMPLATE_ID == templateId)
         {
-            onEntry(owner, new SimEntry(message));
+            world.tally().batches += FrameBatch.TEMPLATE_ID == templateId ? 1 : 0;
+            SimBatches.entriesOf(message).forEach((entry) -> onEntry(owner, new SimEntry(entry)));
         }
         else if (MarketOpenDecoder.TEMPLATE_ID == templateId)
         {

@@ -25,6 +25,7 @@ final class Tally
     long steps;
     long simulatedNs;
     long durableAppends;
+    long batches;
     long heldAppends;
     /** Of these, in one of the ways that are allowed. */
     long heldAppendsLost;
@@ -48,6 +49,7 @@ final class Tally
         steps += other.steps;
         simulatedNs += other.simulatedNs;
         durableAppends += other.durableAppends;
+        batches += other.batches;
         heldAppends += other.heldAppends;
         heldAppendsLost += other.heldAppendsLost;
         other.faults.forEach((fault, count) -> faults.merge(fault, count, Long::sum));
@@ -103,6 +105,7 @@ final class Tally
         rows.add(row("steps", steps));
         rows.add(row("simulated hours", Math.round(simulatedNs / 3_600e9)));
         rows.add(row("acknowledged appends", durableAppends));
+        rows.add(row("batches sent to replicas", batches));
         rows.add(row("appends told to be held", heldAppends));
         rows.add(row("  lost to deaths before the sync", heldAppendsLost));
         rows.add(row("faults", faultCount()));

@@ -1,0 +1,42 @@
+package io.belay.simulator;
+
+import io.belay.wire.Crc32c;
+import io.belay.wire.Defect;
+import io.belay.wire.Entry;
+import io.belay.wire.FrameBatch;
+import org.agrona.concurrent.UnsafeBuffer;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/** Lets the simulator look at batches as the entries that they encode. */
+final class SimBatches
+{
+    private SimBatches()
+    {
+    }
+
+    /** Returns the entries in a message of a WAL stream: the frames of an intact batch, the message itself, or none. */
+    static List<byte[]> entriesOf(final byte[] message)
+    {
+        final UnsafeBuffer buffer = new UnsafeBuffer(message);
+        if (Entry.isEntry(Entry.templateId(buffer, 0)))
+        {
+            return List.of(message);
+        }
+
+        final List<byte[]> frames = new ArrayList<>();
+        if (Defect.NONE == FrameBatch.check(buffer, 0, message.length) && new Crc32c().matches(buffer, 0, message.length))
+        {
+            final FrameBatch batch = new FrameBatch().wrap(buffer, 0);
+            while (batch.next())
+            {
+                final byte[] frame = new byte[batch.frameLength()];
+                batch.expandTo(new UnsafeBuffer(frame), 0);
+                frames.add(frame);
+            }
+        }
+
+        return frames;
+    }
+}
