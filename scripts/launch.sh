@@ -64,6 +64,8 @@ find_java()
 #   CrashOnOutOf... A process that lost an allocation is in no known state. Replicas are made for a crash, not for that.
 #                   (Exiting would answer 3, which here means a damaged journal.)
 #   TieredStop...   A coordinator does little for as long as it runs, and never earns back what the second compiler costs.
+#   UseDynamicN...  Off: all compiler threads exist from the start, so belay.compiler.priority reaches those of C2 and no other.
+#   GuaranteedS...  No periodic safepoints, as in later JDKs: each could wait for a compiler thread at idle priority.
 #   UsePerfData     Off: the JVM writes it to a mapped file in the middle of whatever it does.
 # Agrona's bounds checks stay on: lengths in frames come from other machines, and the checks cost less than the noise.
 # Opens and exports are in the jar. The flag for unsafe memory has no place there, and a Java before 23 does not know it.
@@ -74,7 +76,7 @@ launch()
     UNSAFE_MEMORY=
     [ "$(java_release "$JAVA")" -lt 23 ] || UNSAFE_MEMORY=--sun-misc-unsafe-memory-access=allow
 
-    COMPILERS=
+    COMPILERS="-XX:-UseDynamicNumberOfCompilerThreads -XX:+UnlockDiagnosticVMOptions -XX:GuaranteedSafepointInterval=0"
     HEAP=-Xms256m
     NICE=
     case ${1:-} in

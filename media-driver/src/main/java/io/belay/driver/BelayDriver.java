@@ -1,9 +1,9 @@
 package io.belay.driver;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.ThreadFactory;
 
 import io.aeron.driver.Configuration;
 import io.aeron.driver.MediaDriver;
@@ -103,6 +103,7 @@ public final class BelayDriver implements AutoCloseable
         synchronized (LAUNCHING)
         {
             final Preflight preflight = preflight(config, machine);
+            new DriverScheduling(config).requireUsable();
             requireNoRefusal(preflight.findings());
             final Link link = Link.open(config.link());
             try
@@ -279,7 +280,9 @@ public final class BelayDriver implements AutoCloseable
         try
         {
             final MortalThreads threads = new MortalThreads(() -> TimerSlack.setNs(TIMER_SLACK_NS), isForgettable);
-            final MediaDriver.Context context = context(directory, machine, onTermination, threads);
+            final MediaDriver.Context context = context(directory, machine, onTermination);
+            final DriverScheduling scheduling = new DriverScheduling(preflight.fitted());
+            scheduling.setThreadFactories(context, threads);
             final boolean isWoken = isWoken(preflight.fitted());
             final LentDriver lent = isPrivate || (isWoken && Use.BORROWER == use) ? new LentDriver(context, isPrivate) : null;
             final WokenThread wokenThread = isWoken && null == lent ? WokenThread.of(context) : null;
@@ -302,8 +305,11 @@ public final class BelayDriver implements AutoCloseable
                 lent.start(mediaDriver, threads);
             }
 
+            final List<Finding> warnings = new ArrayList<>(preflight.findings());
+            warnings.addAll(scheduling.warnings(context.threadingMode()));
+            scheduling.compiler().applySetting(System.err::println);
             final BelayDriver driver = new BelayDriver(
-                preflight.fitted(), preflight.findings(), mediaDriver, wokenThread, lent, link,
+                preflight.fitted(), List.copyOf(warnings), mediaDriver, wokenThread, lent, link,
                 DriverLife.hold(directory.path()), new DirectoryWatch(directory.path()));
             threads.onDeath((cause) -> driver.end(cause, onTermination));
             driver.directoryWatch.onGone(() -> driver.end(gone(directory.path()), onTermination));
@@ -337,10 +343,7 @@ public final class BelayDriver implements AutoCloseable
     }
 
     private static MediaDriver.Context context(
-        final DriverDirectory directory,
-        final Machine machine,
-        final Runnable onTermination,
-        final ThreadFactory threads)
+        final DriverDirectory directory, final Machine machine, final Runnable onTermination)
     {
         final MediaDriver.Context context = new MediaDriver.Context()
             .aeronDirectoryName(directory.path().toString())
@@ -348,13 +351,7 @@ public final class BelayDriver implements AutoCloseable
             .dirDeleteOnShutdown(true)
             .warnIfDirectoryExists(false)
             .terminationHook(onTermination)
-            .epochClock(new SteadyEpochClock())
-            .sharedThreadFactory(threads)
-            .sharedNetworkThreadFactory(threads)
-            .conductorThreadFactory(threads)
-            .senderThreadFactory(threads)
-            .receiverThreadFactory(threads)
-            .asyncExecutorThreadFactory(threads); // No stream is opened without it.
+            .epochClock(new SteadyEpochClock());
 
         // Aeron asks the file system what is free and fails where Java cannot tell which one it is. The preflight has
         // asked in a way that works there too.

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 
 import io.aeron.CommonContext;
 import io.belay.driver.seal.Secret;
@@ -33,6 +34,9 @@ import picocli.CommandLine.Spec;
         "",
         "With belay.link.secret.file, by a file, BELAY_LINK_SECRET_FILE or -D, it seals",
         "all datagrams: see 'belay link'.",
+        "",
+        "belay.cpu.driver.sender, .receiver and .conductor pin its threads to CPUs.",
+        "belay.compiler.priority (AUTO, IDLE, NORMAL) is that of the JIT compiler.",
         "",
         "When it is up it prints: READY driver dir=... pid=... profile=... cores=...",
         "SIGTERM and SIGINT end it and remove its directory.",
@@ -60,7 +64,7 @@ public final class DriverCommand implements Callable<Integer>
             "BELAY_DRIVER_PROFILE or a file, else frugal on less than 4 cores, and dev")
     private String profile;
 
-    @Option(names = "-D", paramLabel = "KEY=VALUE", mapFallbackValue = "", description = "Set one aeron.* or belay.link key.")
+    @Option(names = "-D", paramLabel = "KEY=VALUE", mapFallbackValue = "", description = "Set one key of the driver.")
     private Map<String, String> defines = new LinkedHashMap<>();
 
     @Option(
@@ -129,7 +133,7 @@ public final class DriverCommand implements Callable<Integer>
                 CommonContext.AERON_DIR_PROP_NAME, ofEnvironment, "environment variable BELAY_AERON_DIR");
         }
 
-        for (final String key : LinkConfig.KEYS)
+        for (final String key : Stream.concat(LinkConfig.KEYS.stream(), DriverScheduling.KEYS.stream()).toList())
         {
             final String variable = LinkConfig.variableOf(key);
             if (null != System.getenv(variable))
@@ -192,6 +196,7 @@ public final class DriverCommand implements Callable<Integer>
             warn(driver.warnings());
             Optional.ofNullable(driver.link()).ifPresent(Link::warmUp);
             System.gc(); // Later ones are short then, and rare.
+            new DriverScheduling(config).standaloneCompiler().applySetting(System.err::println);
             final PrintWriter out = spec.commandLine().getOut();
             out.println("READY driver dir=" + driver.aeronDirectoryName() +
                 " pid=" + ProcessHandle.current().pid() + " profile=" + config.profile() +

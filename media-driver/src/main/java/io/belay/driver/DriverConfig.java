@@ -67,7 +67,7 @@ public final class DriverConfig
     }
 
     /**
-     * Lay a properties file over what is here. A node's keys may stand in it too: those of its links count here.
+     * Lay a properties file over what is here. A node's keys may stand in it too: those of links and scheduling count here.
      *
      * @param name a path, or the name of a bundled file ({@code low-latency.properties}, or one of Aeron's own).
      * @throws DriverRefusedException if it cannot be read.
@@ -75,18 +75,18 @@ public final class DriverConfig
     public DriverConfig withFile(final String name)
     {
         final Properties properties = PropertiesSource.named(name);
-        properties.keySet().removeIf((key) -> ((String)key).startsWith("belay.") && !LinkConfig.isMeantBy((String)key));
+        properties.keySet().removeIf((key) -> ((String)key).startsWith("belay.") && !isBelayKey((String)key));
 
         return withAll(properties, "file " + name);
     }
 
-    /** Lay those of the given system properties over what is here that are Aeron's, or of links. */
+    /** Lay those of the given system properties over what is here that are Aeron's, or of links or scheduling. */
     public DriverConfig withSystemProperties(final Properties system)
     {
         final Properties aeron = new Properties();
         for (final String key : system.stringPropertyNames())
         {
-            if (key.startsWith("aeron.") || LinkConfig.isMeantBy(key))
+            if (key.startsWith("aeron.") || isBelayKey(key))
             {
                 aeron.setProperty(key, system.getProperty(key));
             }
@@ -191,7 +191,7 @@ public final class DriverConfig
     {
         AeronKeys.readWith(loan());
 
-        return settings.keySet().stream().filter((key) -> !AeronKeys.isKnown(key) && !LinkConfig.isMeantBy(key)).toList();
+        return settings.keySet().stream().filter((key) -> !AeronKeys.isKnown(key) && !isBelayKey(key)).toList();
     }
 
     /** What Aeron is to see as properties while it starts; the directory is handed over by itself. */
@@ -200,13 +200,18 @@ public final class DriverConfig
         final Map<String, String> loan = new TreeMap<>();
         for (final DriverSetting setting : settings.values())
         {
-            if (!setting.key().equals(DIRECTORY_KEY) && !LinkConfig.isMeantBy(setting.key()))
+            if (!setting.key().equals(DIRECTORY_KEY) && !isBelayKey(setting.key()))
             {
                 loan.put(setting.key(), setting.value());
             }
         }
 
         return Collections.unmodifiableMap(loan);
+    }
+
+    private static boolean isBelayKey(final String key)
+    {
+        return LinkConfig.isMeantBy(key) || DriverScheduling.isMeantBy(key);
     }
 
     DriverConfig withAll(final Properties properties, final String origin)

@@ -56,7 +56,7 @@ record DriverNeeds(
 
         return new DriverNeeds(
             mode,
-            threads(mode).stream().filter((thread) -> spins(config, thread)).toList(),
+            spinningThreadsOf(config),
             (long)context.conductorBufferLength() + context.toClientsBufferLength() + context.errorBufferLength() +
                 context.lossReportBufferLength() + countersBytes +
                     Configuration.countersMetadataBufferLength(countersBytes),
@@ -96,6 +96,11 @@ record DriverNeeds(
             case SHARED_NETWORK -> List.of("sharednetwork", "conductor");
             case DEDICATED -> List.of("sender", "receiver", "conductor");
         };
+    }
+
+    static List<String> spinningThreadsOf(final DriverConfig config)
+    {
+        return threads(mode(config)).stream().filter((thread) -> spins(config, thread)).toList();
     }
 
     private static boolean spins(final DriverConfig config, final String thread)

@@ -98,10 +98,11 @@ public final class Preflight
     {
         final int spinning = needs.spinningThreads().size();
         final int required = 0 == spinning ? 1 : spinning + CORES_BESIDE_SPINNERS;
-        final Check check = Check.of("cores", Integer.toString(machine.cores()), required + " or more");
-        checks.add(machine.cores() >= required ? check : check.failure(
+        final int cores = machine.cores() + new DriverScheduling(config).reservedCpuCount(needs.mode());
+        final Check check = Check.of("cores", Integer.toString(cores), required + " or more");
+        checks.add(cores >= required ? check : check.failure(
             "the driver's " + String.join(" and ", needs.spinningThreads()) + " would spin and so keep " +
-                spinning + " of " + machine.cores() + " cores; with the processes that use it " + required +
+                spinning + " of " + cores + " cores; with the processes that use it " + required +
                 " are needed, and with fewer a round trip of 10 µs becomes 2 ms",
             "--profile dev, or an idle strategy that yields (io.belay.driver.YieldThenPark), or --force"));
     }

@@ -5,6 +5,7 @@ import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 
+import io.belay.driver.CpuAffinity;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.AgentRunner;
@@ -105,9 +106,14 @@ final class AgentThreads implements AutoCloseable
 
     void start(final Agent agent, final IdleStrategy idleStrategy)
     {
+        start(agent, idleStrategy, CpuAffinity.NONE);
+    }
+
+    void start(final Agent agent, final IdleStrategy idleStrategy, final CpuAffinity cpu)
+    {
         final UntilFailure untilFailure = new UntilFailure(agent);
         running.push(new Running(untilFailure,
-            AgentRunner.startOnThread(new AgentRunner(idleStrategy, this::onError, null, untilFailure))));
+            AgentRunner.startOnThread(new AgentRunner(idleStrategy, this::onError, null, untilFailure), cpu)));
     }
 
     /**

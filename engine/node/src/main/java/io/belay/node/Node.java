@@ -204,6 +204,7 @@ public final class Node implements AutoCloseable
                 NodeFailure.Kind.JOURNAL_FAILED, NodeFailures.journalFailed(config.directory()), null);
         }
 
+        config.scheduling().requireUsable();
         makeDirectory();
         final ForceTimes forces = new ForceTimes();
         final ChronicleJournal journal = ChronicleJournal.open(config.journal(), epochClock, forces);
@@ -251,6 +252,7 @@ public final class Node implements AutoCloseable
         isInHistory = true;
         agents.run(gauges, pulse, link, mark, history);
         wiring = agents;
+        config.scheduling().compiler().applySetting(err::println);
     }
 
     private void endHistory()

@@ -37,6 +37,7 @@ import org.agrona.SystemUtil;
  * @param driverProfile       of the driver; frugal also decides on the node's own threads, unless that is said.
  * @param threading           how agents are laid out on threads.
  * @param idle                what a thread does when there is nothing to do.
+ * @param scheduling          CPU affinity of the agents, and priority of the JIT compiler.
  * @param gatherNs            for how long appends gather at the most while others are on their way, 0 for not at all.
  * @param frameLengthMax      longest bytes of a frame.
  * @param clientWindow        appends of one client that may await their outcome.
@@ -68,6 +69,7 @@ public record NodeConfig(
     DriverProfile driverProfile,
     Threading threading,
     Idle idle,
+    NodeScheduling scheduling,
     long gatherNs,
     int frameLengthMax,
     int clientWindow,
@@ -229,6 +231,7 @@ public record NodeConfig(
             profile,
             settings.choice("belay.threading", Threading.class, Threading.DEDICATED),
             settings.choice("belay.idle.strategy", Idle.class, Idle.ADAPTIVE),
+            NodeScheduling.from(settings),
             settings.durationNs("belay.append.gather", "0us", 0, 100 * MS),
             frameLengthMax,
             powerOfTwo(settings, "belay.client.window", "1024", 1, 1 << 16),
@@ -248,6 +251,7 @@ public record NodeConfig(
             CoordinatorConfig.membersIn(settings),
             CoordinatorConfig.inside(settings, settings.path("belay.dir")));
         config.check(settings);
+        config.scheduling.check(settings, config.threading);
         FilesSettings.check(settings);
         KvSettings.check(settings);
         settings.refuseUnknown();

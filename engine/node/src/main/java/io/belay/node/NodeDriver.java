@@ -66,7 +66,8 @@ final class NodeDriver implements AutoCloseable
 
     static DriverConfig embeddedConfig(final NodeConfig config)
     {
-        return configOf(config.driverProfile(), config.link(), config.aeron()).withDirectory(directoryOf(config));
+        return config.scheduling().pin(configOf(config.driverProfile(), config.link(), config.aeron()))
+            .withDirectory(directoryOf(config));
     }
 
     static DriverConfig configOf(final DriverProfile profile, final LinkConfig link, final Map<String, String> aeron)

@@ -14,6 +14,7 @@ import io.aeron.exceptions.TimeoutException;
 import io.belay.transport.AeronStreams;
 import io.belay.transport.DriverListener;
 import io.belay.transport.TransportException;
+import io.belay.wire.thread.UnpinnedThread;
 
 /**
  * Tells why a node can no longer do its work: what an agent meets may be its own defect, or the loss of the driver, or
@@ -135,7 +136,7 @@ final class NodeFailures implements DriverListener
     {
         if (isTold.compareAndSet(false, true))
         {
-            final Thread teller = new Thread(() -> listener.accept(failure), "belay-failure");
+            final Thread teller = new UnpinnedThread(() -> listener.accept(failure), "belay-failure");
             teller.setDaemon(true);
             try
             {

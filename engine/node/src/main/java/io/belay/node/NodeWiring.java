@@ -368,13 +368,13 @@ final class NodeWiring implements AutoCloseable
         if (NodeConfig.Threading.SHARED == config.threading())
         {
             final OneThread both = oneThread(gaugedOwner, gaugedJournal);
-            threads.start(both, idleStrategy(sleepers.owner()));
+            threads.start(both, idleStrategy(sleepers.owner()), config.scheduling().cpuOf(NodeScheduling.OWNER));
             threads.start(both.standIn(), both.standIn());
         }
         else
         {
-            threads.start(gaugedJournal, idleStrategy(sleepers.journal()));
-            threads.start(gaugedOwner, idleStrategy(sleepers.owner()));
+            threads.start(gaugedJournal, idleStrategy(sleepers.journal()), config.scheduling().cpuOf(NodeScheduling.JOURNAL));
+            threads.start(gaugedOwner, idleStrategy(sleepers.owner()), config.scheduling().cpuOf(NodeScheduling.OWNER));
         }
     }
 

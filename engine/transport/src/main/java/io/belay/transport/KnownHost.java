@@ -5,6 +5,8 @@ import java.net.UnknownHostException;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
+import io.belay.wire.thread.UnpinnedThread;
+
 /**
  * The address of a host that is known by its name. The name is looked up on a thread of its own: a name service that is away may
  * take half a minute to say so. What was known stays meanwhile.
@@ -79,7 +81,7 @@ final class KnownHost
     {
         isAsking = true;
         askedNs = System.nanoTime();
-        final Thread thread = new Thread(this::lookUp, "belay-host-lookup");
+        final Thread thread = new UnpinnedThread(this::lookUp, "belay-host-lookup");
         thread.setDaemon(true);
         thread.start();
     }

@@ -4,6 +4,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadFactory;
 import java.util.function.Consumer;
 
+import io.belay.wire.thread.UnpinnedThread;
+
 /**
  * Makes the threads of Aeron's parts, and tells when one of them has died. Agrona's runner outlives the exceptions of its agent,
  * but no error: then the others go on, and a driver or an archive looks alive while it does nothing.
@@ -35,7 +37,18 @@ public final class MortalThreads implements ThreadFactory
     @Override
     public Thread newThread(final Runnable agent)
     {
-        final Thread thread = new Thread(
+        return newThread(agent, UnpinnedThread::new);
+    }
+
+    /** Returns a factory whose threads are created by another one, and monitored by this one. */
+    public ThreadFactory madeBy(final ThreadFactory factory)
+    {
+        return (agent) -> newThread(agent, factory);
+    }
+
+    private Thread newThread(final Runnable agent, final ThreadFactory factory)
+    {
+        final Thread thread = factory.newThread(
             () ->
             {
                 onBegin.run();
@@ -61,6 +74,6 @@ public final class MortalThreads implements ThreadFactory
     @SuppressWarnings("FutureReturnValueIgnored") // It is told once, and nobody waits for that.
     public void onDeath(final Consumer<Error> listener)
     {
-        death.thenAcceptAsync(listener, (task) -> new Thread(task, "belay-aeron-end").start());
+        death.thenAcceptAsync(listener, (task) -> new UnpinnedThread(task, "belay-aeron-end").start());
     }
 }

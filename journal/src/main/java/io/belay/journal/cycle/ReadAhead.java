@@ -5,6 +5,7 @@ import java.util.concurrent.locks.LockSupport;
 import io.belay.journal.EntryHandler;
 import io.belay.journal.JournalReader;
 import io.belay.journal.disk.BackgroundThread;
+import io.belay.wire.thread.UnpinnedThread;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableDirectByteBuffer;
 import org.agrona.concurrent.OneToOneConcurrentArrayQueue;
@@ -96,7 +97,7 @@ public final class ReadAhead implements JournalReader
     public static ReadAhead start(final JournalReader source)
     {
         final ReadAhead reader = new ReadAhead(source);
-        final Thread thread = new Thread(reader::read, "belay-read-ahead");
+        final Thread thread = new UnpinnedThread(reader::read, "belay-read-ahead");
         thread.setDaemon(true);
         thread.start();
 

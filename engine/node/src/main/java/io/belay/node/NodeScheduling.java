@@ -1,0 +1,117 @@
+package io.belay.node;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+import io.belay.driver.CompilerPriority;
+import io.belay.driver.CpuAffinity;
+import io.belay.driver.DriverConfig;
+import io.belay.driver.DriverProfile;
+import io.belay.driver.DriverScheduling;
+
+/**
+ * A node's settings for CPU affinity and compiler priority.
+ *
+ * @param compiler as configured, which every node applies.
+ * @param cpuByKey the {@code belay.cpu.*} keys that are set.
+ */
+public record NodeScheduling(CompilerPriority compiler, Map<String, CpuAffinity> cpuByKey)
+{
+    static final String OWNER = "belay.cpu.owner";
+    static final String JOURNAL = "belay.cpu.journal";
+
+    static NodeScheduling from(final Settings settings)
+    {
+        final Map<String, CpuAffinity> cpuByKey = new HashMap<>();
+        List.of(OWNER, JOURNAL).forEach((key) -> read(settings, key, cpuByKey));
+        for (final String agent : DriverScheduling.AGENTS)
+        {
+            read(settings, DriverScheduling.PREFIX + agent, cpuByKey);
+        }
+
+        return new NodeScheduling(
+            settings.choice(CompilerPriority.KEY, CompilerPriority.class, CompilerPriority.AUTO), Map.copyOf(cpuByKey));
+    }
+
+    private static void read(final Settings settings, final String key, final Map<String, CpuAffinity> cpuByKey)
+    {
+        final String text = settings.text(key, "");
+        try
+        {
+            if (!text.isEmpty())
+            {
+                cpuByKey.put(key, CpuAffinity.parse(text));
+            }
+        }
+        catch (final IllegalArgumentException ex)
+        {
+            throw settings.wrong(key, text, ex.getMessage());
+        }
+    }
+
+    /** Adds a warning for each CPU that has no thread, or a second one. */
+    void check(final Settings settings, final NodeConfig.Threading threading)
+    {
+        final Map<CpuAffinity, String> keyByCpu = new HashMap<>();
+        new TreeMap<>(cpuByKey).forEach((key, cpu) ->
+        {
+            if (JOURNAL.equals(key) && NodeConfig.Threading.SHARED == threading)
+            {
+                settings.note(key, "has no effect: with belay.threading=SHARED the journal runs on the CPU of " + OWNER);
+            }
+            else if (null != keyByCpu.putIfAbsent(cpu, key))
+            {
+                settings.note(key, "is also the CPU of " + keyByCpu.get(cpu) + "; give each thread its own CPU");
+            }
+        });
+    }
+
+    /** Checks the CPUs against this machine. A driver checks its own, since it may run in another cpuset. */
+    void requireUsable()
+    {
+        cpuByKey.forEach((key, cpu) ->
+        {
+            try
+            {
+                if (!key.startsWith(DriverScheduling.PREFIX))
+                {
+                    cpu.requireUsable();
+                }
+            }
+            catch (final IllegalArgumentException ex)
+            {
+                throw new NodeRefusedException(NodeFailure.Kind.NOT_USABLE, key + "=" + cpu.cpu() + " " + ex.getMessage(), ex);
+            }
+        });
+    }
+
+    CpuAffinity cpuOf(final String key)
+    {
+        return cpuByKey.getOrDefault(key, CpuAffinity.NONE);
+    }
+
+    /** Returns the configuration of an embedded driver with its CPUs added. */
+    DriverConfig pin(final DriverConfig driver)
+    {
+        DriverConfig pinned = driver;
+        for (final String agent : DriverScheduling.AGENTS)
+        {
+            final CpuAffinity cpu = cpuOf(DriverScheduling.PREFIX + agent);
+            if (cpu.isPinned())
+            {
+                pinned = pinned.with(DriverScheduling.PREFIX + agent, Integer.toString(cpu.cpu()), "configuration of the node");
+            }
+        }
+
+        return pinned;
+    }
+
+    /** Returns the priority that {@code belay node} applies in addition: the profile's, unless one is set. */
+    public CompilerPriority standaloneCompiler(final DriverProfile profile, final NodeConfig.Idle idle)
+    {
+        return CompilerPriority.AUTO != compiler ? CompilerPriority.NORMAL :
+            CompilerPriority.of(profile, NodeConfig.Idle.SPIN == idle || NodeConfig.Idle.YIELD == idle);
+    }
+}

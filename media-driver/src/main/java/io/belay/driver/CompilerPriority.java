@@ -1,0 +1,115 @@
+package io.belay.driver;
+
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.util.List;
+import java.util.function.Consumer;
+
+import com.sun.management.HotSpotDiagnosticMXBean;
+
+/**
+ * The scheduling priority of C2, the JVM's optimising compiler. For some seconds after a start or a failover C2 wants a whole
+ * CPU, and on a small machine appends wait behind it. C1 keeps its priority, since code is interpreted until C1 has compiled it.
+ * <p>
+ * The priority affects the whole JVM, so Belay's libraries change it only on request. A client program opts in, once it has
+ * started up, with {@code CompilerPriority.IDLE.apply(System.err::println)}.
+ */
+public enum CompilerPriority
+{
+    /** {@code belay node} and {@code belay driver} choose by profile. In any other program it means {@link #NORMAL}. */
+    AUTO,
+    /** C2 runs under Linux's {@code SCHED_IDLE} policy, when a CPU has nothing else to do. It lasts until the JVM exits. */
+    IDLE,
+    /** The priority is left as it is. */
+    NORMAL;
+
+    /** The setting, for nodes and drivers. */
+    public static final String KEY = "belay.compiler.priority";
+
+    private static final String THREAD_PREFIX = "C2 CompilerThre";
+    private static final String DYNAMIC = "UseDynamicNumberOfCompilerThreads";
+    private static final int C2_TIER = 4;
+
+    private static boolean isLowered;
+
+    /**
+     * Returns what {@link #AUTO} stands for in Belay's own processes.
+     *
+     * @param isBusyWaiting whether a thread of the process never sleeps, and so could starve the compiler.
+     */
+    public static CompilerPriority of(final DriverProfile profile, final boolean isBusyWaiting)
+    {
+        return DriverProfile.FRUGAL == profile && !isBusyWaiting ? IDLE : NORMAL;
+    }
+
+    /**
+     * Applies this priority to the running JVM. With four CPUs or more, {@link #IDLE} requires that Java was started with
+     * {@code -XX:-UseDynamicNumberOfCompilerThreads}. The section "Tuning" of OPERATIONS.md describes the risks.
+     *
+     * @param onWarning receives the reason if the priority cannot be applied; no exception is thrown for that. It is
+     *                  called later, on another thread, if the compiler starves and cannot be given more time.
+     */
+    public void apply(final Consumer<String> onWarning)
+    {
+        if (IDLE != this)
+        {
+            return;
+        }
+
+        try
+        {
+            lower(onWarning);
+        }
+        catch (final IOException | IllegalArgumentException | LinkageError ex) // The last two: no HotSpot, or no jdk.management.
+        {
+            onWarning.accept("cannot run the JIT compiler at idle priority, so latency may be higher after a start or a " +
+                "failover: " + (IOException.class == ex.getClass() ? ex.getMessage() : ex));
+        }
+    }
+
+    /** As {@link #apply}, for a priority that comes from {@link #KEY}. Warnings are log lines that name that setting. */
+    public void applySetting(final Consumer<String> log)
+    {
+        apply((warning) -> log.accept("belay: WARNING " + warning + "; correct that, or set " + KEY + "=NORMAL"));
+    }
+
+    private static synchronized void lower(final Consumer<String> onWarning) throws IOException
+    {
+        final boolean isTiered = isOn("TieredCompilation");
+        if (isLowered || !isOn("UseCompiler") || (isTiered && Integer.parseInt(option("TieredStopAtLevel")) < C2_TIER))
+        {
+            return;
+        }
+
+        // Compiler threads start each other on demand. A C1 thread would inherit the policy from C2, and a C2 thread miss it.
+        if (isOn(DYNAMIC) && Integer.parseInt(option("CICompilerCount")) > (isTiered ? 2 : 1))
+        {
+            throw new IOException("Java was started without -XX:-" + DYNAMIC);
+        }
+
+        final List<String> threadIds = Scheduler.threadIds(THREAD_PREFIX);
+        if (threadIds.isEmpty())
+        {
+            throw new IOException("this JVM has no C2 compiler thread");
+        }
+
+        new CompilerWatchdog(threadIds, onWarning).start();
+        isLowered = true;
+    }
+
+    private static boolean isOn(final String name) throws IOException
+    {
+        return Boolean.parseBoolean(option(name));
+    }
+
+    private static String option(final String name) throws IOException
+    {
+        final HotSpotDiagnosticMXBean hotSpot = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
+        if (null == hotSpot)
+        {
+            throw new IOException("this JVM is not HotSpot");
+        }
+
+        return hotSpot.getVMOption(name).getValue();
+    }
+}

@@ -1,0 +1,117 @@
+package io.belay.driver;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+import io.belay.wire.thread.UnpinnedThread;
+import org.agrona.CloseHelper;
+
+/**
+ * Keeps compiler threads at idle priority, except while that starves them.
+ * <p>
+ * When all CPUs are busy, a thread at idle priority runs about once a second. If it was preempted while holding a lock of the
+ * JVM, agents wait that long too, which is enough to cause a failover. So starved threads get normal priority for a while, twice
+ * as long each time that it happens again soon. Linux allows that only with {@code CAP_SYS_NICE} or an {@code RLIMIT_NICE} of 20.
+ */
+final class CompilerWatchdog
+{
+    private static final long SAMPLE_MS = 50;
+    private static final long BOOST_MS_MIN = 50;
+    private static final long BOOST_MS_MAX = 60_000;
+    private static final long SOON_MS = 2_000;
+
+    private final List<String> threadIds;
+    private final List<ThreadProgress> threads = new ArrayList<>();
+    private final Consumer<String> onWarning;
+
+    CompilerWatchdog(final List<String> threadIds, final Consumer<String> onWarning)
+    {
+        this.threadIds = threadIds;
+        this.onWarning = onWarning;
+    }
+
+    /** Lowers the priority, and watches the threads until the process exits. */
+    void start() throws IOException
+    {
+        try
+        {
+            for (final String threadId : threadIds)
+            {
+                threads.add(new ThreadProgress(Scheduler.THREADS.resolve(threadId)));
+            }
+
+            setIdle(true);
+        }
+        catch (final IOException ex)
+        {
+            CloseHelper.closeAll(threads);
+            throw ex;
+        }
+
+        final Thread thread = new UnpinnedThread(this::watch, "belay-compiler-watchdog");
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    private void watch()
+    {
+        try
+        {
+            long boostMs = BOOST_MS_MIN;
+            while (true)
+            {
+                boostMs = awaitStarvationMs() < SOON_MS ? Math.min(2 * boostMs, BOOST_MS_MAX) : BOOST_MS_MIN;
+                setIdle(false);
+                Thread.sleep(boostMs);
+                setIdle(true);
+            }
+        }
+        catch (final IOException ex)
+        {
+            onWarning.accept("cannot protect the JIT compiler from starvation, so this process may pause for seconds while " +
+                "all CPUs are busy: " + ex.getMessage() + ". That needs a nice limit of 20 (LimitNICE=20, ulimit -e 20)");
+        }
+        catch (final InterruptedException ex)
+        {
+            onWarning.accept("the JIT compiler is no longer protected from starvation: its watchdog thread was interrupted");
+        }
+        finally
+        {
+            CloseHelper.closeAll(threads);
+        }
+    }
+
+    /** Returns how long it took until a thread was starved. */
+    private long awaitStarvationMs() throws IOException, InterruptedException
+    {
+        long waitedMs = 0;
+        while (!sampleIsAnyStarved())
+        {
+            Thread.sleep(SAMPLE_MS);
+            waitedMs += SAMPLE_MS;
+        }
+
+        return waitedMs;
+    }
+
+    private boolean sampleIsAnyStarved() throws IOException
+    {
+        boolean isStarved = false;
+        for (int i = 0; i < threads.size(); i++)
+        {
+            isStarved |= threads.get(i).sampleIsStarved();
+        }
+
+        return isStarved;
+    }
+
+    private void setIdle(final boolean isIdle) throws IOException
+    {
+        for (final String threadId : threadIds)
+        {
+            Scheduler.setIdle(threadId, isIdle);
+        }
+    }
+}

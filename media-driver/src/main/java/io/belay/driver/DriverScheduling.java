@@ -1,0 +1,152 @@
+package io.belay.driver;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Stream;
+
+import io.aeron.driver.MediaDriver;
+import io.aeron.driver.ThreadingMode;
+import io.belay.transport.MortalThreads;
+
+/** A driver's settings for CPU affinity and compiler priority. A thread that runs several agents takes the sender's CPU. */
+public final class DriverScheduling
+{
+    /** The key of an agent's CPU is this prefix and one of {@link #AGENTS}. */
+    public static final String PREFIX = "belay.cpu.driver.";
+    /** The agents that can be pinned. */
+    public static final List<String> AGENTS = List.of("sender", "receiver", "conductor");
+
+    static final List<String> KEYS =
+        Stream.concat(AGENTS.stream().map(PREFIX::concat), Stream.of(CompilerPriority.KEY)).toList();
+
+    private final DriverConfig config;
+    private final Map<String, CpuAffinity> cpuByKey = new HashMap<>();
+    private CompilerPriority compiler = CompilerPriority.AUTO;
+
+    /**
+     * @throws DriverRefusedException if a key or a value is invalid.
+     */
+    DriverScheduling(final DriverConfig config)
+    {
+        this.config = config;
+        config.settings().stream().filter((setting) -> isMeantBy(setting.key())).forEach(this::read);
+    }
+
+    /** Returns true for misspelled keys too, so that they are rejected. */
+    static boolean isMeantBy(final String key)
+    {
+        return key.startsWith("belay.cpu.driver") || key.startsWith("belay.compiler");
+    }
+
+    private void read(final DriverSetting setting)
+    {
+        if (!KEYS.contains(setting.key()))
+        {
+            throw new DriverRefusedException(setting + " is not a valid key; use " + String.join(", ", KEYS));
+        }
+
+        if (CompilerPriority.KEY.equals(setting.key()))
+        {
+            compiler = Stream.of(CompilerPriority.values())
+                .filter((each) -> each.name().equals(setting.value().toUpperCase(Locale.ROOT)))
+                .findFirst()
+                .orElseThrow(() -> new DriverRefusedException(setting + " is none of auto, idle, normal"));
+        }
+        else
+        {
+            check(setting, () -> cpuByKey.put(setting.key(), CpuAffinity.parse(setting.value())));
+        }
+    }
+
+    private static void check(final DriverSetting setting, final Runnable step)
+    {
+        try
+        {
+            step.run();
+        }
+        catch (final IllegalArgumentException ex)
+        {
+            throw new DriverRefusedException(setting + " " + ex.getMessage(), ex);
+        }
+    }
+
+    /** Returns the priority as configured, which every driver applies. */
+    CompilerPriority compiler()
+    {
+        return compiler;
+    }
+
+    /** Returns the priority that a standalone driver applies in addition: the profile's, unless one was set. */
+    CompilerPriority standaloneCompiler()
+    {
+        return CompilerPriority.AUTO != compiler ? CompilerPriority.NORMAL :
+            CompilerPriority.of(config.profile(), !DriverNeeds.spinningThreadsOf(config).isEmpty());
+    }
+
+    /**
+     * @throws DriverRefusedException if this process cannot use one of the CPUs.
+     */
+    void requireUsable()
+    {
+        cpuByKey.forEach((key, cpu) -> check(config.setting(key), cpu::requireUsable));
+    }
+
+    /** Returns how many CPUs the driver uses in addition to those that Java counts. */
+    int reservedCpuCount(final ThreadingMode mode)
+    {
+        return (int)agentsWithThreads(mode).stream().map(this::cpuOf).distinct().filter(CpuAffinity::isReserved).count();
+    }
+
+    /** Returns a warning for each CPU that has no thread, or a second one. */
+    List<Finding> warnings(final ThreadingMode mode)
+    {
+        final List<Finding> warnings = new ArrayList<>();
+        final Map<CpuAffinity, String> agentByCpu = new HashMap<>();
+        for (final String agent : AGENTS.stream().filter((each) -> cpuOf(each).isPinned()).toList())
+        {
+            final DriverSetting setting = config.setting(PREFIX + agent);
+            if (!agentsWithThreads(mode).contains(agent))
+            {
+                warnings.add(new Finding(false, setting + " has no effect: the " + agent + " runs on the thread of the " +
+                    (ThreadingMode.INVOKER == mode ? "node" : "sender"), "remove the setting"));
+            }
+            else if (null != agentByCpu.putIfAbsent(cpuOf(agent), agent))
+            {
+                warnings.add(new Finding(
+                    false, setting + " is also the CPU of the " + agentByCpu.get(cpuOf(agent)), "give each thread its own CPU"));
+            }
+        }
+
+        return warnings;
+    }
+
+    private static List<String> agentsWithThreads(final ThreadingMode mode)
+    {
+        return switch (mode)
+        {
+            case INVOKER -> List.of();
+            case SHARED -> List.of("sender");
+            case SHARED_NETWORK -> List.of("sender", "conductor");
+            case DEDICATED -> AGENTS;
+        };
+    }
+
+    void setThreadFactories(final MediaDriver.Context context, final MortalThreads threads)
+    {
+        context
+            .sharedThreadFactory(threads.madeBy(cpuOf("sender")))
+            .sharedNetworkThreadFactory(threads.madeBy(cpuOf("sender")))
+            .senderThreadFactory(threads.madeBy(cpuOf("sender")))
+            .receiverThreadFactory(threads.madeBy(cpuOf("receiver")))
+            .conductorThreadFactory(threads.madeBy(cpuOf("conductor")))
+            .asyncExecutorThreadFactory(threads); // No stream is opened without it.
+    }
+
+    private CpuAffinity cpuOf(final String agent)
+    {
+        return cpuByKey.getOrDefault(PREFIX + agent, CpuAffinity.NONE);
+    }
+}

@@ -1,0 +1,90 @@
+package io.belay.driver;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+
+import io.belay.wire.thread.UnpinnedThread;
+
+/**
+ * A thread whose task runs on one CPU only. It has an unpinned helper, which sleeps except to start {@link UnpinnedThread}s.
+ */
+final class PinnedThread extends Thread implements UnpinnedThread.Parent
+{
+    private final int cpu;
+    private final CompletableFuture<String> threadId = new CompletableFuture<>();
+    private final CompletableFuture<Boolean> isPinned = new CompletableFuture<>();
+    private final ExecutorService helper = Executors.newSingleThreadExecutor((task) -> new Thread(task, "belay-starter"));
+
+    PinnedThread(final Runnable task, final int cpu)
+    {
+        super(task);
+        this.cpu = cpu;
+    }
+
+    /**
+     * @throws UncheckedIOException if the thread cannot be pinned; its task is not run then.
+     */
+    @Override
+    public synchronized void start()
+    {
+        super.start();
+        try
+        {
+            Scheduler.pin(threadId.join(), cpu);
+            isPinned.complete(true);
+        }
+        catch (final IOException ex)
+        {
+            throw new UncheckedIOException(ex.getMessage(), ex);
+        }
+        catch (final CompletionException ex)
+        {
+            throw new UncheckedIOException(ex.getMessage(), new IOException(ex.getCause()));
+        }
+        finally
+        {
+            isPinned.complete(false);
+        }
+    }
+
+    @Override
+    public void run()
+    {
+        try
+        {
+            if (awaitPinned())
+            {
+                super.run();
+            }
+        }
+        finally
+        {
+            helper.shutdown();
+        }
+    }
+
+    private boolean awaitPinned()
+    {
+        try
+        {
+            runUnpinned(() -> {}); // Starts the helper while this thread still has the affinity of the process.
+            threadId.complete(Scheduler.currentThreadId());
+        }
+        catch (final IOException | OutOfMemoryError ex)
+        {
+            threadId.completeExceptionally(ex);
+        }
+
+        return isPinned.join();
+    }
+
+    @Override
+    public void runUnpinned(final Runnable action)
+    {
+        CompletableFuture.runAsync(action, helper).join();
+    }
+}
