@@ -22,6 +22,7 @@ import io.belay.bench.process.RunException;
 import io.belay.bench.process.RunProcesses;
 import io.belay.bench.result.BenchJson;
 import io.belay.bench.trade.TraderCommand;
+import io.belay.driver.CompilerPriority;
 import io.belay.driver.DriverProfile;
 import io.belay.journal.JournalException;
 import io.belay.journal.OutputFile;
@@ -279,6 +280,7 @@ final class DemoRun implements Demo
     private List<String> traderCommand()
     {
         final List<String> command = new ArrayList<>(List.of("trader", "--resend",
+            "--compiler-priority", CompilerPriority.of(DriverProfile.ofMachine(), false).name(),
             "--place", NodeFile.OWNER + "=" + directories.aeron(),
             "--market", String.join(",", config.markets()),
             "--history", directories.shared().resolve(HISTORY).toString(),

@@ -91,6 +91,11 @@ final class Orders
         return 0 == lateNsMax && pace.isOpenLoop() ? dueNs : nowNs;
     }
 
+    long dueNs()
+    {
+        return dueNs;
+    }
+
     int market()
     {
         return flows.market();

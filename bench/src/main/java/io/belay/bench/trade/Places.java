@@ -17,17 +17,20 @@ final class Places
 
     private final List<Map.Entry<String, String>> nodes;
     private final boolean isResending;
+    private final boolean isPrompt;
     private int present;
 
     /**
      * @param nodes       with the directories of their drivers, the one to begin with first.
      * @param isResending whether the client sends again by itself, for longer than it takes to restart or to promote a node on a
      *                    loaded machine; else the process hears of each attempt, and soon.
+     * @param isPrompt    whether latency matters; otherwise the client leaves the CPUs to nodes that are restarting.
      */
-    Places(final Map<String, String> nodes, final boolean isResending)
+    Places(final Map<String, String> nodes, final boolean isResending, final boolean isPrompt)
     {
         this.nodes = List.copyOf(nodes.entrySet());
         this.isResending = isResending;
+        this.isPrompt = isPrompt;
     }
 
     boolean isResending()
@@ -37,7 +40,7 @@ final class Places
 
     BelayClient connect(final History history, final OutcomeHandler handler)
     {
-        return BelayClient.connect(new BelayClient.Context()
+        final BelayClient.Context context = new BelayClient.Context()
             .aeronDirectoryName(nodes.get(present).getValue())
             .node(nodes.get(present).getKey())
             .clientId(history.clientId())
@@ -46,8 +49,9 @@ final class Places
             .resendBufferLength(isResending ? RESEND_BUFFER_LENGTH : 0)
             .outcomeTimeoutNs(isResending ? 90_000_000_000L : 1_000_000_000L)
             .connectTimeoutNs(isResending ? 20_000_000_000L : 2_000_000_000L)
-            .idleStrategy(new SleepingMillisIdleStrategy(1)) // While a node is down, others need the processor to start it.
-            .outcomeHandler(handler));
+            .outcomeHandler(handler);
+
+        return BelayClient.connect(isPrompt ? context : context.idleStrategy(new SleepingMillisIdleStrategy(1)));
     }
 
     /** The markets are not owned at the present place, or the node there is gone. */

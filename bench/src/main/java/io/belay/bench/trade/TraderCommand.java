@@ -19,12 +19,10 @@ import io.belay.bench.flow.OrderFlow;
 import io.belay.bench.flow.Pace;
 import io.belay.bench.latency.LatencyLog;
 import io.belay.client.Outcome;
+import io.belay.driver.CompilerPriority;
 import io.belay.driver.TimerSlack;
-import io.belay.driver.YieldThenPark;
 import io.belay.node.cli.ExitCodes;
 import io.belay.node.cli.SubCommand;
-import org.agrona.concurrent.IdleStrategy;
-import org.agrona.concurrent.SleepingIdleStrategy;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -55,6 +53,9 @@ public final class TraderCommand implements SubCommand, Callable<Integer>
 
     @Option(names = "--resend", description = "Leaves it to its client to send again what is refused or not answered.")
     private boolean isResending;
+
+    @Option(names = "--compiler-priority", description = "Priority of the JIT compiler: IDLE or NORMAL.")
+    private CompilerPriority compilerPriority = CompilerPriority.NORMAL;
 
     @Option(names = "--orders", description = "LOBSTER message file; else its events are made up.")
     private Path orders;
@@ -94,10 +95,11 @@ public final class TraderCommand implements SubCommand, Callable<Integer>
         try (History history = History.open(file); LatencyLog latencies = null == latencyLog ? null : new LatencyLog(latencyLog))
         {
             final long burstNs = TimeUnit.MILLISECONDS.toNanos(burstMs);
-            final IdleStrategy idle = 0 == burstNs ? new YieldThenPark() : new SleepingIdleStrategy(burstNs);
             final TradingProcess trader = new TradingProcess(
-                new Places(places, isResending), markets, new Orders(flows(), pace(), 2 * burstNs, history.lengthMax(), seed),
-                history, (outcome, dueNs) -> measure(latencies, outcome, dueNs), idle);
+                new Places(places, isResending, 0 == burstNs), markets,
+                new Orders(flows(), pace(), 2 * burstNs, history.lengthMax(), seed),
+                history, (outcome, dueNs) -> measure(latencies, outcome, dueNs), burstNs);
+            compilerPriority.apply((warning) -> spec.commandLine().getErr().println("belay: WARNING " + warning));
             spec.commandLine().getOut().println(READY);
             spec.commandLine().getOut().flush();
             final Outcome refused = null == latencies ? trader.run() : run(trader, latencies);

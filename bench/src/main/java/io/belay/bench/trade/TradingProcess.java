@@ -16,7 +16,6 @@ import io.belay.client.Outcome;
 import io.belay.client.OutcomeHandler;
 import io.belay.client.RefusalCode;
 import io.belay.wire.Crc32c;
-import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -33,13 +32,14 @@ final class TradingProcess implements OutcomeHandler
     /** A node that refuses for so long may be cut off from the one that owns the market now. */
     private static final long REFUSED_NS_MAX = 500_000_000L;
     private static final long PAUSE_NS = 5_000_000L;
+    private static final long BLOCKED_WAIT_NS = 1_000_000L;
 
     private final Places places;
     private final List<String> names;
     private final Orders orders;
     private final History history;
     private final ObjLongConsumer<Outcome> listener;
-    private final IdleStrategy idle;
+    private final long burstNs;
     private final Books books;
     private final BitSet dormant = new BitSet();
     private final UnsafeBuffer kept;
@@ -54,6 +54,7 @@ final class TradingProcess implements OutcomeHandler
     private boolean isElsewhere;
     private boolean hasSentAgain;
     private boolean hasBegun;
+    private boolean isAheadOfPace;
     private Outcome refused;
 
     /**
@@ -62,18 +63,18 @@ final class TradingProcess implements OutcomeHandler
      * @param orders   that it appends.
      * @param history  where it writes, and an earlier process has written.
      * @param listener of each acknowledgement, and since when its append was due.
-     * @param idle     while there is nothing to do.
+     * @param burstNs  how long it sleeps when it has nothing to do; 0 to wake for the next outcome or event.
      */
     TradingProcess(
         final Places places, final List<String> names, final Orders orders, final History history,
-        final ObjLongConsumer<Outcome> listener, final IdleStrategy idle)
+        final ObjLongConsumer<Outcome> listener, final long burstNs)
     {
         this.places = places;
         this.names = names;
         this.orders = orders;
         this.history = history;
         this.listener = listener;
-        this.idle = idle;
+        this.burstNs = burstNs;
         books = new Books(names);
         kept = new UnsafeBuffer(new byte[history.lengthMax()]);
         dormant.set(0, 0 == history.count() ? names.size() : 0);
@@ -139,6 +140,7 @@ final class TradingProcess implements OutcomeHandler
         while (client.isUsable() && !isElsewhere && !isOver())
         {
             int work = client.poll();
+            isAheadOfPace = false;
             final History.Wish wish = history.wish();
             final boolean isResting = History.Wish.REST == wish || history.isEnough();
             history.isAtRest(isResting && open.isEmpty());
@@ -152,7 +154,23 @@ final class TradingProcess implements OutcomeHandler
                 work += open.isAnyUnknown() ? settle() : isResting ? 0 : send(nowNs, History.Wish.HURRY == wish);
             }
 
-            idle.idle(work);
+            if (0 == work)
+            {
+                idle();
+            }
+        }
+    }
+
+    /** On few CPUs the client sleeps here. A yield would give the CPU to a JIT compiler for a whole time slice. */
+    private void idle()
+    {
+        if (0 != burstNs)
+        {
+            LockSupport.parkNanos(burstNs);
+        }
+        else
+        {
+            client.await(isAheadOfPace ? Math.min(orders.dueNs() - System.nanoTime(), PAUSE_NS) : BLOCKED_WAIT_NS);
         }
     }
 
@@ -193,9 +211,14 @@ final class TradingProcess implements OutcomeHandler
     private int send(final long nowNs, final boolean isHurried)
     {
         int sent = 0;
-        while (sent < BATCH_MAX && !history.isEnough() && !open.isFull() && (dormant.isEmpty() || open.isEmpty()) &&
-            orders.isDue(nowNs, isHurried || !hasBegun, isHurried) && append(nowNs))
+        while (sent < BATCH_MAX && !history.isEnough() && !open.isFull() && (dormant.isEmpty() || open.isEmpty()))
         {
+            isAheadOfPace = !orders.isDue(nowNs, isHurried || !hasBegun, isHurried);
+            if (isAheadOfPace || !append(nowNs))
+            {
+                break;
+            }
+
             sent++;
         }
 
