@@ -22,6 +22,7 @@ import io.belay.journal.disk.KernelDisk;
 import io.belay.journal.disk.MachineClock;
 import io.belay.journal.disk.Pace;
 import io.belay.wire.Entry;
+import io.belay.wire.FrameBatch;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.EpochClock;
@@ -35,6 +36,9 @@ import org.agrona.concurrent.EpochClock;
  */
 public final class ChronicleJournal implements Journal
 {
+    /** Upper bound of what a file adds to a message: length word, envelope and padding. */
+    private static final int FRAMING_BYTES = Integer.BYTES + Envelope.LENGTH + Envelope.ALIGNMENT;
+
     private final JournalPaths paths;
     private final EpochClock clock;
     private final JournalListener listener;
@@ -55,6 +59,11 @@ public final class ChronicleJournal implements Journal
     private volatile int durableBytes;
     private volatile long durableSequence;
     private volatile JournalFailedException failure;
+    private volatile boolean areBatchesAllowed;
+    private boolean hasSeenCompactBatch;
+    private boolean isBatchFile;
+    private boolean wasRollEarly;
+    private long fileFirstSequence;
     private boolean isClosed;
 
     private ChronicleJournal(
@@ -79,6 +88,7 @@ public final class ChronicleJournal implements Journal
         this.journalId = opening.journalId();
         this.appendedSequence = opening.lastSequence();
         this.durableSequence = appendedSequence;
+        this.fileFirstSequence = appendedSequence + 1;
         retention = new Retention(
             catalog, paths, journalId, config.retentionBytes(), config.retentionAgeMs(), clock, disk);
         programs = retention.newHolder("program");
@@ -155,10 +165,12 @@ public final class ChronicleJournal implements Journal
                 " bytes, not " + length);
         }
 
-        if (!writer.fits(length))
+        if (FrameBatch.TEMPLATE_ID == Entry.templateId(buffer, offset))
         {
-            roll();
+            throw new IllegalArgumentException("a WalBatch is not an entry: use appendBatch");
         }
+
+        rollIfNeeded(length);
 
         final long sequence = appendedSequence + 1;
         try
@@ -178,7 +190,96 @@ public final class ChronicleJournal implements Journal
         return sequence;
     }
 
-    private void roll()
+    /**
+     * Sets whether a batch with the compact flag may be stored as one record; the default is false. Thread-safe.
+     * <p>
+     * Such records need a file of {@link CycleFile#BATCH_FORMAT_VERSION}, which programs without batch support cannot read. The
+     * journal starts one after the first compact batch, as soon as the next file is ready. Disallowing applies to the next batch,
+     * and the journal returns to the older format in the same way. Existing files are not converted.
+     *
+     * @param isAllowed whether every program that reads this journal's files supports batches.
+     */
+    public void allowStoredBatches(final boolean isAllowed)
+    {
+        areBatchesAllowed = isAllowed;
+    }
+
+    @Override
+    public void appendBatch(final FrameBatch batch)
+    {
+        refuseIfFailed();
+        if (batch.length() > entryBytesMax)
+        {
+            Journal.super.appendBatch(batch);
+            return;
+        }
+
+        final boolean isCompact = batch.isCompact() && areBatchesAllowed;
+        hasSeenCompactBatch |= isCompact;
+        rollIfNeeded(batch.length());
+
+        final boolean isOneRecord = isCompact && isBatchFile;
+        if (isOneRecord || writer.fits(batch.expandedLength() + batch.count() * FRAMING_BYTES))
+        {
+            write(batch, isOneRecord);
+        }
+        else
+        {
+            Journal.super.appendBatch(batch); // Rolls between two frames.
+        }
+    }
+
+    private void write(final FrameBatch batch, final boolean isOneRecord)
+    {
+        final long first = appendedSequence + 1;
+        final long synced = durableSequence;
+        try
+        {
+            if (isOneRecord)
+            {
+                writer.write(first, synced, batch.buffer(), batch.offset(), batch.length());
+            }
+            else
+            {
+                batch.rewind();
+                while (batch.next())
+                {
+                    writer.writeFrame(first + batch.index(), synced, batch);
+                }
+            }
+
+            appendedSequence += batch.count();
+            markets.onBatch(batch);
+        }
+        catch (final IOException | RuntimeException | AssertionError | InternalError ex)
+        {
+            throw fail("append of the batch at sequence " + first, ex);
+        }
+    }
+
+    private void rollIfNeeded(final int length)
+    {
+        final boolean wantsBatchFile = hasSeenCompactBatch && areBatchesAllowed;
+        final boolean fits = writer.fits(length);
+        if (!fits || (wantsBatchFile != isBatchFile && mayRollEarly()))
+        {
+            roll(wantsBatchFile ? CycleFile.BATCH_FORMAT_VERSION : CycleFile.FORMAT_VERSION);
+            isBatchFile = wantsBatchFile;
+            wasRollEarly = fits;
+            fileFirstSequence = appendedSequence + 1;
+        }
+    }
+
+    /**
+     * A format change never waits for a file and leaves no empty one. It wastes the rest of the current file, so after returning
+     * to the older format the journal fills that file: otherwise toggling the switch could fill the disk.
+     */
+    private boolean mayRollEarly()
+    {
+        return preparer.isReady() && appendedSequence >= fileFirstSequence && (isBatchFile || !wasRollEarly);
+    }
+
+    private void roll(final int formatVersion)
     {
         final long startNs = System.nanoTime();
         final boolean wasReady = preparer.isReady();
@@ -187,7 +288,7 @@ public final class ChronicleJournal implements Journal
         try
         {
             final long nowMs = clock.time();
-            if (!writer.roll(CycleName.next(writer.cycle(), nowMs), appendedSequence + 1, durableSequence, nowMs))
+            if (!writer.roll(formatVersion, CycleName.next(writer.cycle(), nowMs), appendedSequence + 1, durableSequence, nowMs))
             {
                 throw new JournalFullException(inWords(preparer.refusal()));
             }

@@ -3,6 +3,9 @@ package io.belay.journal;
 import io.belay.journal.cycle.CycleBytes;
 import io.belay.journal.cycle.Envelope;
 import io.belay.wire.Crc32c;
+import io.belay.wire.Defect;
+import io.belay.wire.Entry;
+import io.belay.wire.FrameBatch;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.AtomicBuffer;
 
@@ -12,6 +15,8 @@ import org.agrona.concurrent.AtomicBuffer;
  * <p>
  * It reads the queue's own framing, a 32-bit word before each document, and nothing else of the queue: no index, no
  * metadata, no write position. So it can stand in a file that another process is writing.
+ * <p>
+ * A stored batch is verified as a whole and returned frame by frame, as WalFrames. They all have the file offsets of the batch.
  */
 public final class CycleCursor
 {
@@ -38,6 +43,12 @@ public final class CycleCursor
     private final AtomicBuffer buffer;
     private final int limit;
     private final Crc32c crc = new Crc32c();
+    /** Null if the file's format has no batches. */
+    private final FrameBatch batch;
+    private boolean isInBatch;
+    private boolean isFrameRepeated;
+    /** The current frame of the batch, once it has been expanded. */
+    private DirectBuffer frame;
     private int nextOffset;
     private int offset;
     private int base;
@@ -49,8 +60,9 @@ public final class CycleCursor
      * @param bytes         of the file.
      * @param fromOffset    where to begin.
      * @param firstSequence that must be found there.
+     * @param hasBatches    whether the file's format allows batches.
      */
-    CycleCursor(final CycleBytes bytes, final int fromOffset, final long firstSequence)
+    CycleCursor(final CycleBytes bytes, final int fromOffset, final long firstSequence, final boolean hasBatches)
     {
         this.bytes = bytes;
         this.buffer = bytes.buffer();
@@ -58,6 +70,7 @@ public final class CycleCursor
         this.nextOffset = fromOffset;
         this.offset = fromOffset;
         this.expectedSequence = firstSequence;
+        this.batch = hasBatches ? new FrameBatch() : null;
     }
 
     /**
@@ -72,6 +85,7 @@ public final class CycleCursor
 
     /**
      * Goes on to the next entry, its sequence checked but not its bytes: for the way to a place that is to be read.
+     * A batch is always verified, because expansion would give corrupt frames a valid checksum.
      *
      * @return what stands there.
      */
@@ -80,8 +94,32 @@ public final class CycleCursor
         return next(false);
     }
 
+    /**
+     * Consumes the stored batch that the current entry starts, without expanding its frames.
+     *
+     * @return the batch, valid until the next step; null if the entry is not the first frame of a batch.
+     */
+    public FrameBatch takeBatch()
+    {
+        if (!isInBatch || isFrameRepeated || 0 != batch.index())
+        {
+            return null;
+        }
+
+        isInBatch = false;
+        expectedSequence += batch.count() - 1;
+
+        return batch;
+    }
+
     private Step next(final boolean checkBytes)
     {
+        if (isInBatch && (isFrameRepeated || batch.index() + 1 < batch.count()))
+        {
+            return isPresent(nextOffset - offset) ? nextFrame() : stop(CycleDefect.CUT_SHORT);
+        }
+
+        isInBatch = false;
         while (true)
         {
             offset = nextOffset;
@@ -171,7 +209,46 @@ public final class CycleCursor
             return stop(CycleDefect.SEQUENCE);
         }
 
+        if (null != batch && messageLength() >= Entry.HEADER_LENGTH &&
+            FrameBatch.TEMPLATE_ID == Entry.templateId(buffer, messageOffset()))
+        {
+            return enterBatch(length);
+        }
+
         nextOffset = after(length);
+        expectedSequence++;
+
+        return Step.ENTRY;
+    }
+
+    private Step enterBatch(final int length)
+    {
+        if (Defect.NONE != FrameBatch.check(buffer, messageOffset(), messageLength()))
+        {
+            return stop(CycleDefect.MAGIC);
+        }
+
+        if (!crc.matches(buffer, messageOffset(), messageLength()))
+        {
+            return stop(CycleDefect.CRC);
+        }
+
+        batch.wrap(buffer, messageOffset());
+        isInBatch = true;
+        nextOffset = after(length);
+
+        return nextFrame();
+    }
+
+    private Step nextFrame()
+    {
+        if (!isFrameRepeated)
+        {
+            batch.next();
+            frame = null;
+        }
+
+        isFrameRepeated = false;
         expectedSequence++;
 
         return Step.ENTRY;
@@ -207,7 +284,8 @@ public final class CycleCursor
     /** Hands the entry out again: the next call of {@link #next()} finds the same one. */
     public void stepBack()
     {
-        nextOffset = offset;
+        isFrameRepeated = isInBatch;
+        nextOffset = isInBatch ? nextOffset : offset;
         expectedSequence--;
     }
 
@@ -221,7 +299,17 @@ public final class CycleCursor
      */
     public DirectBuffer buffer()
     {
-        return buffer;
+        if (!isInBatch)
+        {
+            return buffer;
+        }
+
+        if (null == frame)
+        {
+            frame = batch.frame();
+        }
+
+        return frame;
     }
 
     /**
@@ -245,7 +333,7 @@ public final class CycleCursor
      */
     public int messageOffset()
     {
-        return envelopeIndex() + Envelope.LENGTH;
+        return isInBatch ? 0 : envelopeIndex() + Envelope.LENGTH;
     }
 
     /**
@@ -253,7 +341,7 @@ public final class CycleCursor
      */
     public int messageLength()
     {
-        return Envelope.length(buffer, envelopeIndex());
+        return isInBatch ? batch.frameLength() : Envelope.length(buffer, envelopeIndex());
     }
 
     /**

@@ -20,8 +20,10 @@ import org.agrona.DirectBuffer;
  */
 public final class CycleFile implements AutoCloseable
 {
-    /** The version of the format of cycle files that this program writes, and the newest that it reads. */
+    /** Format version of cycle files without batches, and of the other files of a journal. */
     public static final int FORMAT_VERSION = 1;
+    /** Format version of cycle files that may contain batches; the newest that this program reads. */
+    public static final int BATCH_FORMAT_VERSION = 2;
 
     private static final int NOTHING = 0;
 
@@ -42,7 +44,7 @@ public final class CycleFile implements AutoCloseable
         this.path = path;
         this.bytes = bytes;
 
-        final CycleCursor cursor = new CycleCursor(bytes, 0, NOTHING);
+        final CycleCursor cursor = new CycleCursor(bytes, 0, NOTHING, false);
         final CycleCursor.Step step = firstEntry(cursor);
         defectOffset = cursor.offset();
         defect = switch (step)
@@ -109,7 +111,7 @@ public final class CycleFile implements AutoCloseable
             messageHeader.blockLength(),
             messageHeader.version());
         formatVersion = header.formatVersion();
-        if (formatVersion > FORMAT_VERSION)
+        if (formatVersion > BATCH_FORMAT_VERSION)
         {
             return CycleDefect.NEWER_FORMAT;
         }
@@ -169,7 +171,7 @@ public final class CycleFile implements AutoCloseable
     }
 
     /**
-     * @return version of the format, readable also when it is newer than {@link #FORMAT_VERSION}.
+     * @return version of the format, readable also when it is newer than {@link #BATCH_FORMAT_VERSION}.
      */
     public long formatVersion()
     {
@@ -218,7 +220,7 @@ public final class CycleFile implements AutoCloseable
             throw new IllegalStateException(path + " has " + defect.words() + " at offset " + defectOffset);
         }
 
-        return new CycleCursor(bytes, firstEntryOffset, firstSequence());
+        return new CycleCursor(bytes, firstEntryOffset, firstSequence(), BATCH_FORMAT_VERSION == formatVersion);
     }
 
     /**

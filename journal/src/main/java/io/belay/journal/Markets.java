@@ -5,6 +5,7 @@ import java.util.Collections;
 
 import io.belay.wire.Crc32c;
 import io.belay.wire.Entry;
+import io.belay.wire.FrameBatch;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.Long2ObjectHashMap;
 
@@ -29,6 +30,16 @@ public final class Markets
         {
             getOrCreate(Entry.marketId(buffer, offset)).onEntry(templateId, buffer, offset);
         }
+    }
+
+    /**
+     * Applies the frames of a batch.
+     *
+     * @param batch with a valid structure.
+     */
+    public void onBatch(final FrameBatch batch)
+    {
+        getOrCreate(Entry.marketId(batch.buffer(), batch.offset())).onBatch(batch);
     }
 
     /**

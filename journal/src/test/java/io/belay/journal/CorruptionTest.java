@@ -256,7 +256,7 @@ class CorruptionTest
 
         final String message =
             assertThrows(NewerFormatException.class, () -> journals.open(root).close()).getMessage();
-        assertTrue(message.contains("format 2"), message);
+        assertTrue(message.contains("format 3"), message);
     }
 
     private static void makeNewer(final Path path) throws IOException
@@ -265,7 +265,7 @@ class CorruptionTest
         try (CycleFile file = CycleFile.open(path))
         {
             final CycleCursor cursor = new CycleCursor(
-                file.bytes(), 0, file.firstSequence() - 1);
+                file.bytes(), 0, file.firstSequence() - 1, false);
             assertEquals(CycleCursor.Step.ENTRY, cursor.next());
             envelope = cursor.messageOffset() - Envelope.LENGTH;
         }
@@ -273,7 +273,7 @@ class CorruptionTest
         final byte[] bytes = Files.readAllBytes(path);
         final UnsafeBuffer buffer = new UnsafeBuffer(bytes);
         new CycleHeaderEncoder()
-            .wrap(buffer, envelope + Envelope.LENGTH + MessageHeaderEncoder.ENCODED_LENGTH).formatVersion(2);
+            .wrap(buffer, envelope + Envelope.LENGTH + MessageHeaderEncoder.ENCODED_LENGTH).formatVersion(3);
         buffer.putInt(
             envelope + Envelope.CRC_OFFSET,
             new Crc32c().compute(

@@ -11,6 +11,8 @@ import io.belay.sbe.wal.WalFrameEncoder;
 import io.belay.wire.Crc32c;
 import io.belay.wire.Defect;
 import io.belay.wire.Entry;
+import io.belay.wire.FrameBatch;
+import io.belay.wire.FrameBatchBuilder;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -25,6 +27,7 @@ final class Frames
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
     private final WalFrameEncoder frame = new WalFrameEncoder();
     private final Crc32c crc = new Crc32c();
+    private final FrameBatchBuilder builder = new FrameBatchBuilder();
 
     UnsafeBuffer buffer()
     {
@@ -67,6 +70,20 @@ final class Frames
         }
 
         return sealed(Entry.FRAME_BYTES_OFFSET + payloadLength);
+    }
+
+    /** Encodes a batch of frames whose txids and positions are their numbers. */
+    FrameBatch batch(final long first, final int count, final int payloadLength, final boolean isCompact)
+    {
+        builder.begin(isCompact).marketId(MARKET).epoch(1L << 16).position(first).txid(first).committedTxid(first - 1)
+            .hlc(first << 16).clientId(7).clientSequence(first);
+        for (int i = 0; i < count; i++)
+        {
+            frame(first + i, payloadLength);
+            builder.add(buffer, Entry.FRAME_BYTES_OFFSET, payloadLength);
+        }
+
+        return builder.end();
     }
 
     int epochStart(final long marketId, final long epoch, final long position, final long firstTxid)

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Path;
+import java.util.Random;
 
 import io.belay.journal.disk.Disk;
 import org.agrona.concurrent.SystemEpochClock;
@@ -51,6 +52,35 @@ final class Journals
         {
             final long number = journal.appendedSequence() + 1;
             assertEquals(number, journal.append(frames.buffer(), 0, frames.frame(number, payloadLength)));
+        }
+    }
+
+    /** Appends a mix of single frames, compact batches and other batches. */
+    static void appendMixed(final ChronicleJournal journal, final Frames frames, final long count, final int payloadLength)
+    {
+        journal.allowStoredBatches(true);
+        final long last = journal.appendedSequence() + count;
+        final Random random = new Random(last);
+        while (journal.appendedSequence() < last)
+        {
+            final int size = (int)Math.min(last - journal.appendedSequence(), 1 + random.nextInt(8));
+            if (1 == size)
+            {
+                append(journal, frames, 1, payloadLength);
+            }
+            else
+            {
+                journal.appendBatch(frames.batch(journal.appendedSequence() + 1, size, payloadLength, random.nextInt(4) > 0));
+            }
+        }
+    }
+
+    /** Runs housekeeping until it has no work left. */
+    static void keepHouse(final ChronicleJournal journal)
+    {
+        while (0 < journal.housekeeping().doWork())
+        {
+            Thread.onSpinWait();
         }
     }
 

@@ -77,6 +77,16 @@ class QueuePreambleTest
             journal.sync();
         }
 
+        final List<Long> sequences = tailedSequences(directory);
+
+        // A cycle's header carries the sequence before its first entry.
+        assertEquals(count, sequences.stream().distinct().filter((sequence) -> sequence > 0).count());
+        assertEquals(sequences.stream().sorted().toList(), sequences);
+    }
+
+    /** Returns the sequence of each document that Chronicle's tailer finds in the subdirectory {@code journal}. */
+    static List<Long> tailedSequences(final Path directory)
+    {
         final List<Long> sequences = new ArrayList<>();
         try (ChronicleQueue queue = SingleChronicleQueueBuilder.binary(directory.resolve("journal").resolve("queue"))
             .rollCycle(CycleName.SECONDS).readOnly(true).build();
@@ -91,9 +101,7 @@ class QueuePreambleTest
             }
         }
 
-        // A cycle's header carries the sequence before its first entry.
-        assertEquals(count, sequences.stream().distinct().filter((sequence) -> sequence > 0).count());
-        assertEquals(sequences.stream().sorted().toList(), sequences);
+        return sequences;
     }
 
     /** As the resource has it: each stretch that is not all zeros, after its offset. */

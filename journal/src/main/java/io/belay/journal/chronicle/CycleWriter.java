@@ -3,6 +3,7 @@ package io.belay.journal.chronicle;
 import java.io.IOException;
 import java.nio.file.Path;
 
+import io.belay.wire.FrameBatch;
 import org.agrona.DirectBuffer;
 
 /**
@@ -18,10 +19,16 @@ public interface CycleWriter extends AutoCloseable
      *
      * @return false when there is no room for it on the disk; nothing was changed then.
      */
-    boolean roll(int nextCycle, long firstSequence, long synced, long createdMs) throws IOException;
+    boolean roll(int formatVersion, int nextCycle, long firstSequence, long synced, long createdMs) throws IOException;
 
     /** Appends an entry that {@link #fits(int)}. */
     void write(long sequence, long synced, DirectBuffer buffer, int offset, int length) throws IOException;
+
+    /** Appends the current frame of a batch as a WalFrame, which must fit. */
+    default void writeFrame(final long sequence, final long synced, final FrameBatch batch) throws IOException
+    {
+        write(sequence, synced, batch.frame(), 0, batch.frameLength());
+    }
 
     /** Returns when all that was written is on the disk and can be found there. */
     void force() throws IOException;

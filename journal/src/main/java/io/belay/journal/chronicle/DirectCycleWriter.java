@@ -13,6 +13,7 @@ import io.belay.journal.cycle.Envelope;
 import io.belay.journal.disk.Disk;
 import io.belay.journal.disk.ThroughFile;
 import io.belay.wire.Crc32c;
+import io.belay.wire.FrameBatch;
 import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -83,7 +84,8 @@ final class DirectCycleWriter implements CycleWriter
     }
 
     @Override
-    public boolean roll(final int nextCycle, final long firstSequence, final long synced, final long createdMs)
+    public boolean roll(
+        final int formatVersion, final int nextCycle, final long firstSequence, final long synced, final long createdMs)
         throws IOException
     {
         final ThroughFile next = preparer.takeOpen(CycleName.file(directory, nextCycle));
@@ -99,7 +101,7 @@ final class DirectCycleWriter implements CycleWriter
         stageOffset = 0;
         writtenOffset = 0;
         endOffset = preamble.length;
-        final int length = header.encode(journalId, nextCycle, firstSequence, createdMs);
+        final int length = header.encode(journalId, formatVersion, nextCycle, firstSequence, createdMs);
         write(firstSequence - 1, synced, header.buffer(), 0, length);
 
         return true;
@@ -110,6 +112,18 @@ final class DirectCycleWriter implements CycleWriter
         final long sequence, final long synced, final DirectBuffer buffer, final int offset, final int length)
         throws IOException
     {
+        Envelope.encode(stage, claim(length), sequence, synced, buffer, offset, length, crc);
+    }
+
+    @Override
+    public void writeFrame(final long sequence, final long synced, final FrameBatch batch) throws IOException
+    {
+        Envelope.encodeFrame(stage, claim(batch.frameLength()), sequence, synced, batch, crc);
+    }
+
+    /** Starts a document for a message, and returns the index of its envelope in the stage. */
+    private int claim(final int length) throws IOException
+    {
         final int entryLength = Envelope.alignedLength(length);
         if (endOffset - stageOffset + WORD + entryLength + WORD > stage.capacity())
         {
@@ -118,8 +132,9 @@ final class DirectCycleWriter implements CycleWriter
 
         final int at = endOffset - stageOffset;
         stage.putInt(at, entryLength, ByteOrder.LITTLE_ENDIAN);
-        Envelope.encode(stage, at + WORD, sequence, synced, buffer, offset, length, crc);
         endOffset += WORD + entryLength;
+
+        return at + WORD;
     }
 
     @Override

@@ -198,7 +198,8 @@ public final class JournalOpening
         };
 
         final long nowMs = clock.wall().time();
-        if (!writer.roll(CycleName.next(scan.lastCycle(), nowMs), lastSequence() + 1, lastSequence(), nowMs))
+        final int cycle = CycleName.next(scan.lastCycle(), nowMs);
+        if (!writer.roll(CycleFile.FORMAT_VERSION, cycle, lastSequence() + 1, lastSequence(), nowMs))
         {
             throw new JournalFullException(preparer.refusal());
         }

@@ -108,7 +108,7 @@ public final class JournalScan
             if (CycleDefect.NEWER_FORMAT == file.defect())
             {
                 throw new NewerFormatException(path + " has format " + file.formatVersion() +
-                    ", this program knows formats up to " + CycleFile.FORMAT_VERSION + "; use the newer program");
+                    ", this program knows formats up to " + CycleFile.BATCH_FORMAT_VERSION + "; use the newer program");
             }
 
             if (CycleDefect.NONE != file.defect())

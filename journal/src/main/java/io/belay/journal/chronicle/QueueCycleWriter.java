@@ -94,7 +94,8 @@ final class QueueCycleWriter implements CycleWriter
     }
 
     @Override
-    public boolean roll(final int nextCycle, final long firstSequence, final long synced, final long createdMs)
+    public boolean roll(
+        final int formatVersion, final int nextCycle, final long firstSequence, final long synced, final long createdMs)
         throws IOException
     {
         if (!preparer.take(directory.resolve(CycleName.of(nextCycle) + CycleName.PRECREATED_SUFFIX)))
@@ -114,7 +115,7 @@ final class QueueCycleWriter implements CycleWriter
         endOffset = 0;
 
         // The queue ends the old file, takes the prepared one and writes its own header and first index.
-        final int length = header.encode(journalId, nextCycle, firstSequence, createdMs);
+        final int length = header.encode(journalId, formatVersion, nextCycle, firstSequence, createdMs);
         put(firstSequence - 1, synced, header.buffer(), 0, length);
 
         final File written = appender.currentFile();

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 
-import io.belay.journal.CycleFile;
 import io.belay.sbe.journal.CycleHeaderEncoder;
 import io.belay.sbe.journal.MessageHeaderEncoder;
 import org.agrona.ExpandableArrayBuffer;
@@ -24,12 +23,13 @@ public final class CycleHeader
     private final CycleHeaderEncoder encoder = new CycleHeaderEncoder();
 
     /** Encodes into {@link #buffer()}, from 0 on, and answers the length. */
-    public int encode(final long journalId, final int cycle, final long firstSequence, final long createdMs)
+    public int encode(
+        final long journalId, final int formatVersion, final int cycle, final long firstSequence, final long createdMs)
     {
         encoder
             .wrapAndApplyHeader(buffer, 0, messageHeader)
             .journalId(journalId)
-            .formatVersion(CycleFile.FORMAT_VERSION)
+            .formatVersion(formatVersion)
             .cycle(cycle)
             .firstSequence(firstSequence)
             .createdMs(createdMs)

@@ -3,6 +3,7 @@ package io.belay.journal.cycle;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.belay.wire.Crc32c;
+import io.belay.wire.FrameBatch;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
@@ -21,6 +22,7 @@ import org.agrona.MutableDirectBuffer;
  * on the disk when it was written: entry <i>sequence - unsynced</i> was. That tells a lost acknowledged entry from a
  * tail that nobody was promised: when what lies behind a hole says that the missing entry had been synced, data is
  * lost. The message of a cycle's header takes no sequence: its envelope repeats that of the entry before it.
+ * A stored batch takes one sequence per frame; its envelope has the first.
  */
 public final class Envelope
 {
@@ -59,13 +61,43 @@ public final class Envelope
         final int length,
         final Crc32c crc)
     {
-        // The zeros first: they are the last bytes of an int that all but them is written over.
+        clearPadding(target, offset, length);
+        target.putBytes(offset + LENGTH, message, messageOffset, length);
+        encodeHeader(target, offset, sequence, synced, length, crc);
+    }
+
+    /** Encodes the current frame of a batch as a WalFrame with its own envelope. */
+    public static void encodeFrame(
+        final MutableDirectBuffer target,
+        final int offset,
+        final long sequence,
+        final long synced,
+        final FrameBatch batch,
+        final Crc32c crc)
+    {
+        clearPadding(target, offset, batch.frameLength());
+        batch.expandTo(target, offset + LENGTH);
+        encodeHeader(target, offset, sequence, synced, batch.frameLength(), crc);
+    }
+
+    /** Clears a whole int, so the message must be written afterwards. */
+    private static void clearPadding(final MutableDirectBuffer target, final int offset, final int length)
+    {
         target.putInt(offset + alignedLength(length) - ALIGNMENT, 0);
+    }
+
+    private static void encodeHeader(
+        final MutableDirectBuffer target,
+        final int offset,
+        final long sequence,
+        final long synced,
+        final int length,
+        final Crc32c crc)
+    {
         target.putInt(offset, MAGIC, LITTLE_ENDIAN);
         target.putInt(offset + LENGTH_OFFSET, length, LITTLE_ENDIAN);
         target.putInt(offset + UNSYNCED_OFFSET, (int)Math.min(sequence - synced, 0xFFFF_FFFFL), LITTLE_ENDIAN);
         target.putLong(offset + SEQUENCE_OFFSET, sequence, LITTLE_ENDIAN);
-        target.putBytes(offset + LENGTH, message, messageOffset, length);
 
         final int end = offset + LENGTH + length;
         target.putInt(

@@ -62,7 +62,7 @@ class VerifyCommandTest
     {
         makeJournal();
         final Path file = files().get(1);
-        TestJournal.changeHeader(file, (buffer, offset) -> buffer.putInt(offset + 16, 2, ByteOrder.LITTLE_ENDIAN));
+        TestJournal.changeHeader(file, (buffer, offset) -> buffer.putInt(offset + 16, 3, ByteOrder.LITTLE_ENDIAN));
 
         final CommandRun run = CommandRun.verify(directory, "--format", "json");
         assertEquals(6, run.exitCode(), run.err());

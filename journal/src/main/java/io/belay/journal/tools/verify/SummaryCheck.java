@@ -1,7 +1,5 @@
 package io.belay.journal.tools.verify;
 
-import java.nio.ByteBuffer;
-
 import io.belay.journal.CycleCursor;
 import io.belay.journal.CycleFile;
 import io.belay.journal.CycleSummary;
@@ -12,7 +10,6 @@ import io.belay.journal.tools.read.EntryView;
 import io.belay.wire.Entry;
 import io.belay.wire.Epoch;
 import io.belay.wire.MarketId;
-import org.agrona.DirectBuffer;
 import org.agrona.collections.Long2ObjectHashMap;
 
 /**
@@ -100,7 +97,7 @@ final class SummaryCheck
             return differs("length", summary.bytesLength(), cursor.offset());
         }
 
-        final Sha256 digest = digest(cursor.buffer(), (int)summary.bytesLength());
+        final Sha256 digest = file.sha256((int)summary.bytesLength());
         if (!digest.equals(summary.sha256()))
         {
             return "the summary says SHA-256 " + summary.sha256().hex() + ", the file has " + digest.hex();
@@ -125,13 +122,6 @@ final class SummaryCheck
     boolean isFromTheBeginning()
     {
         return isFromTheBeginning;
-    }
-
-    private static Sha256 digest(final DirectBuffer buffer, final int length)
-    {
-        final ByteBuffer bytes = buffer.byteBuffer().duplicate();
-
-        return Sha256.digest(bytes.limit(length).position(0));
     }
 
     private String checkMarkets(final CycleSummary summary)
