@@ -57,6 +57,8 @@ public final class ChronicleJournal implements Journal
     private final long journalId;
     private long appendedSequence;
     private volatile int durableBytes;
+    /** From a roll to the next sync, while {@link #durableBytes} still refers to the previous file. */
+    private volatile boolean isRolling;
     private volatile long durableSequence;
     private volatile JournalFailedException failure;
     private volatile boolean areBatchesAllowed;
@@ -94,9 +96,9 @@ public final class ChronicleJournal implements Journal
         programs = retention.newHolder("program");
         housekeeping = new JournalHousekeeping(
             preparer,
-            new CycleSealer(catalog, clock.wall(), directBytes, disk, listener),
+            new CycleSealer(catalog, clock.wall(), directBytes, opening.cache(), disk, listener),
             retention,
-            new Pace(() -> durableBytes),
+            new Pace(() -> isRolling ? 0 : durableBytes),
             this::durableSequence,
             listener,
             clock.wall(),
@@ -287,9 +289,11 @@ public final class ChronicleJournal implements Journal
         final boolean interrupted = Thread.interrupted();
         try
         {
+            isRolling = true;
             final long nowMs = clock.time();
             if (!writer.roll(formatVersion, CycleName.next(writer.cycle(), nowMs), appendedSequence + 1, durableSequence, nowMs))
             {
+                isRolling = false;
                 throw new JournalFullException(inWords(preparer.refusal()));
             }
 
@@ -340,6 +344,7 @@ public final class ChronicleJournal implements Journal
         }
 
         durableBytes = writer.writtenBytes();
+        isRolling = false;
         durableSequence = appendedSequence;
         listener.onSync(appendedSequence, System.nanoTime() - startNs);
     }

@@ -83,6 +83,18 @@ public final class CycleFile implements AutoCloseable
         return new CycleFile(path, PassingBytes.open(path, directBytes, isDigested));
     }
 
+    /**
+     * Reads the header of a file whose bytes are already open.
+     *
+     * @param path  of the file.
+     * @param bytes of the file; closed with it.
+     * @return the open file.
+     */
+    public static CycleFile of(final Path path, final CycleBytes bytes)
+    {
+        return new CycleFile(path, bytes);
+    }
+
     private CycleCursor.Step firstEntry(final CycleCursor cursor)
     {
         final CycleCursor.Step step = cursor.next();

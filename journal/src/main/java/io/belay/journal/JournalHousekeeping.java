@@ -29,12 +29,15 @@ public final class JournalHousekeeping implements Agent
     private final CycleSealer sealer;
     private final Retention retention;
     private final Pace pace;
-    private final LongSupplier durableSequence;
+    private final Refusal.Step largeSeal;
+    private final Refusal.Step smallSeal;
+    private final Refusal.Step retirement = this::retire;
     private final JournalListener listener;
     private final Consumer<JournalException> onFailure;
     private final Refusal sealing;
     private final Refusal retiring;
     private volatile boolean isStopped;
+    private boolean wasUrgent;
 
     JournalHousekeeping(
         final CyclePreparer preparer,
@@ -50,9 +53,10 @@ public final class JournalHousekeeping implements Agent
         this.sealer = sealer;
         this.retention = retention;
         this.pace = pace;
-        this.durableSequence = durableSequence;
         this.listener = listener;
         this.onFailure = onFailure;
+        largeSeal = () -> sealer.doWork(durableSequence.getAsLong(), Pace.LARGE_BYTES);
+        smallSeal = () -> sealer.doWork(durableSequence.getAsLong(), Pace.SMALL_BYTES);
         sealing = new Refusal(clock);
         retiring = new Refusal(clock);
     }
@@ -72,15 +76,20 @@ public final class JournalHousekeeping implements Agent
 
         try
         {
-            // A roll may have to wait for the next file; nobody waits for a summary.
-            if ((pace.isBehind(preparer.doneBytes()) && preparer.doWork(Pace.LARGE_BYTES)) ||
-                (pace.isBehind(sealer.doneBytes()) && seal(Pace.LARGE_BYTES)))
+            // The next file comes first, because a roll may have to wait for it.
+            if (preparer.catchUp(pace) ||
+                ((sealer.isFollowing() || pace.isBehind(sealer.doneBytes())) && sealing.attempt(largeSeal)))
             {
+                wasUrgent = true;
                 return URGENT;
             }
 
-            return preparer.doWork(Pace.SMALL_BYTES) || seal(Pace.SMALL_BYTES) || retiring.attempt(this::retire) ?
-                RELAXED : 0;
+            // After catching up, one long pause costs fewer wake-ups than backing off from a short one.
+            final boolean shouldPause = wasUrgent;
+            wasUrgent = false;
+
+            return preparer.doWork(Pace.SMALL_BYTES) || sealing.attempt(smallSeal) || retiring.attempt(retirement) ||
+                shouldPause ? RELAXED : 0;
         }
         catch (final JournalException ex)
         {
@@ -90,11 +99,6 @@ public final class JournalHousekeeping implements Agent
 
             return 0;
         }
-    }
-
-    private boolean seal(final int bytes)
-    {
-        return sealing.attempt(() -> sealer.doWork(durableSequence.getAsLong(), bytes));
     }
 
     private boolean retire() throws IOException

@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
 import com.sun.management.ThreadMXBean;
+import io.belay.wire.FrameBatch;
 import org.agrona.concurrent.SystemEpochClock;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,6 +22,8 @@ class AllocationTest
 
     @TempDir
     private Path directory;
+    private final FrameBatch compact = new Frames().batch(1, 2, 10, true);
+    private final FrameBatch plain = new Frames().batch(1, 2, 10, false);
 
     @ParameterizedTest
     @EnumSource(WriteMode.class)
@@ -37,6 +40,9 @@ class AllocationTest
         try (ChronicleJournal journal = ChronicleJournal.open(config, SystemEpochClock.INSTANCE);
             JournalReader reader = journal.newReader(1))
         {
+            journal.allowStoredBatches(true);
+            Journals.keepHouse(journal);
+
             // What the first rounds load and compile is not what each append costs. The best of some rounds counts,
             // since the compiler may still be at work in any one of them.
             long least = Long.MAX_VALUE;
@@ -47,14 +53,14 @@ class AllocationTest
                 least = Math.min(least, threads.getCurrentThreadAllocatedBytes() - before);
             }
 
-            assertEquals(1, journal.cycles().size());
-            assertEquals(4L * BATCHES * BATCH, reader.nextSequence() - 1);
+            assertEquals(2, journal.cycles().size());
+            assertEquals(4L * BATCHES * (BATCH + 4), reader.nextSequence() - 1);
             final long bytes = least;
             assertTrue(bytes < BATCHES, () -> bytes + " bytes in " + BATCHES + " batches of " + BATCH);
         }
     }
 
-    private static void run(
+    private void run(
         final Journal journal,
         final UnsafeBuffer entry,
         final int length,
@@ -68,8 +74,10 @@ class AllocationTest
                 journal.append(entry, 0, length);
             }
 
+            journal.appendBatch(compact);
+            journal.appendBatch(plain);
             journal.sync();
-            reader.poll(handler, BATCH);
+            reader.poll(handler, BATCH + 4);
         }
     }
 }

@@ -86,6 +86,12 @@ final class CuttingDisk implements Disk
     }
 
     @Override
+    public boolean allocate(final Path file, final long length)
+    {
+        return disk.allocate(file, length);
+    }
+
+    @Override
     public int directBytes(final Path file)
     {
         return disk.directBytes(file);

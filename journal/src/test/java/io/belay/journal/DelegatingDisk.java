@@ -48,6 +48,12 @@ class DelegatingDisk implements Disk
     }
 
     @Override
+    public boolean allocate(final Path file, final long length)
+    {
+        return kernel.allocate(file, length);
+    }
+
+    @Override
     public int directBytes(final Path file)
     {
         return kernel.directBytes(file);

@@ -37,6 +37,7 @@ record FuzzImage(Path root, long firstSequence, long syncedSequence, long lastSe
     private static final int ENTRY_MAX = 2048;
     private static final int BATCH = 20;
     private static final int BATCHES = 36;
+    private static final int RUN = 3;
     private static final int UNSYNCED = 7;
 
     /** A journal with files so small that several of them are a million bytes. */
@@ -115,9 +116,9 @@ record FuzzImage(Path root, long firstSequence, long syncedSequence, long lastSe
     private static void append(final ChronicleJournal journal, final int count)
     {
         final Frames frames = new Frames();
-        for (int i = 0; i < count; i++)
+        for (int left = count; left > 0; left -= RUN)
         {
-            Journals.append(journal, frames, 1, (int)((journal.appendedSequence() + 1) * 131 % 1500));
+            Journals.appendMixed(journal, frames, Math.min(left, RUN), (int)((journal.appendedSequence() + 1) * 131 % 1500));
         }
     }
 

@@ -74,7 +74,8 @@ class HousekeepingTest
                 assertEquals(JournalHousekeeping.URGENT, journal.housekeeping().doWork());
             }
 
-            assertEquals(0, journal.housekeeping().doWork());
+            Journals.keepHouse(journal);
+            assertNull(journal.cycles().get(0).summary(), "the file is followed, but not sealed while it grows");
         }
     }
 

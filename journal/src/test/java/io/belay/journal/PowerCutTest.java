@@ -55,7 +55,7 @@ class PowerCutTest
             int checked = 0;
             for (int i = 1; i <= 120; i++)
             {
-                Journals.append(journal, frames, i % 64, i * 37 % 900);
+                Journals.appendMixed(journal, frames, i % 64, i * 37 % 900);
                 journal.sync();
                 final boolean hasRolled = journal.cycles().size() != cycles;
                 cycles = journal.cycles().size();
@@ -85,7 +85,7 @@ class PowerCutTest
         {
             for (int i = 0; i < ROUNDS; i++)
             {
-                Journals.append(journal, frames, random.nextInt(200), random.nextInt(2000));
+                Journals.appendMixed(journal, frames, random.nextInt(200), random.nextInt(2000));
                 if (random.nextInt(3) > 0)
                 {
                     journal.sync();
@@ -94,7 +94,7 @@ class PowerCutTest
                         journal.housekeeping().doWork();
                     }
 
-                    Journals.append(journal, frames, random.nextInt(100), random.nextInt(2000));
+                    Journals.appendMixed(journal, frames, random.nextInt(100), random.nextInt(2000));
                 }
 
                 final Path image = directory.resolve("image-" + i);
@@ -124,7 +124,7 @@ class PowerCutTest
             });
             while (cuts[0] < ROUNDS)
             {
-                Journals.append(journal, frames, 1 + random.nextInt(60), random.nextInt(2000));
+                Journals.appendMixed(journal, frames, 1 + random.nextInt(60), random.nextInt(2000));
                 journal.sync();
                 acknowledged[0] = journal.durableSequence();
             }
@@ -205,10 +205,10 @@ class PowerCutTest
         final long acknowledged;
         try (ChronicleJournal journal = journals.open(root, disk))
         {
-            Journals.append(journal, frames, 3000, 500);
+            Journals.appendMixed(journal, frames, 3000, 500);
             journal.sync();
             acknowledged = journal.durableSequence();
-            Journals.append(journal, frames, 50, 500);
+            Journals.appendMixed(journal, frames, 50, 500);
             disk.cut(root, directory.resolve("image"), random, 0.3);
         }
 

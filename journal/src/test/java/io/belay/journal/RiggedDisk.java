@@ -167,6 +167,12 @@ public final class RiggedDisk implements Disk
     }
 
     @Override
+    public boolean allocate(final Path file, final long length)
+    {
+        return kernel.allocate(file, length);
+    }
+
+    @Override
     public int directBytes(final Path file)
     {
         return kernel.directBytes(file);

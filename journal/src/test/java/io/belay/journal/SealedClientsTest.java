@@ -227,7 +227,7 @@ class SealedClientsTest
         final List<Path> cycles = JournalFiles.open(directory).paths();
         final Path second = cycles.get(1);
         final SealedMarkets early = SealedMarkets.at(JournalFiles.open(directory).cycles(), 1);
-        ClientsFile.write(second, SummaryFile.read(second), early.markets(), new KernelDisk());
+        new ClientsFile().write(second, SummaryFile.read(second), early.markets(), new KernelDisk());
         Files.delete(newest);
 
         try (ChronicleJournal journal = open(1))

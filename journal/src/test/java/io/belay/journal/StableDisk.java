@@ -9,8 +9,10 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -29,6 +31,7 @@ final class StableDisk implements Disk
     private final KernelDisk kernel = new KernelDisk();
     private final Map<Object, Inode> inodes = new HashMap<>();
     private final Map<Path, Map<String, Object>> directories = new TreeMap<>();
+    private final Set<Path> allocated = new HashSet<>();
     private Write inFlight;
     private boolean isForceRefused;
     private Runnable beforeForce = () -> { };
@@ -95,6 +98,7 @@ final class StableDisk implements Disk
         final Inode inode = inode(file);
         inode.pages.clear();
         readPages(file, inode);
+        inode.hasUnwrittenExtents = allocated.remove(file);
     }
 
     @Override
@@ -119,6 +123,15 @@ final class StableDisk implements Disk
         throws IOException
     {
         kernel.write(file, channel, bytes, offset);
+    }
+
+    /** A hole reads like an unwritten extent, and behaves the same on every machine. */
+    @Override
+    public boolean allocate(final Path file, final long length)
+    {
+        allocated.add(file);
+
+        return true;
     }
 
     @Override
@@ -271,7 +284,7 @@ final class StableDisk implements Disk
 
             if (null != random && null != inFlight && inFlight.key.equals(key))
             {
-                tearInFlight(channel, random);
+                tearInFlight(channel, forced, random);
             }
 
             final long length = Math.max(forced.length, current.length);
@@ -282,12 +295,20 @@ final class StableDisk implements Disk
         }
     }
 
-    /** Of a write that has not returned any sectors may be on the disk. */
-    private void tearInFlight(final FileChannel channel, final Random random) throws IOException
+    /**
+     * Any sectors of a write that has not returned may be on the disk. In an unwritten extent the data is hidden until the
+     * extent's conversion is durable, so whole pages are either complete or zeros.
+     */
+    private void tearInFlight(final FileChannel channel, final Inode inode, final Random random) throws IOException
     {
+        final byte[] zeros = new byte[PAGE];
+        boolean isOnDisk = false;
         for (int sector = 0; sector < inFlight.bytes.length; sector += 512)
         {
-            if (random.nextBoolean())
+            final boolean isUnwritten = inode.hasUnwrittenExtents &&
+                Arrays.equals(zeros, inode.pages.get((inFlight.offset + sector) / PAGE));
+            isOnDisk = isUnwritten && 0 != sector % PAGE ? isOnDisk : random.nextBoolean();
+            if (isOnDisk)
             {
                 channel.write(ByteBuffer.wrap(inFlight.bytes, sector, 512), (long)inFlight.offset + sector);
             }
@@ -331,5 +352,6 @@ final class StableDisk implements Disk
     {
         private final Map<Integer, byte[]> pages = new TreeMap<>();
         private long length;
+        private boolean hasUnwrittenExtents;
     }
 }

@@ -19,8 +19,12 @@ import org.agrona.CloseHelper;
 import org.agrona.concurrent.EpochClock;
 
 /**
- * Makes the next cycle file ahead of its need: zeros on blocks of its own, so that neither an append nor a sync has to
- * allocate any. {@link #doWork(int)} belongs on a background thread; {@link #take(Path)} on the journal's.
+ * Creates the next cycle file ahead of time and reserves its blocks, so that a full disk is detected before an append needs them.
+ * {@link #doWork(int)} and {@link #catchUp} run on a background thread, {@link #take(Path)} on the journal's.
+ * <p>
+ * At low write rates the file is slowly filled with zeros: a synchronous write into initialized blocks updates no metadata, and
+ * takes about two thirds of the time. Under load the zeros would cost more than they save, so once the writer outruns them the
+ * rest of the file is only allocated. That needs direct I/O and {@link Disk#allocate}; otherwise the zeros are written faster.
  * <p>
  * Where the file is to be written past the page cache, the zeros go past it too, in large pieces. Else they are written in
  * pieces of 4 KiB: after larger writes into the page cache each small sync writes as much as one such piece to the
@@ -37,6 +41,8 @@ public final class CyclePreparer implements AutoCloseable
     private static final int PAGE = 4096;
     private static final int UNKNOWN = -1;
     private static final int FORCE_BYTES = 8 << 20;
+    /** The zeros may lag by this fraction of a file, so that a short burst does not end them. */
+    private static final int LAG_DIVISOR = 16;
 
     private final Path directory;
     private final Path fillingPath;
@@ -52,6 +58,7 @@ public final class CyclePreparer implements AutoCloseable
     private FileChannel filling;
     private int filledBytes;
     private int forcedBytes;
+    private boolean mayAllocate;
     private final Refusal refusal;
     private volatile boolean ready;
 
@@ -95,17 +102,21 @@ public final class CyclePreparer implements AutoCloseable
      */
     public boolean doWork(final int bytes)
     {
-        return !ready && fill(bytes);
+        return !ready && fill(bytes, false);
     }
 
-    /** How much of the next file is there. */
-    public synchronized int doneBytes()
+    /**
+     * Allocates the rest of the next file, or writes a large piece of it, if it would otherwise be late.
+     *
+     * @return whether work was done.
+     */
+    public boolean catchUp(final Pace pace)
     {
-        if (ready)
-        {
-            return cycleBytes;
-        }
+        return !ready && pace.isBehind(doneBytes() + cycleBytes / LAG_DIVISOR) && fill(Pace.LARGE_BYTES, true);
+    }
 
+    private synchronized int doneBytes()
+    {
         return null == filling ? 0 : filledBytes;
     }
 
@@ -130,7 +141,7 @@ public final class CyclePreparer implements AutoCloseable
     }
 
     /**
-     * Gives the next file its name. When it is not ready the rest of it is written now: the caller waits, but what it
+     * Gives the next file its name. When it is not ready the rest of it is prepared now: the caller waits, but what it
      * appends lies on blocks that exist.
      *
      * @param target name of the next file.
@@ -147,7 +158,7 @@ public final class CyclePreparer implements AutoCloseable
     /** The same, and leaves it open; null when there is none now. */
     synchronized ThroughFile takeOpen(final Path target)
     {
-        if (!prepareNow())
+        if (!prepareNow(true))
         {
             return null;
         }
@@ -170,12 +181,12 @@ public final class CyclePreparer implements AutoCloseable
         }
     }
 
-    /** Writes what is missing of the next file; false when it cannot be made now. */
-    synchronized boolean prepareNow()
+    /** Completes the next file, without zeros if it is urgent. Returns false if that is not possible now. */
+    synchronized boolean prepareNow(final boolean isUrgent)
     {
         while (!ready)
         {
-            if (!fill(FORCE_BYTES))
+            if (!fill(FORCE_BYTES, isUrgent))
             {
                 return false;
             }
@@ -184,7 +195,7 @@ public final class CyclePreparer implements AutoCloseable
         return true;
     }
 
-    private synchronized boolean fill(final int bytes)
+    private synchronized boolean fill(final int bytes, final boolean isUrgent)
     {
         if (ready || refusal.isFresh())
         {
@@ -196,6 +207,12 @@ public final class CyclePreparer implements AutoCloseable
             if (null == filling)
             {
                 begin();
+            }
+
+            if (isUrgent && mayAllocate)
+            {
+                mayAllocate = disk.allocate(fillingPath, zeroBytes);
+                zeroBytes = mayAllocate ? filledBytes : zeroBytes;
             }
 
             final int end = Math.min(zeroBytes, filledBytes + bytes);
@@ -251,6 +268,7 @@ public final class CyclePreparer implements AutoCloseable
             zeros = directBytes > 0 ? ThroughFile.alignedBuffer(Pace.LARGE_BYTES, directBytes) : page;
         }
 
+        mayAllocate = directBytes > 0;
         zeroBytes = cycleBytes;
         if (directBytes > 0)
         {

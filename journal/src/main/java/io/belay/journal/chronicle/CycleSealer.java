@@ -18,9 +18,9 @@ import io.belay.journal.cycle.ClientsFile;
 import io.belay.journal.cycle.CycleCatalog;
 import io.belay.journal.cycle.CycleName;
 import io.belay.journal.cycle.LostEntry;
-import io.belay.journal.cycle.PassingBytes;
 import io.belay.journal.cycle.SealedMarkets;
 import io.belay.journal.cycle.SummaryFile;
+import io.belay.journal.cycle.WriteCache;
 import io.belay.journal.disk.Disk;
 import org.agrona.concurrent.EpochClock;
 
@@ -31,11 +31,12 @@ import org.agrona.concurrent.EpochClock;
  * It waits until the first entry of the next file is on the disk. So a summary says not only that its own file is
  * whole, but also that another one follows: where that is gone, {@link LostEntry} knows.
  * <p>
- * The file is forced as a whole first, so that the queue's own index pages, which no sync covers, are under the digest
- * as they are on the disk; then it is read from its start, every checksum checked, and summed up on top of what was
- * known before it. The windows of the clients are on the disk before the summary is, and only then the earlier ones go:
- * so whatever is cut, beside one of the cycles with a summary they are whole. What was written past the page cache is read
- * past it too, see {@link PassingBytes}.
+ * A file written with direct I/O is digested and summarized from the {@link WriteCache} while it grows. Any other file is read
+ * once it is finished, after an fsync that covers the queue's index pages. The sealer applies the entries to its own
+ * {@link Markets}, so a roll copies nothing and takes no lock.
+ * <p>
+ * The deduplication tables are durable before the summary is, and the earlier ones are deleted last. After a power cut, one of
+ * the cycles with a summary therefore has complete tables.
  */
 public final class CycleSealer implements AutoCloseable
 {
@@ -44,6 +45,8 @@ public final class CycleSealer implements AutoCloseable
     private final Disk disk;
     private final int directBytes;
     private final JournalListener listener;
+    private final WriteCache cache;
+    private final ClientsFile clientsFile = new ClientsFile();
     private Path path;
     private SealingWalk walk;
     private CycleSummary unwritten;
@@ -59,14 +62,41 @@ public final class CycleSealer implements AutoCloseable
         final CycleCatalog catalog,
         final EpochClock clock,
         final int directBytes,
+        final WriteCache cache,
         final Disk disk,
         final JournalListener listener)
     {
         this.catalog = catalog;
         this.clock = clock;
         this.directBytes = directBytes;
+        this.cache = cache;
         this.disk = disk;
         this.listener = listener;
+    }
+
+    /** Returns whether the next file to seal is in the cache, from which it should be read before it is overwritten. */
+    public boolean isFollowing()
+    {
+        final List<Cycle> cycles = catalog.all();
+
+        return null != cached(cycles.get(oldestUnsealed(cycles)));
+    }
+
+    private WriteCache.CachedFile cached(final Cycle cycle)
+    {
+        return null == cache ? null : cache.find(cycle.cycle());
+    }
+
+    /** The last cycle never has a summary. */
+    private static int oldestUnsealed(final List<Cycle> cycles)
+    {
+        int index = 0;
+        while (null != cycles.get(index).summary())
+        {
+            index++;
+        }
+
+        return index;
     }
 
     /**
@@ -86,7 +116,7 @@ public final class CycleSealer implements AutoCloseable
     }
 
     /**
-     * Goes on with the oldest finished cycle that has no summary yet.
+     * Goes on with the oldest cycle that has no summary yet.
      *
      * @param durableSequence of the journal.
      * @param bytes           to read, about.
@@ -98,12 +128,17 @@ public final class CycleSealer implements AutoCloseable
     {
         if (null != unwritten)
         {
-            return write();
+            return durableSequence > unwritten.lastSequence() && write();
         }
 
         if (null == walk)
         {
             return begin(durableSequence);
+        }
+
+        if (walk.isWaitingForWriter())
+        {
+            return false;
         }
 
         try
@@ -129,30 +164,27 @@ public final class CycleSealer implements AutoCloseable
     private boolean begin(final long durableSequence) throws IOException
     {
         final List<Cycle> cycles = catalog.all();
-        for (int i = 0; i < cycles.size() - 1; i++)
+        final int index = oldestUnsealed(cycles);
+        final Cycle cycle = cycles.get(index);
+        final WriteCache.CachedFile cached = cached(cycle);
+        final boolean isBaseKnown = index > 0 || 1 == cycle.firstSequence();
+        final boolean isReadable = null != cached ? SealingWalk.hasPiece(cached, 0) :
+            index + 1 < cycles.size() && cycles.get(index + 1).firstSequence() <= durableSequence;
+        if (!isBaseKnown || !isReadable)
         {
-            final Cycle cycle = cycles.get(i);
-            if (null == cycle.summary())
-            {
-                final boolean isBaseKnown = i > 0 || 1 == cycle.firstSequence();
+            return false;
+        }
 
-                return isBaseKnown && cycles.get(i + 1).firstSequence() <= durableSequence && begin(cycles, i);
+        path = cycle.path();
+        if (null == cached)
+        {
+            try (FileChannel channel = FileChannel.open(path, StandardOpenOption.WRITE))
+            {
+                force(channel);
             }
         }
 
-        return false;
-    }
-
-    private boolean begin(final List<Cycle> cycles, final int index) throws IOException
-    {
-        final Cycle cycle = cycles.get(index);
-        path = cycle.path();
-        try (FileChannel channel = FileChannel.open(path, StandardOpenOption.WRITE))
-        {
-            force(channel);
-        }
-
-        walk = SealingWalk.open(path, directBytes, marketsBefore(cycles, index));
+        walk = SealingWalk.open(path, directBytes, cached, marketsBefore(cycles, index));
 
         return true;
     }
@@ -201,7 +233,7 @@ public final class CycleSealer implements AutoCloseable
         {
             if (!isClientsWritten)
             {
-                ClientsFile.write(path, summary, sealed, disk);
+                clientsFile.write(path, summary, sealed, disk);
                 isClientsWritten = true;
             }
 

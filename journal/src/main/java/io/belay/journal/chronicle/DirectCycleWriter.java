@@ -10,6 +10,7 @@ import io.belay.journal.JournalConfig;
 import io.belay.journal.cycle.CycleHeader;
 import io.belay.journal.cycle.CycleName;
 import io.belay.journal.cycle.Envelope;
+import io.belay.journal.cycle.WriteCache;
 import io.belay.journal.disk.Disk;
 import io.belay.journal.disk.ThroughFile;
 import io.belay.wire.Crc32c;
@@ -22,8 +23,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  * Writes entries in the queue's format by direct writes: a batch lies in memory until it is forced, then goes to the
  * file in one write that is on the disk when it returns. Of the journal's thread.
  * <p>
- * The file's blocks were filled with zeros before, so a write changes nothing but their bytes: no page is mapped, made
- * dirty and taken back, and no index, position or length of the file has to follow. The last block is written again
+ * The file's blocks were allocated before and read as zeros. No page is mapped, and no index, position or length of the file
+ * has to be updated. Completed blocks are copied to the {@link WriteCache}. The last block is written again
  * with what comes next; its earlier bytes are the same then, so a tear in it harms nothing that was promised.
  * <pre>
  *   file   ...| block        | block        | block        | zeros
@@ -39,6 +40,7 @@ final class DirectCycleWriter implements CycleWriter
     private final Path directory;
     private final Disk disk;
     private final CyclePreparer preparer;
+    private final WriteCache cache; // Null without direct I/O: the page cache has the bytes then.
     private final long journalId;
     private final int cycleBytes;
     private final int block;
@@ -60,11 +62,13 @@ final class DirectCycleWriter implements CycleWriter
         final JournalConfig config,
         final Disk disk,
         final CyclePreparer preparer,
+        final WriteCache cache,
         final long journalId) throws IOException
     {
         this.directory = directory;
         this.disk = disk;
         this.preparer = preparer;
+        this.cache = cache;
         this.journalId = journalId;
         this.cycleBytes = config.cycleBytes();
         block = Math.max(ThroughFile.BLOCK_MIN, preparer.directBytes());
@@ -95,6 +99,11 @@ final class DirectCycleWriter implements CycleWriter
         }
 
         end();
+        if (null != cache)
+        {
+            cache.startFile(nextCycle);
+        }
+
         current = next;
         cycle = nextCycle;
         stage.putBytes(0, preamble);
@@ -157,16 +166,29 @@ final class DirectCycleWriter implements CycleWriter
     private void writeStage() throws IOException
     {
         final int used = endOffset - stageOffset;
-        final int length = BitUtil.align(used, block);
-        stage.setMemory(used, length - used, (byte)0);
-        disk.writeThrough(current, stageBytes.clear().limit(length), stageOffset);
+        disk.writeThrough(current, stageBytes.clear().limit(padStage()), stageOffset);
         writtenOffset = endOffset;
         final int whole = used & -block;
         if (whole > 0)
         {
+            if (null != cache)
+            {
+                cache.append(stage, whole);
+            }
+
             stage.putBytes(0, stage, whole, used - whole);
             stageOffset += whole;
         }
+    }
+
+    /** Clears the rest of the last block, and returns the length of the stage including that block. */
+    private int padStage()
+    {
+        final int used = endOffset - stageOffset;
+        final int length = BitUtil.align(used, block);
+        stage.setMemory(used, length - used, (byte)0);
+
+        return length;
     }
 
     /** Ends the present file, if any, with the queue's end mark. */
@@ -176,6 +198,7 @@ final class DirectCycleWriter implements CycleWriter
         {
             stage.putInt(endOffset - stageOffset, CycleCursor.END_OF_DATA, ByteOrder.LITTLE_ENDIAN);
             endOffset += WORD;
+            endOffset = stageOffset + padStage(); // Completes the last block.
             writeStage();
             current.close();
         }

@@ -25,6 +25,7 @@ import io.belay.journal.cycle.CycleName;
 import io.belay.journal.cycle.JournalLock;
 import io.belay.journal.cycle.JournalPaths;
 import io.belay.journal.cycle.MarkFile;
+import io.belay.journal.cycle.WriteCache;
 import io.belay.journal.disk.Disk;
 import io.belay.journal.disk.MachineClock;
 import org.agrona.CloseHelper;
@@ -43,6 +44,7 @@ public final class JournalOpening
     private JournalScan scan;
     private CyclePreparer preparer;
     private CycleWriter writer;
+    private WriteCache cache;
     private long journalId;
 
     private JournalOpening(final JournalConfig config, final MachineClock clock, final Disk disk)
@@ -185,16 +187,17 @@ public final class JournalOpening
             disk);
 
         // Before the queue is made: it maps files of its own, and a write to one on a full disk would kill the process.
-        if (!preparer.prepareNow())
+        if (!preparer.prepareNow(false))
         {
             throw new JournalFullException("journal " + paths.directory() + " cannot be opened: " +
                 preparer.refusal() + ". Make room, or keep less (retention).");
         }
 
+        cache = preparer.directBytes() > 0 ? new WriteCache(Math.min(WriteCache.CAPACITY_MAX, config.cycleBytes())) : null;
         writer = switch (config.writeMode())
         {
             case QUEUE -> new QueueCycleWriter(paths.queue(), config, disk, preparer, journalId);
-            case DIRECT -> new DirectCycleWriter(paths.queue(), config, disk, preparer, journalId);
+            case DIRECT -> new DirectCycleWriter(paths.queue(), config, disk, preparer, cache, journalId);
         };
 
         final long nowMs = clock.wall().time();
@@ -261,6 +264,12 @@ public final class JournalOpening
     public CyclePreparer preparer()
     {
         return preparer;
+    }
+
+    /** Returns null unless files are written with direct I/O. */
+    public WriteCache cache()
+    {
+        return cache;
     }
 
     public CycleWriter writer()

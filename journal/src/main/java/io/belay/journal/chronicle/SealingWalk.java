@@ -15,34 +15,48 @@ import io.belay.journal.MarketHistory;
 import io.belay.journal.Markets;
 import io.belay.journal.cycle.Advice;
 import io.belay.journal.cycle.CycleMap;
+import io.belay.journal.cycle.PassingBytes;
+import io.belay.journal.cycle.WriteCache;
 import io.belay.journal.disk.BackgroundThread;
+import io.belay.journal.disk.Pace;
 import io.belay.wire.Entry;
+import io.belay.wire.FrameBatch;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.Long2ObjectHashMap;
 
 /**
- * Reads a finished cycle file from its start to its end, a piece at a time, and sums up what it holds on top of what the
- * markets were before it. Of the housekeeping thread.
+ * Reads a cycle file from start to end, a piece at a time, and applies its entries to the markets as they were before it. With a
+ * {@link WriteCache} it follows the writer through a file that is still growing. Used by the housekeeping thread.
  */
 final class SealingWalk implements AutoCloseable
 {
-    private static final int ENTRIES_PER_YIELD = 64;
+    private static final int BYTES_PER_YIELD = 64 << 10;
 
     private final CycleFile file;
     private final CycleCursor cursor;
     private final Markets markets;
     private final Long2ObjectHashMap<Share> shares = new Long2ObjectHashMap<>();
+    private final WriteCache.CachedFile cached;
+    /** Length of the growing file when the walk last reached its end. */
+    private int exhaustedLength;
+    private int yieldedOffset;
 
-    private SealingWalk(final CycleFile file, final Markets markets)
+    private SealingWalk(final CycleFile file, final WriteCache.CachedFile cached, final Markets markets)
     {
+        this.cached = cached;
         this.file = file;
         this.markets = markets;
         cursor = file.cursor();
     }
 
-    static SealingWalk open(final Path path, final int directBytes, final Markets before) throws IOException
+    /**
+     * @param cached null if the file is finished and not in the cache.
+     */
+    static SealingWalk open(final Path path, final int directBytes, final WriteCache.CachedFile cached, final Markets before)
+        throws IOException
     {
-        final CycleFile file = directBytes > 0 ? CycleFile.openInPassing(path, directBytes, true) : CycleFile.open(path);
+        final CycleFile file =
+            directBytes > 0 ? CycleFile.of(path, PassingBytes.follow(path, directBytes, cached)) : CycleFile.open(path);
         if (CycleDefect.NONE != file.defect())
         {
             file.close();
@@ -50,7 +64,18 @@ final class SealingWalk implements AutoCloseable
                 file.defectOffset() + ", though all of it was on the disk. " + Advice.SAVE);
         }
 
-        return new SealingWalk(file, before);
+        return new SealingWalk(file, cached, before);
+    }
+
+    /** Returns whether a cached file has a piece to read from an offset. The first piece contains the whole header. */
+    static boolean hasPiece(final WriteCache.CachedFile cached, final int offset)
+    {
+        return cached.isComplete() || cached.length() - offset >= Pace.LARGE_BYTES;
+    }
+
+    boolean isWaitingForWriter()
+    {
+        return null != cached && !hasPiece(cached, Math.max(exhaustedLength, cursor.nextOffset()));
     }
 
     /**
@@ -61,12 +86,21 @@ final class SealingWalk implements AutoCloseable
      */
     boolean step(final int bytes)
     {
+        final boolean isGrowing = null != cached && !cached.isComplete();
+        final int knownLength = isGrowing ? cached.length() : 0;
         file.bytes().pieceBytes(bytes);
         final long stepEnd = (long)cursor.offset() + bytes;
         while (cursor.offset() < stepEnd)
         {
             final CycleCursor.Step step = cursor.next();
-            if (CycleCursor.Step.SEALED == step)
+            final boolean isSealed = CycleCursor.Step.SEALED == step;
+            if (isGrowing && (isSealed || (CycleCursor.Step.DEFECT == step && CycleDefect.CUT_SHORT == cursor.defect())))
+            {
+                exhaustedLength = knownLength;
+                return false;
+            }
+
+            if (isSealed)
             {
                 return true;
             }
@@ -86,18 +120,28 @@ final class SealingWalk implements AutoCloseable
 
     private void onEntry()
     {
-        if (0 == cursor.nextSequence() % ENTRIES_PER_YIELD)
+        if (cursor.offset() - yieldedOffset >= BYTES_PER_YIELD)
         {
+            yieldedOffset = cursor.offset();
             BackgroundThread.giveWay();
         }
 
-        if (cursor.messageLength() >= Entry.PREFIX_LENGTH)
+        final FrameBatch batch = cursor.takeBatch();
+        if (null != batch)
+        {
+            markets.onBatch(batch);
+            count(batch.buffer(), batch.offset(), batch.count());
+        }
+        else if (cursor.messageLength() >= Entry.PREFIX_LENGTH)
         {
             markets.onEntry(cursor.buffer(), cursor.messageOffset());
-            shares
-                .computeIfAbsent(Entry.marketId(cursor.buffer(), cursor.messageOffset()), id -> new Share())
-                .onEntry(cursor.buffer(), cursor.messageOffset());
+            count(cursor.buffer(), cursor.messageOffset(), 1);
         }
+    }
+
+    private void count(final DirectBuffer buffer, final int offset, final int entries)
+    {
+        shares.computeIfAbsent(Entry.marketId(buffer, offset), id -> new Share()).onEntries(buffer, offset, entries);
     }
 
     /** How far it has come in the file. */
@@ -169,16 +213,16 @@ final class SealingWalk implements AutoCloseable
         private long firstTxid;
         private long entries;
 
-        void onEntry(final DirectBuffer buffer, final int offset)
+        void onEntries(final DirectBuffer buffer, final int offset, final int count)
         {
             final int templateId = Entry.templateId(buffer, offset);
-            entries++;
+            entries += count;
             if (Entry.takesPosition(templateId))
             {
                 firstPosition = lower(firstPosition, Entry.position(buffer, offset));
             }
 
-            if (Entry.WAL_FRAME == templateId)
+            if (Entry.WAL_FRAME == templateId || FrameBatch.TEMPLATE_ID == templateId)
             {
                 firstTxid = lower(firstTxid, Entry.txid(buffer, offset));
             }

@@ -4,7 +4,7 @@
  * <p>
  * What a promise rests on, in the order in which it happens:
  * <ol>
- * <li>{@code CyclePreparer} writes zeros into the next file, so that no append and no sync allocates a block.</li>
+ * <li>{@code CyclePreparer} reserves the blocks of the next file, so that no append and no sync allocates a block.</li>
  * <li>{@code CycleWriter} appends in the queue's format, but never past what was prepared, says itself when to go on in
  * the next file, and makes durable exactly what was written: from offset 0 in a new file, the end mark of an old one,
  * the directory when a name changed. The queue's own sync is never used.</li>

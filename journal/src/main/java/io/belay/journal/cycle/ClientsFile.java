@@ -47,6 +47,7 @@ public final class ClientsFile
 
     private final Crc32c crc = new Crc32c();
     private final ClientWindowsCodec codec = new ClientWindowsCodec();
+    private final ExpandableArrayBuffer output = new ExpandableArrayBuffer();
 
     /**
      * @param cycleFile path of a cycle file.
@@ -136,7 +137,7 @@ public final class ClientsFile
     }
 
     /** Returns when the file is on the disk, whole and under its name. */
-    public static void write(final Path cycleFile, final CycleSummary summary, final Markets markets, final Disk disk)
+    public void write(final Path cycleFile, final CycleSummary summary, final Markets markets, final Disk disk)
         throws IOException
     {
         final Path path = CycleName.clients(cycleFile);
@@ -144,7 +145,7 @@ public final class ClientsFile
         try (FileChannel channel = FileChannel.open(
             temporary, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING))
         {
-            new ClientsFile().write(temporary, channel, summary, markets, disk);
+            write(temporary, channel, summary, markets, disk);
             disk.forceFile(temporary, channel);
         }
 
@@ -159,21 +160,20 @@ public final class ClientsFile
         final Markets markets,
         final Disk disk) throws IOException
     {
-        final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(WRITE_BYTES);
         final long count = markets.all().stream().filter(market -> !market.clients().isBlank()).count();
-        int length = encodeHead(buffer, summary, count);
+        int length = encodeHead(output, summary, count);
         long offset = 0;
         for (final MarketHistory market : markets.all())
         {
             if (!market.clients().isBlank())
             {
-                length += codec.encodeMarket(buffer, length, market.marketId(), market.clients());
+                length += codec.encodeMarket(output, length, market.marketId(), market.clients());
                 BackgroundThread.giveWay();
             }
 
             if (length >= WRITE_BYTES)
             {
-                disk.write(temporary, channel, ByteBuffer.wrap(buffer.byteArray(), 0, length), offset);
+                disk.write(temporary, channel, ByteBuffer.wrap(output.byteArray(), 0, length), offset);
                 offset += length;
                 length = 0;
             }
@@ -181,7 +181,7 @@ public final class ClientsFile
 
         if (length > 0)
         {
-            disk.write(temporary, channel, ByteBuffer.wrap(buffer.byteArray(), 0, length), offset);
+            disk.write(temporary, channel, ByteBuffer.wrap(output.byteArray(), 0, length), offset);
         }
     }
 

@@ -12,13 +12,14 @@ import io.belay.journal.CycleSummary;
 public final class CycleCatalog
 {
     private volatile Cycle[] cycles = new Cycle[0];
+    private volatile List<Cycle> list = List.of();
     private volatile int clientsCycle = SealedMarkets.NO_CYCLE;
 
     public synchronized void add(final Cycle cycle)
     {
         final Cycle[] next = Arrays.copyOf(cycles, cycles.length + 1);
         next[next.length - 1] = cycle;
-        cycles = next;
+        publish(next);
     }
 
     public synchronized CycleSummary seal(final CycleSummary summary)
@@ -32,19 +33,25 @@ public final class CycleCatalog
             }
         }
 
-        cycles = next;
+        publish(next);
 
         return summary;
     }
 
     public synchronized void removeFirst()
     {
-        cycles = Arrays.copyOfRange(cycles, 1, cycles.length);
+        publish(Arrays.copyOfRange(cycles, 1, cycles.length));
     }
 
     public synchronized void replaceAll(final List<Cycle> all)
     {
-        cycles = all.toArray(new Cycle[0]);
+        publish(all.toArray(new Cycle[0]));
+    }
+
+    private void publish(final Cycle[] next)
+    {
+        cycles = next;
+        list = List.of(next);
     }
 
     /** The clients' windows are whole on the disk beside this cycle; answers the one beside which they were before. */
@@ -64,7 +71,7 @@ public final class CycleCatalog
 
     public List<Cycle> all()
     {
-        return List.of(cycles);
+        return list;
     }
 
     public long firstSequence()

@@ -11,6 +11,7 @@ import com.sun.nio.file.ExtendedOpenOption;
 import io.belay.journal.Sha256;
 import io.belay.journal.disk.BackgroundThread;
 import io.belay.journal.disk.Pace;
+import io.belay.journal.disk.RegularFile;
 import org.agrona.BufferUtil;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.AtomicBuffer;
@@ -21,6 +22,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * a time, and is digested on its way out where that is wanted. For background work beside live appends. A file that comes
  * through the page cache takes a page of memory for each of its own, which must be found, cleared and taken away from
  * something else; on a virtual machine whose host has to find them too that was seen to stop whole processors for 17 ms.
+ * With a {@link WriteCache}, the file may still be growing, and only cache misses read the device.
  * <pre>
  *   file    | digested ......... | in the window: walked | read ahead | not read yet
  *                                 ^ base                              ^ filledEnd
@@ -34,6 +36,7 @@ public final class PassingBytes implements CycleBytes
     private final Sha256.Running digest;
     private final UnsafeBuffer buffer = new UnsafeBuffer(0, 0);
     private FileChannel channel;
+    private WriteCache.CachedFile cached;
     private ByteBuffer memory;
     private ByteBuffer window;
     private int pieceBytes = Pace.SMALL_BYTES;
@@ -76,6 +79,21 @@ public final class PassingBytes implements CycleBytes
             CloseHelper.quietClose(channel);
             throw ex;
         }
+    }
+
+    /**
+     * Opens a file to be digested.
+     *
+     * @param block  size for direct reads.
+     * @param cached its recently written blocks, or null.
+     */
+    public static PassingBytes follow(final Path path, final int block, final WriteCache.CachedFile cached) throws IOException
+    {
+        RegularFile.require(path);
+        final PassingBytes bytes = open(path, block, true);
+        bytes.cached = cached;
+
+        return bytes;
     }
 
     /** Makes the window larger, what it holds stays. */
@@ -166,11 +184,28 @@ public final class PassingBytes implements CycleBytes
     private int read() throws IOException
     {
         final int at = filledEnd - base;
-        final int count = channel.read(window.clear().position(at).limit(at + pieceBytes), filledEnd);
+        final int count = null == cached ? readFile(at, pieceBytes) : readCached(at);
         final int more = filledEnd + count >= length ? length - filledEnd : count & -block;
         filledEnd += Math.max(0, more);
 
         return more;
+    }
+
+    private int readCached(final int at) throws IOException
+    {
+        final boolean isComplete = cached.isComplete();
+        final int count = Math.min(pieceBytes, cached.length() - filledEnd);
+        if (count <= 0)
+        {
+            return isComplete ? readFile(at, block) : 0; // The zeros after the end mark may lie in an unwritten block.
+        }
+
+        return cached.read(filledEnd, buffer, at, count) ? count : readFile(at, count);
+    }
+
+    private int readFile(final int at, final int count) throws IOException
+    {
+        return channel.read(window.clear().position(at).limit(at + count), filledEnd);
     }
 
     @Override

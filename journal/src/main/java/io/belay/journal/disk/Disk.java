@@ -34,6 +34,16 @@ public interface Disk
     /** Writes the next bytes of a file, so that it has blocks of its own. */
     void write(Path file, FileChannel channel, ByteBuffer bytes, long offset) throws IOException;
 
+    /**
+     * Reserves blocks for the start of a file without writing them. They read as zeros, also after a power cut.
+     *
+     * @return false if that failed for any reason. The caller then writes zeros, which reports a full or broken disk.
+     */
+    default boolean allocate(final Path file, final long length)
+    {
+        return false;
+    }
+
     /** In which blocks a file is read and written past the page cache, 0 when it cannot be; see {@link ThroughFile}. */
     int directBytes(Path file);
 

@@ -69,6 +69,47 @@ public final class KernelDisk implements Disk
         }
     }
 
+    /** Runs fallocate(1), once per cycle file. Java 17 has no such call, and a native binding needs an executable directory. */
+    @Override
+    public boolean allocate(final Path file, final long length)
+    {
+        try
+        {
+            final Process process = new ProcessBuilder("fallocate", "-l", Long.toString(length), file.toAbsolutePath().toString())
+                .redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.DISCARD).start();
+
+            return 0 == exitStatus(process);
+        }
+        catch (final IOException ex)
+        {
+            return false;
+        }
+    }
+
+    /** Defers interrupts: the process must have exited before the file is used, as some C libraries emulate it with writes. */
+    private static int exitStatus(final Process process)
+    {
+        boolean wasInterrupted = false;
+        while (process.isAlive())
+        {
+            try
+            {
+                process.waitFor();
+            }
+            catch (final InterruptedException ex)
+            {
+                wasInterrupted = true;
+            }
+        }
+
+        if (wasInterrupted)
+        {
+            Thread.currentThread().interrupt();
+        }
+
+        return process.exitValue();
+    }
+
     @Override
     public int directBytes(final Path file)
     {

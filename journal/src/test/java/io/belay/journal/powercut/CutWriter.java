@@ -8,6 +8,7 @@ import io.belay.journal.ChronicleJournal;
 import io.belay.journal.JournalHousekeeping;
 import io.belay.journal.JournalListener;
 import io.belay.journal.RiggedDisk;
+import io.belay.wire.FrameBatch;
 import org.agrona.concurrent.SystemEpochClock;
 
 /**
@@ -52,6 +53,7 @@ public final class CutWriter implements JournalListener
             ChronicleJournal.open(arguments.config(), SystemEpochClock.INSTANCE, this) :
             RiggedDisk.open(
                 arguments.config(), SystemEpochClock.INSTANCE, this, arguments.omission(), this::beforeForce);
+        journal.allowStoredBatches(true);
         startHousekeeping(journal.housekeeping());
 
         final int generation =
@@ -82,8 +84,7 @@ public final class CutWriter implements JournalListener
         {
             for (int i = random.nextInt(BATCH_MAX); i >= 0; i--)
             {
-                final int length = frames.encode(journal.appendedSequence() + 1, generation);
-                journal.append(frames.buffer(), 0, length);
+                final int length = append(generation, random);
                 cycleOffset += RiggedDisk.bytesInCycle(length);
                 witness.cycleOffset(cycleOffset);
             }
@@ -92,6 +93,24 @@ public final class CutWriter implements JournalListener
             journal.sync();
             witness.acked(journal.durableSequence());
         }
+    }
+
+    /** Appends a frame or a batch, and returns the length of the message. */
+    private int append(final int generation, final Random random)
+    {
+        final long sequence = journal.appendedSequence() + 1;
+        if (0 == random.nextInt(4))
+        {
+            final FrameBatch batch = frames.batch(sequence, generation, random.nextInt(4) > 0);
+            journal.appendBatch(batch);
+
+            return batch.length();
+        }
+
+        final int length = frames.encode(sequence, generation);
+        journal.append(frames.buffer(), 0, length);
+
+        return length;
     }
 
     @Override

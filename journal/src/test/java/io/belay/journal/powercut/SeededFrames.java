@@ -6,6 +6,8 @@ import io.belay.sbe.wal.MessageHeaderEncoder;
 import io.belay.sbe.wal.WalFrameEncoder;
 import io.belay.wire.Crc32c;
 import io.belay.wire.Entry;
+import io.belay.wire.FrameBatch;
+import io.belay.wire.FrameBatchBuilder;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -19,6 +21,8 @@ final class SeededFrames
     static final int LENGTH_MAX = 128 << 10;
 
     private static final int MARKETS = 3;
+    /** Consecutive sequences that belong to one market, and may form a batch. */
+    private static final int RUN = 8;
     private static final long GOLDEN_GAMMA = 0x9E3779B97F4A7C15L;
     private static final int SHORT_LIMIT = 200;
     private static final int PAYLOAD_MIN = 24;
@@ -30,6 +34,7 @@ final class SeededFrames
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
     private final WalFrameEncoder frame = new WalFrameEncoder();
     private final Crc32c crc = new Crc32c();
+    private final FrameBatchBuilder builder = new FrameBatchBuilder();
     private final long seed;
     private long state;
 
@@ -50,12 +55,12 @@ final class SeededFrames
         final int length = payloadLength(Long.remainderUnsigned(next(), LARGE_EVERY), next() >>> 1);
         final long number = numberOf(sequence);
         frame.wrapAndApplyHeader(buffer, 0, header)
-            .marketId(1 + sequence % MARKETS)
+            .marketId(marketOf(sequence))
             .epoch(1L << 16)
             .position(number)
             .txid(number)
-            .committedTxid(number - 1)
-            .hlc(sequence << 16)
+            .committedTxid(committedAt(sequence))
+            .hlc(sequence)
             .clientId(generation)
             .clientSequence(sequence)
             .crc32c(0);
@@ -64,6 +69,21 @@ final class SeededFrames
         crc.seal(buffer, 0, Entry.FRAME_BYTES_OFFSET + length);
 
         return Entry.FRAME_BYTES_OFFSET + length;
+    }
+
+    /** Encodes the frames from a sequence to the end of its run, or to the first large one, as a batch. */
+    FrameBatch batch(final long first, final int generation, final boolean isCompact)
+    {
+        builder.begin(isCompact).marketId(marketOf(first)).epoch(1L << 16).position(numberOf(first)).txid(numberOf(first))
+            .committedTxid(committedAt(first)).hlc(first).clientId(generation).clientSequence(first);
+        int length = 0;
+        for (long sequence = first; sequence <= endOfRun(first) && PAYLOAD_LARGE != length; sequence++)
+        {
+            length = encode(sequence, generation) - Entry.FRAME_BYTES_OFFSET;
+            builder.add(buffer, Entry.FRAME_BYTES_OFFSET, length);
+        }
+
+        return builder.end();
     }
 
     private static int payloadLength(final long kind, final long random)
@@ -105,10 +125,11 @@ final class SeededFrames
     /** Whether each market ends where it does after so many entries. */
     boolean areAtEnd(final Markets markets, final long sequence)
     {
-        for (long at = Math.max(1, sequence - MARKETS + 1); at <= sequence; at++)
+        for (long at = Math.max(1, sequence - (MARKETS - 1) * RUN); at <= sequence; at++)
         {
-            final MarketHistory market = markets.get(1 + at % MARKETS);
-            if (null == market || market.lastPosition() != numberOf(at) || market.lastTxid() != numberOf(at))
+            final long last = numberOf(Math.min(sequence, endOfRun(at)));
+            final MarketHistory market = markets.get(marketOf(at));
+            if (null == market || market.lastPosition() != last || market.lastTxid() != last)
             {
                 return false;
             }
@@ -119,7 +140,22 @@ final class SeededFrames
 
     private static long numberOf(final long sequence)
     {
-        return (sequence + MARKETS - 1) / MARKETS;
+        return committedAt(sequence) + (sequence - 1) % RUN + 1;
+    }
+
+    private static long committedAt(final long sequence)
+    {
+        return (sequence - 1) / (RUN * MARKETS) * RUN;
+    }
+
+    private static long marketOf(final long sequence)
+    {
+        return 1 + (sequence - 1) / RUN % MARKETS;
+    }
+
+    private static long endOfRun(final long sequence)
+    {
+        return (sequence + RUN - 1) / RUN * RUN;
     }
 
     /** Whether an entry is this frame, byte for byte. */
