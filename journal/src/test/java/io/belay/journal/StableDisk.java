@@ -307,7 +307,7 @@ final class StableDisk implements Disk
         {
             final boolean isUnwritten = inode.hasUnwrittenExtents &&
                 Arrays.equals(zeros, inode.pages.get((inFlight.offset + sector) / PAGE));
-            isOnDisk = isUnwritten && 0 != sector % PAGE ? isOnDisk : random.nextBoolean();
+            isOnDisk = (isUnwritten && 0 != sector % PAGE) ? isOnDisk : random.nextBoolean();
             if (isOnDisk)
             {
                 channel.write(ByteBuffer.wrap(inFlight.bytes, sector, 512), (long)inFlight.offset + sector);

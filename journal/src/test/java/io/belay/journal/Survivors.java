@@ -9,9 +9,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.zip.CRC32C;
 
-import io.belay.journal.cycle.JournalPaths;
 import io.belay.journal.cycle.CycleName;
+import io.belay.journal.cycle.JournalPaths;
 import io.belay.journal.cycle.SummaryFile;
+import io.belay.wire.FrameBatch;
 
 /**
  * What of a journal is still whole after a damage, looked up byte by byte without the journal's own code: so it can be
@@ -24,6 +25,7 @@ final class Survivors
 
     private final List<Entry> entries = new ArrayList<>();
     private long sealedSequence;
+    private int count;
 
     /** One that is whole. */
     private record Entry(String file, int offset, long sequence, long synced)
@@ -68,6 +70,9 @@ final class Survivors
                 bytes[at + 3] == MAGIC[3] && isWhole(buffer, at))
             {
                 final long sequence = buffer.getLong(at + 16);
+                final boolean isBatch = buffer.getInt(at + 8) >= FrameBatch.FRAMES_OFFSET &&
+                    (short)FrameBatch.TEMPLATE_ID == buffer.getShort(at + HEADER + 2);
+                count += isBatch ? buffer.getShort(at + HEADER + 76) : 1;
                 entries.add(new Entry(name, at, sequence, sequence - (buffer.getInt(at + 12) & 0xFFFF_FFFFL)));
             }
         }
@@ -118,6 +123,6 @@ final class Survivors
 
     int count()
     {
-        return entries.size();
+        return count;
     }
 }

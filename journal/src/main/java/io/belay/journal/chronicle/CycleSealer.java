@@ -116,7 +116,7 @@ public final class CycleSealer implements AutoCloseable
     }
 
     /**
-     * Goes on with the oldest cycle that has no summary yet.
+     * Continues with the oldest cycle that has no summary yet.
      *
      * @param durableSequence of the journal.
      * @param bytes           to read, about.
