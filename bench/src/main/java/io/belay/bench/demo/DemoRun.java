@@ -279,7 +279,7 @@ final class DemoRun implements Demo
 
     private List<String> traderCommand()
     {
-        final List<String> command = new ArrayList<>(List.of("trader", "--resend",
+        final List<String> command = new ArrayList<>(List.of("trader", "--resend", "--batch",
             "--compiler-priority", CompilerPriority.of(DriverProfile.ofMachine(), false).name(),
             "--place", NodeFile.OWNER + "=" + directories.aeron(),
             "--market", String.join(",", config.markets()),

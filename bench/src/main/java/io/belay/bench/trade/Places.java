@@ -17,6 +17,7 @@ final class Places
 
     private final List<Map.Entry<String, String>> nodes;
     private final boolean isResending;
+    private final boolean isBatching;
     private final boolean isPrompt;
     private int present;
 
@@ -24,18 +25,25 @@ final class Places
      * @param nodes       with the directories of their drivers, the one to begin with first.
      * @param isResending whether the client sends again by itself, for longer than it takes to restart or to promote a node on a
      *                    loaded machine; else the process hears of each attempt, and soon.
+     * @param isBatching  whether the client sends appends in batches.
      * @param isPrompt    whether latency matters; otherwise the client leaves the CPUs to nodes that are restarting.
      */
-    Places(final Map<String, String> nodes, final boolean isResending, final boolean isPrompt)
+    Places(final Map<String, String> nodes, final boolean isResending, final boolean isBatching, final boolean isPrompt)
     {
         this.nodes = List.copyOf(nodes.entrySet());
         this.isResending = isResending;
+        this.isBatching = isBatching;
         this.isPrompt = isPrompt;
     }
 
     boolean isResending()
     {
         return isResending;
+    }
+
+    boolean isBatching()
+    {
+        return isBatching;
     }
 
     BelayClient connect(final History history, final OutcomeHandler handler)
@@ -46,6 +54,7 @@ final class Places
             .clientId(history.clientId())
             .clientName("trader")
             .window(history.kept())
+            .batchAppends(isBatching)
             .resendBufferLength(isResending ? RESEND_BUFFER_LENGTH : 0)
             .outcomeTimeoutNs(isResending ? 90_000_000_000L : 1_000_000_000L)
             .connectTimeoutNs(isResending ? 20_000_000_000L : 2_000_000_000L)

@@ -54,6 +54,10 @@ public final class TraderCommand implements SubCommand, Callable<Integer>
     @Option(names = "--resend", description = "Leaves it to its client to send again what is refused or not answered.")
     private boolean isResending;
 
+    @Option(names = "--batch", description = "Sends appends in batches. The history of a trader that is killed may then " +
+        "lack its last append.")
+    private boolean isBatching;
+
     @Option(names = "--compiler-priority", description = "Priority of the JIT compiler: IDLE or NORMAL.")
     private CompilerPriority compilerPriority = CompilerPriority.NORMAL;
 
@@ -96,9 +100,15 @@ public final class TraderCommand implements SubCommand, Callable<Integer>
         {
             final long burstNs = TimeUnit.MILLISECONDS.toNanos(burstMs);
             final TradingProcess trader = new TradingProcess(
-                new Places(places, isResending, 0 == burstNs), markets,
+                new Places(places, isResending, isBatching, 0 == burstNs), markets,
                 new Orders(flows(), pace(), 2 * burstNs, history.lengthMax(), seed),
                 history, (outcome, dueNs) -> measure(latencies, outcome, dueNs), burstNs);
+            if (null != latencies)
+            {
+                latencies.writeInterval(); // Writes nothing yet, but allocates the second set of histograms.
+                System.gc(); // As a node does, so that no collection under load copies what the start has allocated.
+            }
+
             compilerPriority.apply((warning) -> spec.commandLine().getErr().println("belay: WARNING " + warning));
             spec.commandLine().getOut().println(READY);
             spec.commandLine().getOut().flush();

@@ -229,18 +229,21 @@ final class TradingProcess implements OutcomeHandler
     {
         final Market market = markets.get(orders.market());
         final int length = orders.length();
-        final long sequence = market.claim(length);
+        final long sequence = places.isBatching() ? market.append(orders.bytes(), 0, length) : market.claim(length);
         if (Market.TRY_LATER == sequence)
         {
             return false;
         }
 
-        market.buffer().putBytes(market.offset(), orders.bytes(), 0, length);
         history.sent(sequence, orders.market(), orders.number(), crc.compute(orders.bytes(), 0, length),
             orders.sinceNs(nowNs), orders.bytes(), length);
         orders.sent();
         hasBegun = dormant.isEmpty();
-        market.commit();
+        if (!places.isBatching())
+        {
+            market.buffer().putBytes(market.offset(), orders.bytes(), 0, length);
+            market.commit();
+        }
 
         return true;
     }
