@@ -118,6 +118,11 @@ final class LinkDriver implements AutoCloseable
         return lent;
     }
 
+    int mtuBytes(final NodeConfig config)
+    {
+        return isPrivate() ? LinkMtu.of(config, privateDriver.config()) : config.walMtuBytes();
+    }
+
     AeronStreams streams()
     {
         return streams;

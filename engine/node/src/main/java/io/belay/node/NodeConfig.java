@@ -19,6 +19,7 @@ import io.belay.journal.SnapshotConfig;
 import io.belay.journal.SnapshotFiles;
 import io.belay.journal.WriteMode;
 import io.belay.replication.MarketDefinition;
+import io.belay.transport.Channels;
 import io.belay.wire.MarketNames;
 import org.agrona.BitUtil;
 import org.agrona.SystemUtil;
@@ -53,6 +54,7 @@ import org.agrona.SystemUtil;
  * @param readersKeepBytes    of sealed journal files that stay beyond that for readers who still need them.
  * @param walTermBytes        of a WAL or append stream's buffer.
  * @param walMtuBytes         of a WAL stream's datagrams.
+ * @param loopbackMtuBytes    upper limit of the same where all nodes have loopback addresses.
  * @param link                how datagrams are protected; a driver inside and a coordinator inside seal by it.
  * @param group               that decides which node goes on alone, null where there is none.
  * @param coordinator         of that group which this node runs itself, null when it runs none.
@@ -85,6 +87,7 @@ public record NodeConfig(
     long readersKeepBytes,
     int walTermBytes,
     int walMtuBytes,
+    int loopbackMtuBytes,
     LinkConfig link,
     GroupMembers group,
     CoordinatorConfig coordinator)
@@ -199,16 +202,16 @@ public record NodeConfig(
         requireNode(settings, nodes, "belay.node", name);
         final NodeAddress self = nodes.get(name);
 
-        final int termBytes = (int)settings.sizeBytes("belay.wal.term.length", "16m", 1 << 16, 1 << 30);
+        final int termBytes = (int)settings.sizeBytes("belay.wal.term.length", "2m", 1 << 16, 1 << 30);
         settings.require(
             "belay.wal.term.length", SystemUtil.formatSize(termBytes), BitUtil.isPowerOfTwo(termBytes), "a power of two");
 
         final int frameLengthMax = (int)settings.sizeBytes("belay.frame.length.max", "1m", 1, MIB);
-        if (frameLengthMax > termBytes / 8 - 4096)
+        if (frameLengthMax > Channels.messageLengthMax(termBytes, walMtuBytes(settings)) - 4096)
         {
             throw settings.wrong("belay.frame.length.max", SystemUtil.formatSize(frameLengthMax),
                 "does not fit into a message of the WAL, which is an eighth of belay.wal.term.length=" +
-                SystemUtil.formatSize(termBytes));
+                SystemUtil.formatSize(termBytes) + "; 2m carries every frame");
         }
 
         final DriverProfile profile = driverProfile(settings);
@@ -247,6 +250,8 @@ public record NodeConfig(
             settings.sizeBytes("belay.readers.keep.bytes", "0", 0, Long.MAX_VALUE),
             termBytes,
             walMtuBytes(settings),
+            settings.count("belay.wal.mtu.loopback",
+                settings.has("belay.wal.mtu") ? Integer.toString(walMtuBytes(settings)) : "65440", 1408, 65504),
             LinkSettings.from(settings),
             CoordinatorConfig.membersIn(settings),
             CoordinatorConfig.inside(settings, settings.path("belay.dir")));

@@ -57,7 +57,12 @@ final class NodeLink implements RefusalWatch.Listener
     static SeenLink.Network networkOf(final NodeConfig node)
     {
         return LinkConfig.Mode.NETWORK == node.link().mode() ? SeenLink.Network.TRUSTED :
-            hosts(node).allMatch(LOOPBACK.asMatchPredicate()) ? SeenLink.Network.LOOPBACK : SeenLink.Network.OPEN;
+            hosts(node).allMatch(NodeLink::isLoopback) ? SeenLink.Network.LOOPBACK : SeenLink.Network.OPEN;
+    }
+
+    static boolean isLoopback(final String host)
+    {
+        return LOOPBACK.matcher(host).matches();
     }
 
     static String openInWords(final boolean hasSecretFile)

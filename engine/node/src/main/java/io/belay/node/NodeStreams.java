@@ -38,7 +38,7 @@ final class NodeStreams implements ReplicationStreams, AutoCloseable
     static final int SNAPSHOT_STREAM_ID = 1004;
     private static final int SNAPSHOT_TERM_BYTES = 1 << 20;
     private static final int PEER_TERM_BYTES = 1 << 16;
-    /** No entry goes that way, as from a standby: where 48 MB of buffers are gone through in turn, a node is as much larger. */
+    /** Unlike the acknowledgements of a standby, this stream never carries an entry. */
     private static final int OWN_ACK_TERM_BYTES = 1 << 20;
     private static final int SOLO_WAL_STREAM_BASE = 0x10_0000;
     private static final int OWN_ACK_STREAM_BASE = 0x20_0000;
@@ -53,6 +53,7 @@ final class NodeStreams implements ReplicationStreams, AutoCloseable
     private final Streams journalStreams;
     private final Streams snapshotStreams;
     private final NodeConfig config;
+    private final int mtuBytes;
     private final ErrorHandler errorHandler;
     private final Map<Endpoint, HostLookup> hosts = new HashMap<>();
     private final Map<String, String> unconnectedChannels = new HashMap<>();
@@ -72,6 +73,7 @@ final class NodeStreams implements ReplicationStreams, AutoCloseable
         journalStreams = streams.ofThread(sleepers.journal(), driverThread);
         snapshotStreams = streams.ofThread(sleepers.snapshots(), driverThread);
         this.config = config;
+        mtuBytes = links.mtuBytes(config);
         this.errorHandler = errorHandler;
         config.nodes().values().forEach((node) -> hosts.put(node.forPeers(), new HostLookup(node.forPeers(), errorHandler)));
         if (!config.self().clients().isEmpty())
@@ -127,7 +129,7 @@ final class NodeStreams implements ReplicationStreams, AutoCloseable
     private String walChannel(final int nodeId)
     {
         return Channels.wal(
-            peerOf(nodeId).endpoint(), walSessionIds.get(nodeId), config.walMtuBytes(), config.walTermBytes());
+            peerOf(nodeId).endpoint(), walSessionIds.get(nodeId), mtuBytes, config.walTermBytes());
     }
 
     /** A peer whose host has no known address now is like one that is down: its markets wait for it, the others not. */
@@ -238,7 +240,7 @@ final class NodeStreams implements ReplicationStreams, AutoCloseable
         final NodeAddress peer = peerOf(nodeId);
 
         return to(
-            journalStreams, peer, Channels.udp(peer.endpoint(), config.walMtuBytes(), config.walTermBytes()), ACK_STREAM_ID);
+            journalStreams, peer, Channels.udp(peer.endpoint(), mtuBytes, config.walTermBytes()), ACK_STREAM_ID);
     }
 
     @Override
@@ -262,7 +264,7 @@ final class NodeStreams implements ReplicationStreams, AutoCloseable
         final NodeAddress peer = peerOf(nodeId);
 
         return to(
-            snapshotStreams, peer, Channels.udp(peer.endpoint(), config.walMtuBytes(), SNAPSHOT_TERM_BYTES),
+            snapshotStreams, peer, Channels.udp(peer.endpoint(), mtuBytes, SNAPSHOT_TERM_BYTES),
             SNAPSHOT_STREAM_ID);
     }
 

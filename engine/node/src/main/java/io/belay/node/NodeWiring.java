@@ -387,7 +387,7 @@ final class NodeWiring implements AutoCloseable
             replication.owner()::requestCount,
             new HeldWait(
                 journalAgent, replication.journal()::ownHeldCount, replication.owner()::standbyHeldCount, yielding, nanoClock),
-            new NodeNetwork(sleepers, links.lent(), config.walMtuBytes()),
+            new NodeNetwork(sleepers, links.lent(), links.mtuBytes(config)),
             new AwakeWait(nanoClock, yielding),
             config.heartbeatIntervalNs() / OwnDisk.LOOKS_A_BEAT);
     }

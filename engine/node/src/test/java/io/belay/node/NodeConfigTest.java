@@ -136,7 +136,8 @@ class NodeConfigTest
     void shouldRefuseAStreamThatTheLongestFrameDoesNotFit()
     {
         assertEquals("'belay.frame.length.max=1m' (default) does not fit into a message of the WAL, which is an " +
-            "eighth of belay.wal.term.length=8m", refusal(new ConfigText().with("belay.wal.term.length", "8m")));
+            "eighth of belay.wal.term.length=1m; 2m carries every frame",
+            refusal(new ConfigText().with("belay.wal.term.length", "1m")));
     }
 
     @Test
@@ -417,7 +418,7 @@ class NodeConfigTest
             new ConfigText().with("aeron.dir", "/dev/shm/x").with("belay.driver.profile", "dev").read();
         assertEquals(new NodeConfig.NodeAddress("alpha", 1, "localhost:9001"), config.self());
         assertEquals(1 << 20, config.frameLengthMax());
-        assertEquals(16 << 20, config.walTermBytes());
+        assertEquals(2 << 20, config.walTermBytes());
         assertEquals(64 << 20, config.cycleBytes());
         assertEquals(NodeConfig.Threading.DEDICATED, config.threading());
         assertEquals(NodeConfig.Idle.ADAPTIVE, config.idle());

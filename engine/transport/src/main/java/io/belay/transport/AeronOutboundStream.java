@@ -3,6 +3,7 @@ package io.belay.transport;
 import io.aeron.ExclusivePublication;
 import io.aeron.Publication;
 import io.aeron.logbuffer.BufferClaim;
+import io.aeron.protocol.DataHeaderFlyweight;
 import io.belay.wake.Sleeper;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
@@ -22,6 +23,9 @@ final class AeronOutboundStream implements OutboundStream
     private final BufferClaim claim = new BufferClaim();
     private final Sleeper sleeper;
     private final Sleeper.Route route;
+    private final LongMessages longMessages;
+    private final int messageLengthMax;
+    private long driverWokenPosition;
     private boolean isClaimed;
 
     /**
@@ -32,6 +36,9 @@ final class AeronOutboundStream implements OutboundStream
     {
         this.publication = publication;
         this.sleeper = sleeper;
+        longMessages = new LongMessages(publication);
+        messageLengthMax = Channels.messageLengthMax(
+            publication.termBufferLength(), publication.maxPayloadLength() + DataHeaderFlyweight.HEADER_LENGTH);
         route = (Channels.isIpc(publication.channel()) ?
             Sleeper.Route.toThreads(publication.sessionId(), publication.streamId()) :
             Sleeper.Route.toNetwork(publication.sessionId(), publication.streamId())).drivenBy(driverThread);
@@ -86,6 +93,13 @@ final class AeronOutboundStream implements OutboundStream
         if (null != sleeper)
         {
             sleeper.wrote(route);
+
+            // Shared memory does not pass through the driver, which may sleep. It must advance the window of half a term in time.
+            if (publication.position() - driverWokenPosition >= publication.termBufferLength() / 4)
+            {
+                driverWokenPosition = publication.position();
+                sleeper.needsDriver(route);
+            }
         }
     }
 
@@ -104,7 +118,8 @@ final class AeronOutboundStream implements OutboundStream
         long result = Publication.ADMIN_ACTION;
         for (int i = 0; Publication.ADMIN_ACTION == result && i < ADMIN_ACTION_ATTEMPTS; i++)
         {
-            result = publication.offer(buffer, offset, length);
+            result = length <= publication.maxMessageLength() ?
+                publication.offer(buffer, offset, length) : longMessages.offer(buffer, offset, length);
         }
 
         if (!isAccepted(result))
@@ -126,7 +141,7 @@ final class AeronOutboundStream implements OutboundStream
     @Override
     public int messageLengthMax()
     {
-        return publication.maxMessageLength();
+        return messageLengthMax;
     }
 
     @Override

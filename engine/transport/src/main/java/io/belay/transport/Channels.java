@@ -3,6 +3,7 @@ package io.belay.transport;
 import io.aeron.ChannelUri;
 import io.aeron.ChannelUriStringBuilder;
 import io.aeron.CommonContext;
+import io.aeron.logbuffer.FrameDescriptor;
 import org.agrona.BitUtil;
 
 /**
@@ -10,6 +11,14 @@ import org.agrona.BitUtil;
  */
 public final class Channels
 {
+    /** The shortest term that carries the longest frame that a node can accept. */
+    public static final int FRAME_TERM_BYTES = 2 << 20;
+
+    /** A frame of 1 MiB and ample space for headers. */
+    private static final int LONG_MESSAGE_BYTES = 1280 << 10;
+    /** With shorter fragments, their headers and such a message exceed the term. */
+    private static final int LONG_MESSAGE_MTU_MIN = 96;
+
     /** The largest that Aeron allows, for IPC has no datagrams to fit: what is shorter can be claimed in place. */
     private static final int IPC_MTU_BYTES = 65_504;
 
@@ -22,13 +31,25 @@ public final class Channels
     }
 
     /**
+     * @param termBytes of a stream.
+     * @param mtuBytes  of its fragments.
+     * @return its longest message: an eighth of the term, but at least 1.25 MiB from {@link #FRAME_TERM_BYTES} on.
+     */
+    public static int messageLengthMax(final int termBytes, final int mtuBytes)
+    {
+        final boolean carriesLong = termBytes >= FRAME_TERM_BYTES && mtuBytes >= LONG_MESSAGE_MTU_MIN;
+
+        return Math.max(FrameDescriptor.computeMaxMessageLength(termBytes), carriesLong ? LONG_MESSAGE_BYTES : 0);
+    }
+
+    /**
      * A WAL stream: unicast to one standby, listened to by the own journal. Spies count as receivers, so that the owner
      * goes on writing to its own journal when the standby vanishes.
      *
      * @param endpoint  host and port of the standby.
      * @param sessionId of the publication, so that the spy hears this one and no other.
      * @param mtuBytes  of a datagram, a multiple of 32.
-     * @param termBytes of a term buffer, a power of two; an eighth of it is the longest message.
+     * @param termBytes of a term buffer, a power of two; see {@link #messageLengthMax}.
      * @return the channel.
      */
     public static String wal(final String endpoint, final int sessionId, final int mtuBytes, final int termBytes)
@@ -103,7 +124,7 @@ public final class Channels
      *
      * @param endpoint  host and port.
      * @param mtuBytes  of a datagram, a multiple of 32.
-     * @param termBytes of a term buffer, a power of two; an eighth of it is the longest message.
+     * @param termBytes of a term buffer, a power of two; see {@link #messageLengthMax}.
      * @return the channel.
      */
     public static String udp(final String endpoint, final int mtuBytes, final int termBytes)
@@ -131,7 +152,7 @@ public final class Channels
     /**
      * Shared memory between processes of one driver, where messages up to nearly 64 KiB can be claimed.
      *
-     * @param termBytes of a term buffer, a power of two; an eighth of it is the longest message.
+     * @param termBytes of a term buffer, a power of two; see {@link #messageLengthMax}.
      * @return the channel.
      */
     public static String ipc(final int termBytes)
@@ -142,7 +163,7 @@ public final class Channels
     /**
      * Shared memory between processes of one driver, with lengths of choice.
      *
-     * @param termBytes of a term buffer, a power of two; an eighth of it is the longest message.
+     * @param termBytes of a term buffer, a power of two; see {@link #messageLengthMax}.
      * @param mtuBytes  of a fragment, a multiple of 32: 32 more than what can be claimed.
      * @return the channel.
      */

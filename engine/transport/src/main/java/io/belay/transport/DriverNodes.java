@@ -12,8 +12,8 @@ import io.aeron.Aeron;
 import io.aeron.CommonContext;
 import io.aeron.exceptions.AeronException;
 import io.belay.transport.NodeNotFoundException.Reason;
-import io.belay.wake.WakeIdleStrategy;
 import io.belay.wake.Sleeper;
+import io.belay.wake.WakeIdleStrategy;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.IdleStrategy;
 
@@ -22,9 +22,6 @@ import org.agrona.concurrent.IdleStrategy;
  */
 public final class DriverNodes implements Nodes
 {
-    /** An eighth of it, the longest message, holds twice the longest frame that a node may be configured to take. */
-    private static final int REQUEST_TERM_BYTES = 16 * 1024 * 1024;
-
     /** Who waits leaves the processor to the node that is starting. */
     private static final long LOOK_INTERVAL_NS = 1_000_000;
 
@@ -182,7 +179,7 @@ public final class DriverNodes implements Nodes
 
             return new NodeConnection(
                 node,
-                streams.ofThread(sleeper).outbound(Channels.ipc(REQUEST_TERM_BYTES), node.appendStreamId()),
+                streams.ofThread(sleeper).outbound(Channels.ipc(Channels.FRAME_TERM_BYTES), node.appendStreamId()),
                 responses,
                 responseStreamId);
         }

@@ -15,8 +15,6 @@ import org.agrona.CloseHelper;
  */
 public final class ReachableNodes implements Nodes
 {
-    /** An eighth of it, the longest message, holds twice the longest frame that a node may be configured to take. */
-    private static final int REQUEST_TERM_BYTES = 16 * 1024 * 1024;
     private static final int FRAGMENT_HEADER_BYTES = 32;
 
     private final DriverNodes local;
@@ -107,7 +105,7 @@ public final class ReachableNodes implements Nodes
             return new NodeConnection(
                 place.node,
                 thread.outbound(
-                    Channels.udp(endpoint, RemoteNode.MTU_BYTES, REQUEST_TERM_BYTES), RemoteNode.REQUEST_STREAM_ID),
+                    Channels.udp(endpoint, RemoteNode.MTU_BYTES, Channels.FRAME_TERM_BYTES), RemoteNode.REQUEST_STREAM_ID),
                 responses,
                 RemoteNode.RESPONSE_STREAM_ID,
                 local.endpointOf(responses));

@@ -28,7 +28,12 @@ final class DriverFixture implements AutoCloseable
 
     DriverFixture(final Path folder)
     {
-        driver = MediaDriver.launch(new MediaDriver.Context()
+        this(folder, new MediaDriver.Context());
+    }
+
+    DriverFixture(final Path folder, final MediaDriver.Context context)
+    {
+        driver = MediaDriver.launch(context
             .performStorageChecks(false) // In a plain chroot Java finds no file store.
             .aeronDirectoryName(folder.resolve("driver").toString())
             .threadingMode(ThreadingMode.SHARED)
