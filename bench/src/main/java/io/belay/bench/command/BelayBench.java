@@ -1,10 +1,15 @@
 package io.belay.bench.command;
 
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 
+import io.belay.bench.load.ChildResult;
+import io.belay.bench.load.LoadException;
 import io.belay.bench.load.LoadPlan;
 import io.belay.bench.process.LoadedSystem;
 import io.belay.bench.process.QuietDisk;
@@ -16,8 +21,10 @@ import io.belay.bench.run.Findings;
 import io.belay.bench.run.SystemOptions;
 import io.belay.bench.system.BelaySettings;
 import io.belay.bench.system.BelaySystem;
+import io.belay.bench.system.RemoteStandby;
 import io.belay.bench.system.Site;
 import io.belay.node.cli.ExitCodes;
+import io.belay.transport.UdpPorts;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -62,6 +69,17 @@ abstract class BelayBench implements Callable<Integer>
             "Default: ${DEFAULT-VALUE}.")
     private String clientIdle;
 
+    @Option(names = "--batch", description = "The client batches its appends (Context.batchAppends), as in bench compare.")
+    private boolean isBatched;
+
+    @Option(names = "--standby", paramLabel = "HOST:PORT", converter = HostAndPort.class,
+        description = "Replicates to 'belay bench standby' on another host. Client and owner run here.")
+    private InetSocketAddress standby;
+
+    @Option(names = "--owner-port", paramLabel = "PORT",
+        description = "With --standby: the owner's UDP port, which the other host must reach. Default: a free one.")
+    private Integer ownerPort;
+
     @Mixin
     private SystemOptions system;
 
@@ -84,15 +102,27 @@ abstract class BelayBench implements Callable<Integer>
     {
         final List<LoadPlan> plans = plans();
         final BelaySettings settings = system.settings(clientIdle, markets);
-        found.describe(SYSTEM, settings.describe(), LoadPlan.warmUp(plans));
+        if (null != ownerPort && (null == standby || ownerPort < 1 || ownerPort > 0xFFFF))
+        {
+            throw new LoadException("--owner-port needs --standby, and must be from 1 to 65535");
+        }
+
         for (int round = 1; round <= rounds; round++)
         {
             new QuietDisk().await(Files.createDirectories(found.directory()));
-            try (Site site = new Site(found.directory().resolve("round-" + round), keep))
+            try (RemoteStandby remote = null == standby ? null :
+                new RemoteStandby(standby, null == ownerPort ? UdpPorts.free() : ownerPort, markets);
+                Site site = new Site(found.directory().resolve("round-" + round), keep))
             {
-                final LoadedSystem belay = new BelaySystem(site, settings).load(SYSTEM, round, plans, null);
+                final BelaySystem nodes = null == remote ? new BelaySystem(site, settings) : remote.startOwner(site, settings);
+                final LoadedSystem belay =
+                    isBatched ? nodes.loadInBatches(SYSTEM, round, plans) : nodes.load(SYSTEM, round, plans, null);
                 found.measure(belay, plans);
-                belay.end().figures().forEach(found::add);
+                final ChildResult result = belay.end();
+                result.figures().forEach(found::add);
+                final Map<String, String> described = new TreeMap<>(result.settings());
+                described.put("standby host", null == remote ? "this one" : remote.host());
+                found.describe(SYSTEM, described, LoadPlan.warmUp(plans));
             }
         }
 

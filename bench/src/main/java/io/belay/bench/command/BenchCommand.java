@@ -31,6 +31,7 @@ import picocli.CommandLine.Spec;
         LatencyCommand.class,
         ThroughputCommand.class,
         SweepCommand.class,
+        StandbyCommand.class,
         FloorCommand.class,
         CompareCommand.class,
         ChangesCommand.class,

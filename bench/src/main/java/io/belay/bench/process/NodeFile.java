@@ -23,13 +23,14 @@ public final class NodeFile
     /** The line of nodes that have their drivers inside them. Clients find the owner's where they would the common one. */
     public static final String EMBEDDED = "belay.driver.embedded=true";
 
-    private final int ownerPort;
-    private final int standbyPort;
+    private final InetSocketAddress owner;
+    private final InetSocketAddress standby;
 
-    private NodeFile(final int ownerPort, final int standbyPort)
+    /** Files for nodes at these endpoints. */
+    public NodeFile(final InetSocketAddress owner, final InetSocketAddress standby)
     {
-        this.ownerPort = ownerPort;
-        this.standbyPort = standbyPort;
+        this.owner = owner;
+        this.standby = standby;
     }
 
     /**
@@ -39,7 +40,9 @@ public final class NodeFile
      */
     public static NodeFile onFreePorts()
     {
-        return new NodeFile(UdpPorts.free(), UdpPorts.free());
+        return new NodeFile(
+            new InetSocketAddress(InetAddress.getLoopbackAddress(), UdpPorts.free()),
+            new InetSocketAddress(InetAddress.getLoopbackAddress(), UdpPorts.free()));
     }
 
     /**
@@ -73,9 +76,9 @@ public final class NodeFile
             "belay.dir=" + escaped(directories.node(node)),
             "aeron.dir=" + escaped(hasOwnDriver ? driverOf(node, directories) : directories.aeron()),
             "belay.node." + OWNER + ".id=1",
-            "belay.node." + OWNER + ".endpoint=127.0.0.1:" + ownerPort,
+            "belay.node." + OWNER + ".endpoint=" + endpoint(owner),
             "belay.node." + STANDBY + ".id=2",
-            "belay.node." + STANDBY + ".endpoint=127.0.0.1:" + standbyPort,
+            "belay.node." + STANDBY + ".endpoint=" + endpoint(standby),
             "belay.markets=" + String.join(",", markets),
             "belay.market.owner=" + OWNER,
             "belay.market.standby=" + STANDBY,
@@ -95,7 +98,15 @@ public final class NodeFile
     /** Where the owner hears its standby. */
     public InetSocketAddress ownerAddress()
     {
-        return new InetSocketAddress(InetAddress.getLoopbackAddress(), ownerPort);
+        return owner;
+    }
+
+    /** Returns an address as {@code host:port}. */
+    public static String endpoint(final InetSocketAddress address)
+    {
+        final String host = address.getAddress().getHostAddress();
+
+        return (host.contains(":") ? "[" + host + "]" : host) + ":" + address.getPort();
     }
 
     /** A backslash is an escape in a properties file. */

@@ -24,7 +24,7 @@ final class Allocations
 {
     private final int round;
     private final Path owner;
-    private final Path standby;
+    private final Path standby; // Null if it runs on another host.
     private boolean isMeasured;
     private Seen last;
     private boolean hasRolled;
@@ -39,7 +39,7 @@ final class Allocations
     {
         this.round = round;
         owner = site.directories().node(NodeFile.OWNER);
-        standby = site.directories().node(NodeFile.STANDBY);
+        standby = null == site.node(NodeFile.STANDBY) ? null : site.directories().node(NodeFile.STANDBY);
     }
 
     /** A load begins, which may be a warm-up. */
@@ -77,7 +77,8 @@ final class Allocations
         return stretches.isEmpty() ? List.of() : List.of(
             figure("allocated.owner", "owner's thread", Seen::owner),
             figure("allocated.journal", "owner's journal thread", Seen::ownerJournal),
-            figure("allocated.standby-journal", "standby's journal thread", Seen::standbyJournal));
+            figure("allocated.standby-journal", "standby's journal thread", Seen::standbyJournal))
+            .subList(0, null == standby ? 2 : 3);
     }
 
     private BenchFile.Figure figure(final String name, final String label, final ToLongFunction<Seen> bytes)
@@ -124,13 +125,12 @@ final class Allocations
     private Seen see() throws IOException
     {
         final NodeStatus ownerStatus = NodeStatus.read(owner);
-        final NodeStatus standbyStatus = NodeStatus.read(standby);
 
         return new Seen(
-            files(owner) + files(standby),
+            files(owner) + (null == standby ? 0 : files(standby)),
             ownerStatus.value(NodeField.APPENDS),
             ownerStatus.value(NodeField.OWNER_ALLOCATED),
             ownerStatus.value(NodeField.JOURNAL_ALLOCATED),
-            standbyStatus.value(NodeField.JOURNAL_ALLOCATED));
+            null == standby ? 0 : NodeStatus.read(standby).value(NodeField.JOURNAL_ALLOCATED));
     }
 }

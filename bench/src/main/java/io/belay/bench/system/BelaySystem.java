@@ -26,6 +26,8 @@ import io.belay.node.cli.ExitCodes;
  */
 public final class BelaySystem
 {
+    private static final Map<String, String> BATCHING = Map.of(BelayTarget.OPTION_BATCH, "1");
+
     private final Site site;
     private final RunProcesses processes;
     private final RunDirectories directories;
@@ -34,13 +36,20 @@ public final class BelaySystem
     /** Starts it on an empty site, with which it ends. Its markets are live a moment later. */
     public BelaySystem(final Site site, final BelaySettings settings) throws RunException, IOException, InterruptedException
     {
+        this(site, settings, NodeFile.STANDBY, NodeFile.OWNER);
+    }
+
+    /** Starts only the named nodes; the other runs on another host. */
+    BelaySystem(final Site site, final BelaySettings settings, final String... nodes)
+        throws RunException, IOException, InterruptedException
+    {
         this.site = site;
         this.settings = settings;
         processes = site.processes();
         directories = site.directories();
         final List<String> markets = IntStream.range(0, settings.markets()).mapToObj(BelaySystem::marketName).toList();
-        site.prepare(settings.profile(), markets, settings.nodeLines(), NodeFile.STANDBY, NodeFile.OWNER);
-        site.start(NodeFile.STANDBY, NodeFile.OWNER);
+        site.prepare(settings.profile(), markets, settings.nodeLines(), nodes);
+        site.start(nodes);
     }
 
     /**
@@ -65,11 +74,17 @@ public final class BelaySystem
             name, round, plans, loader(name, round, plans, JavaCommand.ofThisProcess(), options), site, settings);
     }
 
+    /** Starts a load generator, without readers, whose client batches its appends. */
+    public LoadedSystem loadInBatches(final String name, final int round, final List<LoadPlan> plans) throws RunException
+    {
+        return new WatchedLoad(
+            name, round, plans, loader(name, round, plans, JavaCommand.ofThisProcess(), BATCHING), site, settings);
+    }
+
     /** Starts the load generator of a comparison with the given command. It batches appends if its client library can. */
     public LoadedSystem loadInTurns(final String name, final List<LoadPlan> plans, final JavaCommand client) throws RunException
     {
-        return new ComparedLoad(
-            name, plans, loader(name, 1, plans, client.pausable(), Map.of(BelayTarget.OPTION_BATCH, "1")), site, settings);
+        return new ComparedLoad(name, plans, loader(name, 1, plans, client.pausable(), BATCHING), site, settings);
     }
 
     private Loader loader(

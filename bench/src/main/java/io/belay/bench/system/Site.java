@@ -34,7 +34,7 @@ public final class Site implements AutoCloseable
     private final Thread cleaner = new Thread(this::clean, "bench-cleanup");
     private final Map<String, Path> files = new ConcurrentHashMap<>();
     private final Map<String, ChildProcess> nodes = new HashMap<>();
-    private final NodeFile nodeFile = NodeFile.onFreePorts();
+    private NodeFile nodeFile = NodeFile.onFreePorts();
     private ChildProcess driver;
     private volatile boolean isKept;
 
@@ -77,6 +77,12 @@ public final class Site implements AutoCloseable
             driver = processes.startDriver("driver", profile, directories.aeron(), lines);
             processes.awaitReady(driver);
         }
+    }
+
+    /** Replaces the loopback endpoints of the nodes. Call it before {@link #prepare}. */
+    void useEndpoints(final NodeFile endpoints)
+    {
+        nodeFile = endpoints;
     }
 
     /** Starts nodes at the same time, for the first time or again, and waits until all are ready. */

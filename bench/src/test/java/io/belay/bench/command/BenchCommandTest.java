@@ -8,10 +8,13 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
+import io.belay.bench.process.NodeFile;
 import io.belay.bench.result.BenchFile;
 import io.belay.bench.result.BenchJson;
 import io.belay.bench.result.Measurement;
 import io.belay.bench.result.StageFigures;
+import io.belay.bench.system.BelayTarget;
+import io.belay.bench.system.LoopbackStandby;
 import io.belay.node.cli.Belay;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
@@ -61,6 +65,10 @@ class BenchCommandTest
         "bench latency --profile nope",
         "bench compare --profile nope",
         "bench floor --profile nope",
+        "bench latency --standby 127.0.0.1",
+        "bench latency --standby 127.0.0.1:70000",
+        "bench latency --owner-port 7000",
+        "bench standby --owner 127.0.0.1",
         "bench nonsense"
     })
     void shouldRefuseWhatCannotBeMeasured(final String line)
@@ -105,7 +113,7 @@ class BenchCommandTest
         final Path json = directory.resolve("out.json");
         final Path work = directory.resolve("work");
 
-        final int code = run("bench", "throughput", "--in-flight", "1,16", "--warmup", "300ms", "--duration", "400ms",
+        final int code = run("bench", "throughput", "--in-flight", "1,16", "--batch", "--warmup", "300ms", "--duration", "400ms",
             "--dir", work.toString(), "--json", json.toString(), "--html", directory.resolve("page.html").toString());
 
         assertEquals(0, code, () -> err + "" + out);
@@ -120,6 +128,7 @@ class BenchCommandTest
                 each.stages().stream().map(StageFigures::key).collect(Collectors.toSet()));
             each.stages().forEach((stage) -> assertEquals(each.count(), stage.count(), stage.key()));
         }
+        assertEquals("true", found.settings().get("belay").get(BelayTarget.BATCH_SETTING));
         final List<String> figures = found.figures().stream().map(BenchFile.Figure::name).distinct().toList();
         assertTrue(figures.containsAll(
             List.of("allocated.client", "allocated.owner", "allocated.journal")), figures::toString);
@@ -130,7 +139,7 @@ class BenchCommandTest
     }
 
     @Test
-    void shouldMeasureAnOpenLoopWithTheTimesOfAFileOfOrders() throws Exception
+    void shouldMeasureAnOpenLoopWithTheTimesOfAFileOfOrdersAndARemoteStandby() throws Exception
     {
         final Path orders = directory.resolve("orders.csv");
         Files.writeString(orders, """
@@ -140,10 +149,19 @@ class BenchCommandTest
             """);
         final Path json = directory.resolve("out.json");
 
-        final int code = run("bench", "latency", "--orders", orders.toString(), "--speed", "2", "--warmup", "300ms",
-            "--duration", "500ms", "--dir", directory.resolve("work").toString(), "--json", json.toString());
+        try (LoopbackStandby standby = new LoopbackStandby(directory.resolve("standby"), "127.0.0.1"))
+        {
+            final int code = run("bench", "latency", "--orders", orders.toString(), "--speed", "2", "--warmup", "300ms",
+                "--duration", "500ms", "--dir", directory.resolve("work").toString(), "--json", json.toString(),
+                "--standby", NodeFile.endpoint(standby.address()));
 
-        assertEquals(0, code, () -> err + "" + out);
+            assertEquals(0, code, () -> err + "" + out);
+            assertTrue(Files.readString(directory.resolve("standby/run-1/log/beta.log")).contains("READY node=beta"));
+            assertFalse(Files.exists(directory.resolve("standby/run-1/beta")), "the journal is deleted");
+        }
+
+        assertFalse(Files.exists(directory.resolve("work/round-1/log/beta.log")), "no local standby");
+        assertEquals(LoopbackStandby.HOST, BenchJson.readBench(json).settings().get("belay").get("standby host"));
         final Measurement found = BenchJson.readBench(json).measurements().get(0);
         assertEquals("open-file", found.load().kind());
         assertTrue(found.count() >= 55 && found.count() <= 75, "three in 22.5 ms: " + found.count());
