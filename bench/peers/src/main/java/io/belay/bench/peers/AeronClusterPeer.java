@@ -82,7 +82,7 @@ public final class AeronClusterPeer implements Target, EgressListener
         settings.put("client", "ingress and egress through the leader's shared memory (IPC)");
         settings.put("fragment limits", ClusterLayout.FRAGMENT_LIMIT + " for ingress and log");
         settings.put("archive", "SHARED, segments of " + (ClusterLayout.SEGMENT_BYTES >> 20) + " MiB");
-        settings.put("network", "UDP on loopback, MTU " + ClusterLayout.MTU_BYTES + ", window and socket buffers " +
+        settings.put("network", "UDP on loopback, MTU " + ClusterLayout.LOOPBACK_MTU_BYTES + ", window and socket buffers " +
             (ClusterLayout.WINDOW_BYTES >> 20) + " MiB");
         settings.put("service", "answers with 8 bytes to " + messageBytes + " bytes, claimed and written in place");
 

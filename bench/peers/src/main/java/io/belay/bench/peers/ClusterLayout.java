@@ -15,6 +15,9 @@ record ClusterLayout(Path data, Path memory, int firstPort, int syncLevel)
     static final int MEMBERS = 3;
     static final int PORTS_PER_MEMBER = 5;
     static final int MTU_BYTES = 8192;
+
+    /** Aeron's maximum. Its Java driver sends one datagram per duty cycle, so the length limits throughput. */
+    static final int LOOPBACK_MTU_BYTES = 65504;
     static final int LOG_TERM_BYTES = 16 << 20;
     static final int SEGMENT_BYTES = 64 << 20;
     static final int WINDOW_BYTES = 2 << 20;

@@ -54,7 +54,7 @@ final class ClusterMember implements AutoCloseable
             .termBufferSparseFile(true)
             .publicationTermBufferLength(ClusterLayout.LOG_TERM_BYTES)
             .ipcTermBufferLength(ClusterLayout.LOG_TERM_BYTES)
-            .mtuLength(ClusterLayout.MTU_BYTES)
+            .mtuLength(ClusterManner.RATE == manner ? ClusterLayout.LOOPBACK_MTU_BYTES : ClusterLayout.MTU_BYTES)
             .ipcMtuLength(ClusterLayout.MTU_BYTES)
             .socketSndbufLength(ClusterLayout.WINDOW_BYTES)
             .socketRcvbufLength(ClusterLayout.WINDOW_BYTES)
