@@ -36,7 +36,7 @@ record Verdict(String text, String details, boolean isGood)
 
         return new Verdict(text, missed.isEmpty() ? "" :
             "Missed: " + missed.stream().map(Verdict::describe).collect(Collectors.joining("; ")) + ".",
-            missed.isEmpty());
+            missed.isEmpty() && 0 == unknown);
     }
 
     private static String describe(final Goal goal)

@@ -52,6 +52,7 @@ class PageTest
 
         assertTrue(shown.contains("0 of 23 goals met"), shown);
         assertTrue(shown.contains("23 not measured"), shown);
+        assertFalse(shown.contains("class=\"good\""), shown);
     }
 
     @Test
