@@ -1,0 +1,59 @@
+package io.belay.bench.build;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+import io.belay.bench.process.ChildProcess;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIf;
+import org.junit.jupiter.api.io.TempDir;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+@EnabledIf("hasGit")
+class BaselineScriptTest
+{
+    /** A clone whose launcher, in place of a build, records which version of the sources it was run from. */
+    private static final String CLONE = """
+        set -e; cd "$1"; mkdir scripts; cp "$0/scripts/baseline" "$0/scripts/launch.sh" scripts
+        echo 'cd "$(dirname "$0")/.."; mkdir -p bench/target/belay; tee bench/target/belay/built <version' >scripts/belay
+        chmod +x scripts/belay; echo committed >version
+        git init -q; git add .; git -c user.name=t -c user.email=t@example.com -c commit.gpgsign=false commit -qm first
+        echo edited >version
+        """;
+
+    @TempDir
+    private Path directory;
+
+    static boolean hasGit()
+    {
+        return Stream.of(System.getenv("PATH").split(":")).anyMatch((folder) -> Files.isExecutable(Path.of(folder, "git")));
+    }
+
+    @Test
+    void shouldExplainAMissingCommit()
+    {
+        final String output = run("scripts/baseline 2>&1");
+
+        assertTrue(output.contains("git fetch --unshallow"), output);
+    }
+
+    @Test
+    void shouldBuildTheCommitAndPrintOnlyItsDirectory()
+    {
+        assertEquals("committed", run("cat \"$(scripts/baseline HEAD)/built\""));
+    }
+
+    private String run(final String command)
+    {
+        try (ChildProcess shell = ChildProcess.talk("shell",
+            List.of("sh", "-c", CLONE + "echo result $(" + command + ")", Repository.root().toString(), directory.toString())))
+        {
+            return shell.await("result", TimeUnit.MINUTES.toNanos(1));
+        }
+    }
+}
