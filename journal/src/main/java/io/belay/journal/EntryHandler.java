@@ -33,4 +33,12 @@ public interface EntryHandler
             onEntry(firstSequence + batch.index(), batch.frame(), 0, batch.frameLength());
         }
     }
+
+    /**
+     * @return whether a reader may now pass a whole stored batch to {@link #onBatch}, even if that exceeds the limit of the poll.
+     */
+    default boolean acceptsBatch()
+    {
+        return false;
+    }
 }

@@ -169,6 +169,12 @@ public final class FrameBatch
         return buffer.getInt(payloadOffset - Integer.BYTES, LITTLE_ENDIAN);
     }
 
+    /** Returns the offset of the current frame's payload in {@link #buffer()}. */
+    public int payloadOffset()
+    {
+        return payloadOffset;
+    }
+
     /** Returns the length of the current frame as a WalFrame. */
     public int frameLength()
     {

@@ -1,13 +1,23 @@
 package io.belay.fanout;
 
 import io.belay.wire.Entry;
+import io.belay.wire.FrameBatch;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** A frame that is on as many disks as its market wants. A view of the reader's memory, valid while it is handed over. */
 public final class CommittedFrame
 {
-    private final UnsafeBuffer buffer = new UnsafeBuffer(0, 0);
+    private final UnsafeBuffer entry = new UnsafeBuffer(0, 0);
+    private final UnsafeBuffer unexpanded = new UnsafeBuffer(0, 0);
+    /** Contains the entry, or its batch, at {@link #prefixOffset}. */
+    private DirectBuffer source;
+    private int prefixOffset;
+    private int entryLength;
+    /** Positioned at this frame; null for a single entry. */
+    private FrameBatch batch;
+    private int index;
+    private boolean isEntryReady;
     private String market;
     private boolean isRefused;
 
@@ -15,11 +25,26 @@ public final class CommittedFrame
     {
     }
 
-    CommittedFrame wrap(final String name, final DirectBuffer source, final int offset, final int length)
+    CommittedFrame wrap(final String name, final DirectBuffer buffer, final int offset, final int length)
     {
         market = name;
         isRefused = false;
-        buffer.wrap(source, offset, length);
+        source = buffer;
+        prefixOffset = offset;
+        entryLength = length;
+        batch = null;
+        index = 0;
+        isEntryReady = false;
+
+        return this;
+    }
+
+    /** Views the current frame of a batch, which is expanded only if {@link #entry()} is called. */
+    CommittedFrame wrap(final String name, final FrameBatch frames)
+    {
+        wrap(name, frames.buffer(), frames.offset(), frames.frameLength());
+        batch = frames;
+        index = frames.index();
 
         return this;
     }
@@ -46,13 +71,19 @@ public final class CommittedFrame
      */
     public DirectBuffer entry()
     {
-        return buffer;
+        if (!isEntryReady)
+        {
+            entry.wrap(null == batch ? source : batch.frame(), null == batch ? prefixOffset : 0, entryLength);
+            isEntryReady = true;
+        }
+
+        return entry;
     }
 
     /** The last frame of the market up to here: this one, unless it is a control entry. */
     long lastTxid()
     {
-        return Entry.lastTxid(buffer, 0);
+        return Entry.lastTxid(source, prefixOffset) + index;
     }
 
     /**
@@ -68,7 +99,7 @@ public final class CommittedFrame
      */
     public long marketId()
     {
-        return Entry.marketId(buffer, 0);
+        return Entry.marketId(source, prefixOffset);
     }
 
     /**
@@ -76,7 +107,7 @@ public final class CommittedFrame
      */
     public long epoch()
     {
-        return Entry.epoch(buffer, 0);
+        return Entry.epoch(source, prefixOffset);
     }
 
     /**
@@ -84,7 +115,7 @@ public final class CommittedFrame
      */
     public long position()
     {
-        return Entry.position(buffer, 0);
+        return Entry.position(source, prefixOffset) + index;
     }
 
     /**
@@ -92,7 +123,7 @@ public final class CommittedFrame
      */
     public long txid()
     {
-        return Entry.txid(buffer, 0);
+        return Entry.txid(source, prefixOffset) + index;
     }
 
     /**
@@ -100,15 +131,22 @@ public final class CommittedFrame
      */
     public long hlc()
     {
-        return Entry.hlc(buffer, 0);
+        return Entry.hlc(source, prefixOffset) + index;
     }
 
     /**
-     * @return what holds the bytes that were appended; only to be read.
+     * @return what holds the bytes that were appended; only to be read, and only from {@link #offset()} on.
      */
     public DirectBuffer buffer()
     {
-        return buffer;
+        if (null == batch)
+        {
+            return entry();
+        }
+
+        unexpanded.wrap(source, batch.payloadOffset() - Entry.FRAME_BYTES_OFFSET, entryLength);
+
+        return unexpanded;
     }
 
     /**
@@ -124,6 +162,6 @@ public final class CommittedFrame
      */
     public int length()
     {
-        return Entry.frameBytesLength(buffer, 0);
+        return null == batch ? Entry.frameBytesLength(source, prefixOffset) : entryLength - Entry.FRAME_BYTES_OFFSET;
     }
 }

@@ -11,6 +11,7 @@ import io.belay.journal.CorruptJournalException;
 import io.belay.journal.EntryHandler;
 import io.belay.journal.EntryRetiredException;
 import io.belay.wire.Entry;
+import io.belay.wire.FrameBatch;
 import io.belay.wire.MarketId;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.Long2ObjectHashMap;
@@ -34,7 +35,7 @@ public final class CommittedFrames
     private final ArrayDeque<FollowedMarket> waiting = new ArrayDeque<>();
     private final Consumer<FollowedMarket> mark = this::mark;
     private final CommittedFrame frame = new CommittedFrame();
-    private final EntryHandler onEntry = this::onEntry;
+    private final EntryHandler onEntry = new Dispatcher();
     private final boolean isWhole;
     private FollowedLog log;
     private boolean isMarked;
@@ -180,26 +181,54 @@ public final class CommittedFrames
         }
     }
 
-    private boolean onEntry(final long sequence, final DirectBuffer buffer, final int offset, final int length)
+    /** Passes entries and stored batches to their markets. */
+    private final class Dispatcher implements EntryHandler
     {
-        if (readBytes >= BYTES_MAX)
+        @Override
+        public boolean onEntry(final long sequence, final DirectBuffer buffer, final int offset, final int length)
         {
-            return false;
+            if (readBytes >= BYTES_MAX)
+            {
+                return false;
+            }
+
+            readBytes += length;
+            final FollowedMarket market = length < Entry.PREFIX_LENGTH ? null : markets.get(Entry.marketId(buffer, offset));
+            if (null != market)
+            {
+                market.onEntry(buffer, offset, length);
+                list(market);
+            }
+
+            return true;
         }
 
-        readBytes += length;
-        final FollowedMarket market = length < Entry.PREFIX_LENGTH ? null : markets.get(Entry.marketId(buffer, offset));
-        if (null != market)
+        @Override
+        public boolean acceptsBatch()
         {
-            market.onEntry(buffer, offset, length);
+            return readBytes < BYTES_MAX;
+        }
+
+        @Override
+        public void onBatch(final long firstSequence, final FrameBatch batch, final int count)
+        {
+            readBytes += batch.length();
+            final FollowedMarket market = markets.get(Entry.marketId(batch.buffer(), batch.offset()));
+            if (null != market)
+            {
+                market.onBatch(batch);
+                list(market);
+            }
+        }
+
+        private void list(final FollowedMarket market)
+        {
             if (!market.isListed && market.isWaiting())
             {
                 market.isListed = true;
                 waiting.addLast(market);
             }
         }
-
-        return true;
     }
 
     /** A mark speaks of the journal as it was then: it is believed once that was read. */

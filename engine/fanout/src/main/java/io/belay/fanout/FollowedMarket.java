@@ -5,6 +5,7 @@ import io.belay.sbe.wal.EpochStartDecoder;
 import io.belay.sbe.wal.MessageHeaderDecoder;
 import io.belay.wire.Entry;
 import io.belay.wire.Epoch;
+import io.belay.wire.FrameBatch;
 import org.agrona.DirectBuffer;
 
 /**
@@ -128,13 +129,7 @@ final class FollowedMarket
         }
         else
         {
-            if (Entry.epoch(buffer, offset) != lastEpoch)
-            {
-                lastEpoch = Entry.epoch(buffer, offset);
-                lastEpochPosition = Entry.position(buffer, offset);
-                ceilingPosition = 0;
-            }
-
+            notePrefix(buffer, offset);
             if (Entry.CEILING_LEASE == templateId)
             {
                 // An owner writes one only when its last is committed. At a standby nothing else says so of a quiet market.
@@ -142,12 +137,42 @@ final class FollowedMarket
                 ceilingPosition = Entry.position(buffer, offset);
             }
 
-            committedTxid = Math.max(committedTxid, Entry.committedTxid(buffer, offset));
             if (Entry.position(buffer, offset) > passed)
             {
-                held.add(buffer, offset, length);
+                held.add(buffer, offset, length, 0);
             }
         }
+    }
+
+    /** Equivalent to {@link #onEntry} for each frame of the batch. */
+    void onBatch(final FrameBatch batch)
+    {
+        notePrefix(batch.buffer(), batch.offset());
+        final long first = Entry.position(batch.buffer(), batch.offset());
+        if (first > passed)
+        {
+            held.add(batch.buffer(), batch.offset(), batch.length(), batch.count());
+        }
+        else if (first + batch.count() - 1 > passed)
+        {
+            batch.rewind();
+            while (batch.next())
+            {
+                onEntry(batch.frame(), 0, batch.frameLength());
+            }
+        }
+    }
+
+    private void notePrefix(final DirectBuffer buffer, final int offset)
+    {
+        if (Entry.epoch(buffer, offset) != lastEpoch)
+        {
+            lastEpoch = Entry.epoch(buffer, offset);
+            lastEpochPosition = Entry.position(buffer, offset);
+            ceilingPosition = 0;
+        }
+
+        committedTxid = Math.max(committedTxid, Entry.committedTxid(buffer, offset));
     }
 
     private void onSuperseded(final long first)
@@ -195,8 +220,7 @@ final class FollowedMarket
     /** The journal has the frame that was read last, though its node has not heard that it is committed. */
     private boolean isWhatWasReadHeld()
     {
-        return !held.isEmpty() && Entry.position(held.buffer(), held.offset()) == position &&
-            isWhatWasRead(held.buffer(), held.offset());
+        return !held.isEmpty() && held.position() == position && isWhatWasRead(held.buffer(), held.offset());
     }
 
     private boolean isWhatWasRead(final DirectBuffer buffer, final int offset)
@@ -212,25 +236,28 @@ final class FollowedMarket
      */
     int deliver(final FrameHandler handler, final CommittedFrame frame, final int limit)
     {
-        final DirectBuffer buffer = held.buffer();
         int count = 0;
-        while (count < limit && !held.isEmpty() && (isCommitted(buffer, held.offset()) || isProven(buffer, held.offset())))
+        while (count < limit && !held.isEmpty())
         {
-            final int offset = held.offset();
-            final long next = Entry.position(buffer, offset);
-            requireNext(next, buffer, offset);
-            if (isWanted(buffer, offset))
+            final long next = held.position();
+            final boolean isHandled = isCommitted();
+            if (!isHandled && !isProven())
             {
-                handler.onFrame(frame.wrap(name, buffer, offset, held.length()));
+                break;
+            }
+
+            if (isNextFrame() || isWanted(held.buffer(), held.offset()))
+            {
+                handler.onFrame(held.view(frame, name));
                 if (frame.isRefused())
                 {
                     return count;
                 }
 
-                epoch = Entry.epoch(buffer, offset);
+                epoch = held.epoch();
                 position = next;
-                txid = frame.lastTxid();
-                hlc = Entry.hlc(buffer, offset);
+                txid = held.isFrame() ? held.txid() : frame.lastTxid();
+                hlc = held.hlc();
                 lastHlc = hlc;
                 count++;
             }
@@ -238,7 +265,6 @@ final class FollowedMarket
             isMatched = true;
             isAnywhere = false;
             passed = next;
-            final boolean isHandled = isCommitted(buffer, offset);
             handledPosition = isHandled ? next : Math.max(handledPosition, position);
             provenPassed = isHandled ? provenPassed : next;
             held.removeFirst();
@@ -247,21 +273,30 @@ final class FollowedMarket
         return count;
     }
 
+    /** The common case, which needs no further check. */
+    private boolean isNextFrame()
+    {
+        return isMatched && held.isFrame() && held.position() == passed + 1 && held.txid() == txid + 1;
+    }
+
+    /** Throws if the entry does not continue what was read. */
     private boolean isWanted(final DirectBuffer buffer, final int offset)
     {
+        requireNext(held.position(), buffer, offset);
         final boolean isNew = Entry.txid(buffer, offset) > txid;
 
         return isWhole ? isNew || 0 != position : isNew && isMatched && Entry.WAL_FRAME == Entry.templateId(buffer, offset);
     }
 
-    private boolean isCommitted(final DirectBuffer buffer, final int offset)
+    private boolean isCommitted()
     {
-        return Entry.position(buffer, offset) <= committedPosition || Entry.txidBefore(buffer, offset) < committedTxid;
+        return held.position() <= committedPosition ||
+            (held.isFrame() ? held.txid() - 1 : Entry.txidBefore(held.buffer(), held.offset())) < committedTxid;
     }
 
-    private boolean isProven(final DirectBuffer buffer, final int offset)
+    private boolean isProven()
     {
-        return Entry.position(buffer, offset) <= provenPosition;
+        return held.position() <= provenPosition;
     }
 
     private void requireNext(final long next, final DirectBuffer buffer, final int offset)

@@ -1,36 +1,64 @@
 package io.belay.fanout;
 
 import io.belay.wire.Entry;
+import io.belay.wire.FrameBatch;
 import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** The last entries of one market, in order: those that are not known to be committed. */
+/**
+ * The entries of one market that have been read but not yet delivered, in order. Each record is an int32 length, an int32 number
+ * of live frames (0 for a single entry), and the batch or entry. A batch is presented frame by frame, and expanded on request.
+ */
 final class HeldEntries
 {
     private static final int BYTES_MIN = 4096;
+    private static final int HEADER_LENGTH = 2 * Integer.BYTES;
 
     private final UnsafeBuffer buffer = new UnsafeBuffer(new byte[BYTES_MIN]);
     private int head;
     private int tail;
+    /** Created for the first batch. Positioned at the first entry while {@link #isBatch}. */
+    private FrameBatch batch;
+
+    // The first entry, decoded once.
+    private boolean isBatch;
+    private boolean isFrame;
+    private int length;
+    private int remaining;
+    private long epoch;
+    private long position;
+    private long txid;
+    private long hlc;
 
     boolean isEmpty()
     {
         return head == tail;
     }
 
-    /** Puts one behind the others. */
-    void add(final DirectBuffer source, final int offset, final int length)
+    /** Appends a batch of {@code count} frames, or a single entry if that is 0. */
+    void add(final DirectBuffer source, final int offset, final int sourceLength, final int count)
     {
-        final int needed = Integer.BYTES + BitUtil.align(length, Integer.BYTES);
+        final int needed = recordLength(sourceLength);
         if (tail + needed > buffer.capacity())
         {
             makeRoom(needed);
         }
 
-        buffer.putInt(tail, length);
-        buffer.putBytes(tail + Integer.BYTES, source, offset, length);
+        buffer.putInt(tail, sourceLength);
+        buffer.putInt(tail + Integer.BYTES, count);
+        buffer.putBytes(tail + HEADER_LENGTH, source, offset, sourceLength);
+        if (isEmpty())
+        {
+            decodeFirst();
+        }
+
         tail += needed;
+    }
+
+    private static int recordLength(final int length)
+    {
+        return HEADER_LENGTH + BitUtil.align(length, Long.BYTES);
     }
 
     private void makeRoom(final int needed)
@@ -49,46 +77,119 @@ final class HeldEntries
 
         head = 0;
         tail = held;
+        if (isBatch && held > 0)
+        {
+            seek(batch.index());
+        }
     }
 
+    private void decodeFirst()
+    {
+        final int offset = head + HEADER_LENGTH;
+        remaining = buffer.getInt(head + Integer.BYTES);
+        isBatch = remaining > 0;
+        isFrame = isBatch || Entry.WAL_FRAME == Entry.templateId(buffer, offset);
+        length = buffer.getInt(head);
+        epoch = Entry.epoch(buffer, offset);
+        position = Entry.position(buffer, offset);
+        txid = Entry.txid(buffer, offset);
+        hlc = Entry.hlc(buffer, offset);
+        if (isBatch)
+        {
+            seek(0);
+        }
+    }
+
+    private void seek(final int index)
+    {
+        batch = (null == batch ? new FrameBatch() : batch).wrap(buffer, head + HEADER_LENGTH);
+        for (int i = 0; i <= index; i++)
+        {
+            batch.next();
+        }
+    }
+
+    /** Returns the buffer with the first entry. Each call expands a frame of a batch. */
     DirectBuffer buffer()
     {
-        return buffer;
+        return isBatch ? batch.frame() : buffer;
     }
 
-    /** Where the first one begins. */
+    /** Returns the offset of the first entry in {@link #buffer()}. */
     int offset()
     {
-        return head + Integer.BYTES;
+        return isBatch ? 0 : head + HEADER_LENGTH;
     }
 
-    int length()
+    /** Points a view at the first entry. */
+    CommittedFrame view(final CommittedFrame frame, final String market)
     {
-        return buffer.getInt(head);
+        return isBatch ? frame.wrap(market, batch) : frame.wrap(market, buffer, head + HEADER_LENGTH, length);
+    }
+
+    boolean isFrame()
+    {
+        return isFrame;
+    }
+
+    long epoch()
+    {
+        return epoch;
+    }
+
+    long position()
+    {
+        return position;
+    }
+
+    long txid()
+    {
+        return txid;
+    }
+
+    long hlc()
+    {
+        return hlc;
     }
 
     void removeFirst()
     {
-        head = after(head);
-        if (head == tail)
+        if (--remaining > 0)
         {
-            head = 0;
-            tail = 0;
+            batch.next();
+            position++;
+            txid++;
+            hlc++;
+            return;
+        }
+
+        head += recordLength(length);
+        if (isEmpty())
+        {
+            clear();
+        }
+        else
+        {
+            decodeFirst();
         }
     }
 
-    private int after(final int record)
+    /** Removes the entries from a position on, which may be inside a batch. */
+    void cutFrom(final long first)
     {
-        return record + Integer.BYTES + BitUtil.align(buffer.getInt(record), Integer.BYTES);
-    }
-
-    /** Forgets those from a position on. */
-    void cutFrom(final long position)
-    {
-        int record = head;
-        while (record < tail && Entry.position(buffer, record + Integer.BYTES) < position)
+        if (isEmpty() || first <= position)
         {
-            record = after(record);
+            clear();
+            return;
+        }
+
+        remaining = (int)Math.min(remaining, first - position);
+        int record = head;
+        while (record < tail && Entry.position(buffer, record + HEADER_LENGTH) < first)
+        {
+            final long live = first - Entry.position(buffer, record + HEADER_LENGTH);
+            buffer.putInt(record + Integer.BYTES, (int)Math.min(live, buffer.getInt(record + Integer.BYTES)));
+            record += recordLength(buffer.getInt(record));
         }
 
         tail = record;

@@ -14,6 +14,7 @@ import io.belay.journal.EntryHandler;
 import io.belay.journal.EntryRetiredException;
 import io.belay.journal.JournalFiles;
 import io.belay.journal.JournalReader;
+import io.belay.wire.FrameBatch;
 
 /**
  * Reads a journal's entries across its cycle files, driven by our own sequence: a hole is an error, whatever the
@@ -111,12 +112,13 @@ public final class CycleReader implements JournalReader
                     continue;
                 }
 
+                final long first = nextSequence;
                 if (!deliver(handler))
                 {
                     break;
                 }
 
-                count++;
+                count += (int)(nextSequence - first);
             }
             else if (!goOn(step))
             {
@@ -129,6 +131,14 @@ public final class CycleReader implements JournalReader
 
     private boolean deliver(final EntryHandler handler)
     {
+        final FrameBatch batch = handler.acceptsBatch() ? cursor.takeBatch() : null;
+        if (null != batch)
+        {
+            handler.onBatch(nextSequence, batch, batch.count());
+            nextSequence += batch.count();
+            return true;
+        }
+
         if (!handler.onEntry(nextSequence, cursor.buffer(), cursor.messageOffset(), cursor.messageLength()))
         {
             cursor.stepBack();
