@@ -101,7 +101,13 @@ public final class JournalFiles
      */
     public static boolean isBegun(final Path directory)
     {
-        return Files.exists(directory.resolve(JournalPaths.LOCK));
+        return Files.exists(lockFile(directory));
+    }
+
+    /** Returns the file that the writer of the journal in this directory locks. */
+    public static Path lockFile(final Path directory)
+    {
+        return directory.resolve(JournalPaths.LOCK);
     }
 
     /**

@@ -26,6 +26,7 @@ import org.agrona.concurrent.broadcast.BroadcastBufferDescriptor;
  *  row:  int64 market id | int64 committed position | int64 committed txid | int32 length and UTF-8 of the name
  * </pre>
  * Where the int32 at 24 is 1, a reader sets the last byte of a row to be woken for that market alone.
+ * A reader adds 2^32 to the int64 at 192; one of a version that cannot read stored batches adds 1.
  * The ring holds the entries that the node has appended to its journal last, each with the end of its sequence as its type.
  * Nobody waits for its readers: who is overtaken goes on in the journal's files.
  */
@@ -36,6 +37,9 @@ final class LiveLog
     static final int RING_BYTES = 8 << 20;
     /** Types are positive, and begin anew behind this many sequences. */
     static final long TYPES = Integer.MAX_VALUE;
+
+    /** Appended to the journal's path to reject old readers; see {@link LiveLogWriter#rejectOldReaders}. */
+    static final String REJECTION_SUFFIX = "-has-stored-batches--upgrade-this-reader-or-use-belay-serve";
 
     private static final String FILE_PREFIX = "belay-node-";
     private static final String FILE_SUFFIX = ".live";
@@ -110,7 +114,15 @@ final class LiveLog
         buffer.putInt(NODE_OFFSET, nodeId, LITTLE_ENDIAN);
         buffer.putLong(INSTANCE_OFFSET, instance, LITTLE_ENDIAN);
         final int next = putText(NAME_OFFSET, nodeName);
-        putText(next, journal.toString());
+        putText(next, journal + REJECTION_SUFFIX);
+        showRejection(false);
+    }
+
+    /** Changes only the length of the path, so a concurrent reader sees it either with or without the suffix. */
+    void showRejection(final boolean isShown)
+    {
+        final String path = journal() + (isShown ? REJECTION_SUFFIX : "");
+        buffer.putInt(journalOffset(), path.getBytes(StandardCharsets.UTF_8).length, LITTLE_ENDIAN);
     }
 
     /** Lets the file go; whoever asks anything later gets an exception. */
@@ -169,7 +181,14 @@ final class LiveLog
 
     Path journal()
     {
-        return Path.of(text(NAME_OFFSET + Integer.BYTES + buffer.getInt(NAME_OFFSET, LITTLE_ENDIAN)));
+        final String path = text(journalOffset());
+
+        return Path.of(path.endsWith(REJECTION_SUFFIX) ? path.substring(0, path.length() - REJECTION_SUFFIX.length()) : path);
+    }
+
+    private int journalOffset()
+    {
+        return NAME_OFFSET + Integer.BYTES + buffer.getInt(NAME_OFFSET, LITTLE_ENDIAN);
     }
 
     long instance()
@@ -205,7 +224,7 @@ final class LiveLog
     {
         if (isWritable())
         {
-            buffer.getAndAddLong(READERS_OFFSET, 1);
+            buffer.getAndAddLong(READERS_OFFSET, 1L << Integer.SIZE);
         }
     }
 

@@ -1,6 +1,13 @@
 package io.belay.fanout;
 
+import java.io.IOException;
+import java.nio.MappedByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
 import io.belay.journal.EntryHandler;
+import io.belay.journal.JournalFiles;
 import io.belay.journal.Watermarks;
 import io.belay.wake.Sleeper;
 import io.belay.wire.FrameBatch;
@@ -8,10 +15,6 @@ import io.belay.wire.MarketId;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.broadcast.BroadcastTransmitter;
-
-import java.nio.MappedByteBuffer;
-import java.nio.file.Path;
-import java.util.List;
 
 /**
  * Shows a node's log to the readers of its machine, at the price of one copy for each entry and one store for each commit. It
@@ -144,6 +147,36 @@ public final class LiveLogWriter implements EntryHandler
         else
         {
             log.appended(firstSequence + count - 1);
+        }
+    }
+
+    /** Returns a number that changes whenever a reader that cannot read stored batches signals this node. Thread-safe. */
+    public int oldReaderSignals()
+    {
+        return (int)log.asked();
+    }
+
+    /**
+     * Makes readers that cannot read stored batches fail when they connect, or accepts them again.
+     * <p>
+     * Those versions have no way to receive an error from the node. So they are directed to a directory whose name is the
+     * message, and report that it is not a journal. It holds only a link to the journal's lock, without which they would
+     * consider the node dead and wait for it.
+     */
+    public void rejectOldReaders(final boolean isRejected) throws IOException
+    {
+        log.showRejection(isRejected);
+        final Path directory = Path.of(log.journal() + LiveLog.REJECTION_SUFFIX);
+        final Path link = JournalFiles.lockFile(directory);
+        Files.deleteIfExists(link);
+        if (isRejected)
+        {
+            Files.createDirectories(directory);
+            Files.createSymbolicLink(link, directory.relativize(JournalFiles.lockFile(log.journal())));
+        }
+        else
+        {
+            Files.deleteIfExists(directory);
         }
     }
 

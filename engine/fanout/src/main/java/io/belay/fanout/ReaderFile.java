@@ -40,6 +40,8 @@ final class ReaderFile
     static final int RATE_OFFSET = 48;
     static final int RECONNECTS_OFFSET = 56;
     static final int START_OFFSET = 64;
+    /** A byte that is 1 if the reader can read stored batches. Earlier versions leave it 0. */
+    static final int READS_BATCHES_OFFSET = 96;
     static final int NAME_OFFSET = 128;
     static final int ERROR_OFFSET = 384;
 

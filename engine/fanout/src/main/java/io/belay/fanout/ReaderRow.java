@@ -87,6 +87,7 @@ final class ReaderRow implements AutoCloseable
         buffer.putLong(ReaderFile.PID_OFFSET, ProcessHandle.current().pid(), LITTLE_ENDIAN);
         buffer.putLong(ReaderFile.NODE_OFFSET, nodeId, LITTLE_ENDIAN);
         buffer.putLong(ReaderFile.START_OFFSET, System.nanoTime(), LITTLE_ENDIAN);
+        buffer.putByte(ReaderFile.READS_BATCHES_OFFSET, (byte)1);
         ReaderFile.putText(buffer, ReaderFile.NAME_OFFSET, ReaderFile.ERROR_OFFSET, name);
 
         return new ReaderRow(file, lock, buffer, !name.isEmpty());

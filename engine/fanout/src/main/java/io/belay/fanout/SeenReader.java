@@ -8,10 +8,12 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
@@ -102,6 +104,34 @@ public record SeenReader(
         return ReaderRow.forget(driverDirectory, name);
     }
 
+    /**
+     * Lists the readers of a machine that have not declared that they can read stored batches, without their markets.
+     *
+     * @param driverDirectory of the media driver that their nodes use.
+     * @throws IOException if the directory or a reader's file cannot be read.
+     */
+    public static List<SeenReader> withoutBatchSupport(final Path driverDirectory) throws IOException
+    {
+        final List<SeenReader> readers = new ArrayList<>();
+        for (final Path file : files(driverDirectory))
+        {
+            try
+            {
+                final UnsafeBuffer header = read(file, 0);
+                if (null != header && 0 == header.getByte(ReaderFile.READS_BATCHES_OFFSET))
+                {
+                    Optional.ofNullable(decode(header, file)).ifPresent(readers::add);
+                }
+            }
+            catch (final NoSuchFileException ignore)
+            {
+                // The reader has just exited.
+            }
+        }
+
+        return readers;
+    }
+
     static List<Path> files(final Path directory) throws IOException
     {
         try (Stream<Path> files = Files.list(directory))
@@ -119,7 +149,7 @@ public record SeenReader(
     {
         try
         {
-            final UnsafeBuffer buffer = read(file);
+            final UnsafeBuffer buffer = read(file, ReaderFile.MARKETS_MAX);
 
             return null == buffer ? null : decode(buffer, file);
         }
@@ -137,7 +167,7 @@ public record SeenReader(
         return null == reader ? Long.MAX_VALUE : reader.silentNs;
     }
 
-    private static UnsafeBuffer read(final Path file) throws IOException
+    private static UnsafeBuffer read(final Path file, final int marketsMax) throws IOException
     {
         if (!Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS))
         {
@@ -146,7 +176,7 @@ public record SeenReader(
 
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS))
         {
-            final int length = (int)Math.min(channel.size(), ReaderFile.length(ReaderFile.MARKETS_MAX));
+            final int length = (int)Math.min(channel.size(), ReaderFile.length(marketsMax));
             final ByteBuffer bytes = ByteBuffer.allocate(length);
             while (bytes.hasRemaining() && channel.read(bytes) >= 0)
             {

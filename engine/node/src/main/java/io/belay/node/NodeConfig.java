@@ -48,6 +48,7 @@ import org.agrona.SystemUtil;
  * @param diskTimeoutNs       after which a journal that has not finished what it was given counts as dead.
  * @param retryIntervalNs     longest wait before what was refused is tried again.
  * @param writeMode           how entries get into the journal.
+ * @param batches             whether the journal may store batches in their compact form.
  * @param cycleBytes          of one journal file.
  * @param retentionBytes      of sealed journal files, 0 keeps all.
  * @param retentionAgeMs      of sealed journal files, 0 keeps all.
@@ -81,6 +82,7 @@ public record NodeConfig(
     long diskTimeoutNs,
     long retryIntervalNs,
     WriteMode writeMode,
+    Batches batches,
     long cycleBytes,
     long retentionBytes,
     long retentionAgeMs,
@@ -114,6 +116,15 @@ public record NodeConfig(
     /** What {@link #isNodeName} asks for, for people. */
     public static final String NODE_NAME_IN_WORDS =
         "a node's name is 1 to " + NODE_NAME_LENGTH_MAX + " letters, digits or ._-";
+
+    /** When the journal stores batches in their compact form, which earlier versions cannot read. */
+    public enum Batches
+    {
+        /** Unless a local reader of an earlier version is attached, or was recently. */
+        AUTO,
+        /** Every frame is stored separately. */
+        NEVER
+    }
 
     /** How agents are laid out on threads. */
     public enum Threading
@@ -244,6 +255,7 @@ public record NodeConfig(
             settings.durationNs("belay.disk.timeout", "2s", 100 * MS, HOUR_NS),
             settings.durationNs("belay.retry.interval", "1s", MS, HOUR_NS),
             settings.choice("belay.journal.write.mode", WriteMode.class, WriteMode.DIRECT),
+            settings.choice("belay.journal.batches", Batches.class, Batches.AUTO),
             settings.sizeBytes("belay.journal.cycle.length", "64m", 4 * MIB, 1L << 30),
             settings.sizeBytes("belay.journal.retention.bytes", "0", 0, Long.MAX_VALUE),
             retentionAgeMs(settings),

@@ -73,6 +73,8 @@ public final class NodeCounters
         LINK_SEALING_ID(33, "link-sealing-id"),
         /** The code of a {@link SeenLink.Network}. */
         LINK_NETWORK(34, "link-network"),
+        /** The code of a {@link BatchStorage}. */
+        BATCH_STORAGE(36, "batch-storage"),
         /** 1 once each market of the node has its row in the table, and its values have been set. */
         STARTED(7, "started"),
         /** Number of the coordinator that leads, from 1 on; -1 when none answers, 0 when neither is known. */

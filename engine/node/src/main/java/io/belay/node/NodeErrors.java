@@ -60,6 +60,12 @@ final class NodeErrors implements TroubleHandler
         }
     }
 
+    /** Logs a change of state that is not an error. */
+    void note(final String text)
+    {
+        out.println("belay: " + text);
+    }
+
     long count()
     {
         return count.get();

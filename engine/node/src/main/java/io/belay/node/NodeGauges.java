@@ -112,6 +112,12 @@ final class NodeGauges implements AutoCloseable
         replicaDefects = agent.defectCount();
     }
 
+    /** On the journal's thread. */
+    void batchStorage(final BatchStorage state)
+    {
+        set(NodeField.BATCH_STORAGE, state.code);
+    }
+
     /** On the owner's thread. */
     void link(final NodeLink link, final LastSecond second)
     {

@@ -84,6 +84,7 @@ final class NodeWiring implements AutoCloseable
     private final List<Runnable> ownerGauges = new ArrayList<>();
     private final List<Runnable> journalGauges = new ArrayList<>();
     private final Deque<AutoCloseable> closeables = new ArrayDeque<>();
+    private final List<Agent> readerAgents = new ArrayList<>();
     private FileReports files;
     private Agent arbiter;
     private IdleStrategy arbiterIdle;
@@ -230,6 +231,7 @@ final class NodeWiring implements AutoCloseable
                 failures.onJournalFailed();
             }
         });
+        wireStoredBatches(gauges);
         live.open(journal.appendedSequence());
         startAll(new ReportDesk(config.self().name(), aeronStreams, streams.reportRequests(),
             (target) -> NodeReport.encode(target, mark, gauges, table), history));
@@ -395,16 +397,45 @@ final class NodeWiring implements AutoCloseable
     /** Before housekeeping starts, so that this deletes nothing that is needed. */
     private Agent snapshotsAndReaders()
     {
-        if (0 == config.readersKeepBytes())
+        final List<Agent> agents = new ArrayList<>(readerAgents);
+        agents.add(replication.snapshots());
+        if (0 != config.readersKeepBytes())
         {
-            return replication.snapshots();
+            final String directory = aeronStreams.aeron().context().aeronDirectoryName();
+            agents.add(new ReaderHolds(
+                Path.of(directory), new KeptForReaders(directory, config.self().id(), instance),
+                Set.copyOf(shownMarkets.keySet()), journal, config.readersKeepBytes(), nanoClock));
         }
 
-        final String directory = aeronStreams.aeron().context().aeronDirectoryName();
+        return new CompositeAgent(agents)
+        {
+            @Override
+            public String roleName()
+            {
+                return replication.snapshots().roleName();
+            }
+        };
+    }
 
-        return new CompositeAgent(replication.snapshots(), new ReaderHolds(
-            Path.of(directory), new KeptForReaders(directory, config.self().id(), instance),
-            Set.copyOf(shownMarkets.keySet()), journal, config.readersKeepBytes(), nanoClock));
+    private void wireStoredBatches(final NodeGauges gauges)
+    {
+        readerAgents.add(new OldReaderBarrier(journal::cycles, live, nanoClock, errors));
+        if (NodeConfig.Batches.NEVER == config.batches())
+        {
+            errors.note(BatchStorage.DISABLED.line());
+            gauges.batchStorage(BatchStorage.DISABLED);
+            return;
+        }
+
+        final BatchGate gate = new BatchGate(config.directory(), Path.of(aeronStreams.aeron().context().aeronDirectoryName()),
+            live::oldReaderSignals, 0 == journal.appendedSequence(), nanoClock, errors::note);
+        readerAgents.add(gate);
+        journalGauges.add(() ->
+        {
+            final BatchStorage state = gate.state();
+            journal.allowStoredBatches(BatchStorage.ALLOWED == state);
+            gauges.batchStorage(state);
+        });
     }
 
     private Agent gatheringOwner()

@@ -7,6 +7,7 @@ import java.util.function.Consumer;
 import io.belay.journal.tools.base.JsonLine;
 import io.belay.journal.tools.base.JsonText;
 import io.belay.journal.tools.base.Line;
+import io.belay.node.BatchStorage;
 import io.belay.node.Figure;
 import io.belay.node.MarketField;
 import io.belay.node.NodeCounters.NodeField;
@@ -101,6 +102,7 @@ final class StatusJson
         line.text("aeronDir", status.aeronDirectory());
         line.beginObject("journal");
         figures("journal.");
+        line.text("storedBatches", BatchStorage.of(status).name());
         line.endObject();
         figures("");
         link();

@@ -11,6 +11,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.belay.journal.tools.base.TerminalText;
+import io.belay.node.BatchStorage;
 import io.belay.node.Figure;
 import io.belay.node.MarketField;
 import io.belay.node.MayGoAlone;
@@ -61,6 +62,11 @@ final class StatusText
                 figures(status, NodeField.APPENDS, NodeField.ACKS, NodeField.UNKNOWN, NodeField.FORCES),
                 time(status, NodeField.ACK_P50_NS), time(status, NodeField.ACK_P99_NS),
                 time(status, NodeField.FORCE_P50_NS), time(status, NodeField.FORCE_P99_NS));
+        }
+
+        if (status.alive() && BatchStorage.UNKNOWN != BatchStorage.of(status))
+        {
+            out.println(BatchStorage.of(status).line());
         }
 
         if (status.alive() && null != SeenLink.of(status))

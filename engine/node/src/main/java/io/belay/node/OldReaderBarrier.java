@@ -1,0 +1,119 @@
+package io.belay.node;
+
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+import io.belay.fanout.LiveLogWriter;
+import io.belay.journal.Cycle;
+import io.belay.journal.CycleDefect;
+import io.belay.journal.CycleFile;
+import org.agrona.concurrent.Agent;
+import org.agrona.concurrent.NanoClock;
+
+/**
+ * Rejects local readers of earlier versions while the journal retains a file with stored batches. Such readers ignore files of a
+ * newer format, so they would wait forever or treat the frames as deleted. Runs on a thread that may block.
+ */
+final class OldReaderBarrier implements Agent
+{
+    private static final int NONE = -1;
+    private static final long CHECK_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    private final Supplier<List<Cycle>> cycles;
+    private final LiveLogWriter live;
+    private final NanoClock clock;
+    private final NodeErrors errors;
+    private int newestChecked = NONE;
+    private int newestWithBatches = NONE;
+    private long checkedNs;
+    private boolean isRejecting;
+    private boolean hasFailed;
+
+    /** Checks the journal at once, so create it before the live log is opened. */
+    OldReaderBarrier(final Supplier<List<Cycle>> cycles, final LiveLogWriter live, final NanoClock clock, final NodeErrors errors)
+    {
+        this.cycles = cycles;
+        this.live = live;
+        this.clock = clock;
+        this.errors = errors;
+        check();
+    }
+
+    @Override
+    public int doWork()
+    {
+        if (clock.nanoTime() - checkedNs >= CHECK_INTERVAL_NS)
+        {
+            check();
+        }
+
+        return 0;
+    }
+
+    private void check()
+    {
+        checkedNs = clock.nanoTime();
+        try
+        {
+            final boolean hasBatches = hasBatches(cycles.get());
+            if (hasBatches != isRejecting || hasFailed)
+            {
+                live.rejectOldReaders(hasBatches);
+                isRejecting = hasBatches;
+                errors.note(hasBatches ?
+                    "the journal contains stored batches: readers of earlier versions must use 'belay serve' of this version" :
+                    "the journal contains no stored batches: local readers of earlier versions are accepted");
+            }
+
+            hasFailed = false;
+        }
+        catch (final NoSuchFileException ignore)
+        {
+            // Retention deleted a file after it was listed. The next check has a new list.
+        }
+        catch (final IOException ex)
+        {
+            if (!hasFailed)
+            {
+                errors.onError(new IOException("cannot tell readers of earlier versions about stored batches: " + ex, ex));
+            }
+
+            hasFailed = true;
+        }
+    }
+
+    private boolean hasBatches(final List<Cycle> all) throws IOException
+    {
+        if (all.isEmpty())
+        {
+            return false;
+        }
+
+        int checked = all.get(all.size() - 1).cycle();
+        for (int i = all.size() - 1; i >= 0 && all.get(i).cycle() > Math.max(newestChecked, newestWithBatches); i--)
+        {
+            try (CycleFile file = CycleFile.open(all.get(i).path()))
+            {
+                if (CycleDefect.NONE != file.defect() && i == all.size() - 1)
+                {
+                    checked--; // The header may not be written yet.
+                }
+
+                newestWithBatches = file.formatVersion() > CycleFile.FORMAT_VERSION ? all.get(i).cycle() : newestWithBatches;
+            }
+        }
+
+        newestChecked = checked;
+
+        return newestWithBatches >= all.get(0).cycle();
+    }
+
+    @Override
+    public String roleName()
+    {
+        return "old-reader-barrier";
+    }
+}
