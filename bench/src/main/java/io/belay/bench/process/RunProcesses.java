@@ -31,6 +31,8 @@ public final class RunProcesses implements AutoCloseable
     public static final List<String> ONLOOKER_FLAGS = List.of("-Xms16m", "-XX:TieredStopAtLevel=1");
 
     private static final List<String> ONLOOKER_PREFIX = List.of("nice", "-n", "19");
+    private static final List<String> DRIVER_KEYS =
+        List.of(LinkConfig.MODE_KEY, "belay.cpu.driver", "belay.compiler.", "aeron.");
     private static final long READY_TIMEOUT_MS = 60_000;
 
     private final JavaCommand java;
@@ -60,12 +62,13 @@ public final class RunProcesses implements AutoCloseable
         return startDriver("driver", profile, directories.aeron(), List.of());
     }
 
-    /** The same in any directory, and with what the lines of a node's file say of links. */
+    /** The same in any directory, with those lines of a node's file that configure a driver. */
     public ChildProcess startDriver(final String name, final String profile, final Path directory, final List<String> nodeLines)
         throws RunException
     {
         final List<String> arguments = new ArrayList<>(List.of("driver", "--profile", profile, "--dir", directory.toString()));
-        nodeLines.stream().filter((line) -> line.startsWith(LinkConfig.MODE_KEY)).forEach((line) -> arguments.add("-D" + line));
+        nodeLines.stream().filter((line) -> DRIVER_KEYS.stream().anyMatch(line::startsWith))
+            .forEach((line) -> arguments.add("-D" + line));
         if (!DriverProfile.of(profile).isLenient())
         {
             arguments.add("--force");

@@ -18,7 +18,7 @@ public final class SystemOptions
     private String profile = DriverProfile.ofMachine().profileName();
 
     @Option(names = "--node-option", paramLabel = "KEY=VALUE",
-        description = "A line of all nodes' configuration; may be repeated.")
+        description = "A line of the configuration of all nodes and their driver; may be repeated.")
     private List<String> nodeOptions = new ArrayList<>();
 
     /** @return name of the media driver's profile. */

@@ -108,6 +108,15 @@ class BenchCommandTest
     }
 
     @Test
+    void shouldPassPinningToTheDriver()
+    {
+        final int code = run("bench", "throughput", "--dir", directory.resolve("d").toString(),
+            "--node-option", "belay.cpu.driver.sender=none");
+
+        assertTrue(0 != code && err.toString().contains("driver (pid"), err.toString());
+    }
+
+    @Test
     void shouldMeasureClosedLoopsAndLeaveNoJournalBehind() throws Exception
     {
         final Path json = directory.resolve("out.json");
