@@ -84,6 +84,8 @@ final class Endpoints
     {
         private final Opener.Socket socket = null == link ? null : sendersOpener.newSocket();
         private boolean isMtuReported;
+        private InetSocketAddress lastSource;
+        private long emptyInBurst = WatchedSockets.NO_BURST;
 
         Sending(final UdpChannel channel, final AtomicCounter status, final MediaDriver.Context context)
         {
@@ -138,9 +140,22 @@ final class Endpoints
         }
 
         @Override
+        public InetSocketAddress receive(final ByteBuffer buffer)
+        {
+            final long burst = watch.burst();
+            lastSource = WatchedSockets.NO_BURST != burst && emptyInBurst == burst ? null : super.receive(buffer);
+            if (null == lastSource)
+            {
+                emptyInBurst = burst;
+            }
+
+            return lastSource;
+        }
+
+        @Override
         public boolean isValidFrame(final UnsafeBuffer buffer, final int length)
         {
-            final int frameLength = null == link ? length : socket.open(buffer, length);
+            final int frameLength = null == link ? length : socket.open(buffer, length, lastSource);
 
             return Opener.REFUSED != frameLength && super.isValidFrame(buffer, frameLength);
         }
@@ -159,6 +174,7 @@ final class Endpoints
         private final Opener.Socket socket = null == link ? null : receiversOpener.newSocket();
         /** Of what was last found valid: the poller goes on with the datagram's. */
         private int frameLength;
+        private InetSocketAddress lastSource;
 
         Receiving(
             final UdpChannel channel,
@@ -176,13 +192,26 @@ final class Endpoints
             watch.onOpened(receiveDatagramChannel());
         }
 
+        @Override
+        public InetSocketAddress receive(final ByteBuffer buffer)
+        {
+            lastSource = super.receive(buffer);
+
+            return lastSource;
+        }
+
         /** Not in {@code receive}: the destinations of a subscription have sockets that no supplier makes, yet come here. */
         @Override
         public boolean isValidFrame(final UnsafeBuffer buffer, final int length)
         {
-            frameLength = null == link ? length : socket.open(buffer, length);
+            frameLength = null == link ? length : socket.open(buffer, length, lastSource);
+            final boolean isValid = Opener.REFUSED != frameLength && super.isValidFrame(buffer, frameLength);
+            if (!isValid)
+            {
+                watch.onRefused();
+            }
 
-            return Opener.REFUSED != frameLength && super.isValidFrame(buffer, frameLength);
+            return isValid;
         }
 
         @Override

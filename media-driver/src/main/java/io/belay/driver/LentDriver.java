@@ -260,6 +260,21 @@ public final class LentDriver extends WatchedSockets implements AutoCloseable
         }
     }
 
+    @Override
+    void onRefused()
+    {
+        if (isBorrowersTurn())
+        {
+            borrower.deferWakeUps();
+        }
+    }
+
+    @Override
+    long burst()
+    {
+        return isBorrowersTurn() ? borrowerTurns.getPlain() : NO_BURST;
+    }
+
     private boolean isBorrowersTurn()
     {
         return null != borrower && !Thread.currentThread().equals(standIn);

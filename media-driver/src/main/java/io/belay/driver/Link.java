@@ -103,7 +103,7 @@ public final class Link implements AutoCloseable
         {
             final ByteBuffer datagram = sealer.seal(frame.limit(i % WARM_UP_BYTES));
             received.wrap(datagram);
-            socket.open(received, datagram.remaining());
+            socket.open(received, datagram.remaining(), null);
         }
     }
 

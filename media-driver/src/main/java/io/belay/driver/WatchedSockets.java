@@ -8,6 +8,7 @@ import java.nio.channels.DatagramChannel;
  */
 abstract class WatchedSockets
 {
+    static final long NO_BURST = -1;
     static final WatchedSockets NOBODY = new WatchedSockets()
     {
         @Override
@@ -25,6 +26,20 @@ abstract class WatchedSockets
         {
         }
     };
+
+    /** A datagram was dropped because it is not authentic, or not Aeron's. */
+    void onRefused()
+    {
+    }
+
+    /**
+     * Returns a number that is the same for duty cycles that run back to back, or {@link #NO_BURST}. A sender's socket that is
+     * empty is not polled again within a burst: it carries only flow control.
+     */
+    long burst()
+    {
+        return NO_BURST;
+    }
 
     abstract void onOpened(DatagramChannel socket);
 

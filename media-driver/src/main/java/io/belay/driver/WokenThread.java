@@ -93,6 +93,12 @@ public final class WokenThread extends WatchedSockets implements IdleStrategy, A
         received.note(sleeper(), sessionId, streamId);
     }
 
+    @Override
+    void onRefused()
+    {
+        sleeper().deferWakeUps();
+    }
+
     private IdleStrategy strategy()
     {
         return null == directory ? parks : sleeper();

@@ -29,6 +29,7 @@ public final class Sleeper implements IdleStrategy, AutoCloseable
     private static final long SLEEP_MS_MAX = 20;
     private static final long PARK_NS_MIN = 50_000;
     private static final long PARK_NS_MAX = 1_000_000;
+    private static final long DEFER_NS = 100_000;
     /** So many duty cycles the driver lets datagrams gather while more come: each cycle brings one or two. */
     private static final int BUSY_MAX = 16;
     /**
@@ -55,6 +56,7 @@ public final class Sleeper implements IdleStrategy, AutoCloseable
     private long driverLines;
     private boolean isExpecting;
     private boolean isDeaf;
+    private boolean isDeferring;
     private boolean movesNetwork;
     private int busyCount;
     private boolean hasRaised;
@@ -333,6 +335,15 @@ public final class Sleeper implements IdleStrategy, AutoCloseable
         isExpecting = true;
     }
 
+    /**
+     * Replaces the next sleep with a short park that nothing interrupts. For a thread that has received an unwanted datagram: a
+     * flood of them then wakes it once per park, not once per datagram.
+     */
+    public void deferWakeUps()
+    {
+        isDeferring = true;
+    }
+
     /** There was no room: it is the driver that makes some, when it is awake. */
     public void heldBack()
     {
@@ -446,6 +457,11 @@ public final class Sleeper implements IdleStrategy, AutoCloseable
         if (leftNs < SLEEP_NS_MIN)
         {
             park(Math.min(leftNs, PARK_NS_MIN)); // A selector knows no shorter time, and what comes meanwhile is not heard.
+        }
+        else if (isDeferring)
+        {
+            isDeferring = false;
+            park(DEFER_NS);
         }
         else if (null == bell || System.nanoTime() - trustNs < 0)
         {

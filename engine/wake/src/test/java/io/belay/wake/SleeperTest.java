@@ -82,6 +82,40 @@ class SleeperTest
     }
 
     @Test
+    void shouldWakeOnlyTheDriverOfAStream() throws IOException
+    {
+        final WakeTable table = WakeTable.open(directory);
+        final Sleeper.Route route = Sleeper.Route.toNetwork(1, 10);
+        try (Sleeper machine = agent(); Sleeper node = agent(); Sleeper writer = Sleeper.ofCaller(directory))
+        {
+            machine.movesNetwork();
+            machine.idle(); // The first call only marks the thread as asleep.
+            node.idle();
+            writer.wrote(route.drivenBy(node));
+            assertEquals(List.of(true, false), List.of(table.isAsleep(0), table.isAsleep(1)));
+
+            node.idle();
+            writer.needsDriver(route);
+            assertEquals(List.of(false, true), List.of(table.isAsleep(0), table.isAsleep(1)));
+        }
+    }
+
+    @Test
+    void shouldParkOnceInsteadOfSleepingAfterAnUnwantedDatagram() throws IOException
+    {
+        final WakeTable table = WakeTable.open(directory);
+        try (Sleeper sleeper = agent())
+        {
+            sleeper.deferWakeUps();
+            sleeper.idle();
+            assertFalse(table.isAsleep(0));
+
+            sleeper.idle();
+            assertTrue(table.isAsleep(0));
+        }
+    }
+
+    @Test
     void shouldWakeAThreadForWhatItsLodgerReadsAndLetTheLodgerRingByItself() throws Exception
     {
         final AtomicLong written = new AtomicLong();

@@ -2,6 +2,7 @@ package io.belay.driver.seal;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
+import java.net.SocketAddress;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Queue;
@@ -43,6 +44,8 @@ public final class Opener
     private final Workspace space = new Workspace();
     private final Long2ObjectHashMap<Sender> senders = new Long2ObjectHashMap<>();
     private final Queue<Socket> newSockets = new ConcurrentLinkedQueue<>();
+    /** The source of each failed try in this period. Each gets one, so that a single source cannot use up all tries. */
+    private final SocketAddress[] failedSources = new SocketAddress[VAIN_TRIES_MAX];
     private long openedCount;
     private long tryPeriodStartNs;
     private int vainTries;
@@ -91,9 +94,10 @@ public final class Opener
          *
          * @param buffer that begins with the datagram.
          * @param length of the datagram.
+         * @param source of the datagram; null if unknown.
          * @return length of the frame, or {@link #REFUSED}.
          */
-        public int open(final MutableDirectBuffer buffer, final int length)
+        public int open(final MutableDirectBuffer buffer, final int length, final SocketAddress source)
         {
             setFloors();
             final Keyring present = keyring.get();
@@ -111,7 +115,7 @@ public final class Opener
             final long life = buffer.getLong(Datagram.LIFE_OFFSET, LITTLE_ENDIAN);
             final long count = buffer.getLong(Datagram.COUNT_OFFSET, LITTLE_ENDIAN);
             final Sender known = senders.get(life);
-            final Refusal refusal = null == known ? checkStranger(buffer) : checkCount(known, count);
+            final Refusal refusal = null == known ? checkStranger(buffer, source) : checkCount(known, count);
             if (null != refusal)
             {
                 return refuse(refusal);
@@ -120,7 +124,11 @@ public final class Opener
             final Sender sender = null == known ? new Sender(life) : known;
             if (!decrypt(sender.cipher(present, secretIndex), buffer, length))
             {
-                vainTries += null == known ? 1 : 0;
+                if (null == known)
+                {
+                    failedSources[vainTries++] = source;
+                }
+
 
                 return refuse(Refusal.FOREIGN);
             }
@@ -197,7 +205,7 @@ public final class Opener
         return senders.size();
     }
 
-    private Refusal checkStranger(final DirectBuffer datagram)
+    private Refusal checkStranger(final DirectBuffer datagram, final SocketAddress source)
     {
         final int second = (int)TimeUnit.MILLISECONDS.toSeconds(clock.time());
         final int skew = datagram.getInt(Datagram.SECOND_OFFSET, LITTLE_ENDIAN) - second; // Right also where they wrap.
@@ -211,6 +219,14 @@ public final class Opener
         {
             tryPeriodStartNs = nowNs;
             vainTries = 0;
+        }
+
+        for (int i = 0; null != source && i < vainTries; i++)
+        {
+            if (source.equals(failedSources[i]))
+            {
+                return Refusal.FOREIGN;
+            }
         }
 
         return vainTries < VAIN_TRIES_MAX ? null : Refusal.FOREIGN;

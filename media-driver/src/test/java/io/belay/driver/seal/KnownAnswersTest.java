@@ -61,7 +61,7 @@ class KnownAnswersTest
             "00d2496b81b3b45688776655443322110700000000000000dc180f40f2eea7c93258d6b2ddcf74fe1f7ec4da13440ea2ca6d1861bc"));
 
         final int length = new Opener(() -> keyring, () -> 1_800_000_000_000L, () -> 0, (refusal) -> {})
-            .newSocket().open(datagram, datagram.capacity());
+            .newSocket().open(datagram, datagram.capacity(), null);
 
         assertEquals("56b4b3", secret.toString());
         assertEquals("buy 100 at 42", datagram.getStringWithoutLengthAscii(0, length));

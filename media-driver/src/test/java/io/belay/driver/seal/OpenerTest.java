@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -34,6 +35,7 @@ class OpenerTest
     private Keyring ofReceiver = ofSenders;
     private long sendersMs = 1_800_000_000_000L;
     private long nowNs;
+    private InetSocketAddress source;
     private final Opener opener = new Opener(() -> ofReceiver, () -> 1_800_000_000_000L, () -> nowNs, refusals::add);
     private final Opener.Socket socket = opener.newSocket();
     private final Sealer sealer = newSealer();
@@ -54,7 +56,7 @@ class OpenerTest
     private Refusal open(final Opener.Socket at, final byte[] datagram)
     {
         final byte[] bytes = datagram.clone();
-        final int length = at.open(new UnsafeBuffer(bytes), bytes.length);
+        final int length = at.open(new UnsafeBuffer(bytes), bytes.length, source);
         if (Opener.REFUSED == length)
         {
             return refusals.remove(0);
@@ -100,6 +102,26 @@ class OpenerTest
         assertNull(open(socket, next(sealer)));
         nowNs += Opener.TRY_PERIOD_NS;
         assertNull(open(socket, next(newcomer)));
+    }
+
+    @Test
+    void shouldAcceptANewSenderWhileOneSourceSendsForgeries()
+    {
+        final InetSocketAddress forger = new InetSocketAddress(1);
+        source = forger;
+        for (int life = 0; life < 2 * Opener.VAIN_TRIES_MAX; life++)
+        {
+            assertEquals(Refusal.FOREIGN, open(socket, ofLife(next(sealer), life)));
+        }
+
+        assertEquals(Refusal.FOREIGN, open(socket, next(sealer)), "not decrypted");
+        source = new InetSocketAddress(2);
+        assertNull(open(socket, next(sealer)));
+
+        source = forger;
+        assertNull(open(socket, next(sealer)), "a known sender is accepted from any source");
+        nowNs += Opener.TRY_PERIOD_NS;
+        assertNull(open(socket, next(newSealer())));
     }
 
     @Test
