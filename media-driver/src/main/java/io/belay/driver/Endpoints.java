@@ -27,6 +27,8 @@ import org.agrona.concurrent.status.AtomicCounter;
  */
 final class Endpoints
 {
+    private static final int SKIPPED_MAX = 63;
+
     private final WatchedSockets watch;
     private final Link link;
     private final Sealer sendersSealer;
@@ -174,7 +176,8 @@ final class Endpoints
         private final Opener.Socket socket = null == link ? null : receiversOpener.newSocket();
         /** Of what was last found valid: the poller goes on with the datagram's. */
         private int frameLength;
-        private InetSocketAddress lastSource;
+        private final UnsafeBuffer received = new UnsafeBuffer(0, 0);
+        private boolean isDecrypted;
 
         Receiving(
             final UdpChannel channel,
@@ -192,19 +195,38 @@ final class Endpoints
             watch.onOpened(receiveDatagramChannel());
         }
 
+        /** Skips datagrams that are not authentic, so that each costs a system call rather than a duty cycle of the driver. */
         @Override
         public InetSocketAddress receive(final ByteBuffer buffer)
         {
-            lastSource = super.receive(buffer);
+            InetSocketAddress source = super.receive(buffer);
+            for (int skipped = 0; null != link && null != source; skipped++)
+            {
+                received.wrap(buffer);
+                frameLength = socket.open(received, buffer.position(), source);
+                if (Opener.REFUSED != frameLength || SKIPPED_MAX == skipped)
+                {
+                    isDecrypted = true;
+                    break;
+                }
 
-            return lastSource;
+                watch.onRefused();
+                source = super.receive(buffer);
+            }
+
+            return source;
         }
 
-        /** Not in {@code receive}: the destinations of a subscription have sockets that no supplier makes, yet come here. */
+        /** The destinations of a subscription have their own sockets, whose datagrams bypass {@link #receive}. */
         @Override
         public boolean isValidFrame(final UnsafeBuffer buffer, final int length)
         {
-            frameLength = null == link ? length : socket.open(buffer, length, lastSource);
+            if (!isDecrypted)
+            {
+                frameLength = null == link ? length : socket.open(buffer, length, null);
+            }
+
+            isDecrypted = false;
             final boolean isValid = Opener.REFUSED != frameLength && super.isValidFrame(buffer, frameLength);
             if (!isValid)
             {

@@ -31,6 +31,8 @@ public final class LentDriver extends WatchedSockets implements AutoCloseable
     static final long ABSENCE_NS = 25_000_000;
     /** Each round moves a few datagrams of each stream. */
     private static final int ROUNDS_MAX = 64;
+    /** After this many foreign datagrams the borrower returns to its own work. */
+    private static final int REFUSED_MAX = 256;
     /** For that long the next datagram is awaited behind a full one: else a batch would be synced in parts. */
     private static final long NEXT_DATAGRAM_NS = 30_000;
 
@@ -47,6 +49,7 @@ public final class LentDriver extends WatchedSockets implements AutoCloseable
     private Sleeper standInSleeper;
     private Sleeper borrower;
     private int fullLength;
+    private int refusedCount;
     private boolean hasReceived;
     private boolean isDatagramDue;
     private volatile boolean isLent;
@@ -153,13 +156,14 @@ public final class LentDriver extends WatchedSockets implements AutoCloseable
         {
             borrowerTurns.lazySet(borrowerTurns.getPlain() + 1);
             hasReceived = false;
+            refusedCount = 0;
             int rounds = 0;
-            while (!isClosed && rounds < ROUNDS_MAX && (driver.invoke() > 0 || awaitDatagram()))
+            while (!isClosed && rounds < ROUNDS_MAX && refusedCount < REFUSED_MAX && (driver.invoke() > 0 || awaitDatagram()))
             {
                 rounds++;
             }
 
-            return hasReceived || ROUNDS_MAX == rounds;
+            return hasReceived || ROUNDS_MAX == rounds || refusedCount >= REFUSED_MAX;
         }
         finally
         {
@@ -265,6 +269,7 @@ public final class LentDriver extends WatchedSockets implements AutoCloseable
     {
         if (isBorrowersTurn())
         {
+            refusedCount++;
             borrower.deferWakeUps();
         }
     }

@@ -111,6 +111,19 @@ class SealedSocketTest
     }
 
     @Test
+    void shouldCountEachDatagramOfABurstOnceAndAcceptTheAuthenticOnes() throws IOException
+    {
+        for (int i = 1; i <= 200; i++)
+        {
+            socket.write(ByteBuffer.wrap(0 == i % 100 ? next(sealer) : new byte[64]));
+        }
+
+        Await.until("both are decrypted", () -> 2 == counts()[Refusal.values().length]);
+        assertEquals(198, driver.link().refused(Refusal.PLAIN));
+        assertEquals(200, LongStream.of(counts()).sum());
+    }
+
+    @Test
     void shouldRefuseEachAlteredBitAndEachOtherLength() throws IOException
     {
         assertNull(send(next(sealer)));

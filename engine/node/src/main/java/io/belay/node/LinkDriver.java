@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
+import io.aeron.Aeron;
 import io.aeron.AeronCounters;
 import io.belay.driver.BelayDriver;
 import io.belay.driver.DriverRefusedException;
@@ -23,6 +24,8 @@ import org.agrona.collections.MutableBoolean;
 final class LinkDriver implements AutoCloseable
 {
     private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(10);
+    /** Delays only a peer's first message. Each wake-up can preempt the node's thread. */
+    private static final long CONDUCTOR_SLEEP_NS = TimeUnit.MILLISECONDS.toNanos(16);
 
     private final BelayDriver privateDriver;
     private final LentDriver lent;
@@ -56,8 +59,8 @@ final class LinkDriver implements AutoCloseable
         {
             NodeDriver.prepareEncryption(driver, err);
             awaitPortRelease(sharedStreams, config.self().endpoint());
-            final AeronStreams streams =
-                AeronStreams.connect(shared.context(driver.aeronDirectoryName()), failures::onAeronError, failures);
+            final Aeron.Context context = shared.context(driver.aeronDirectoryName()).idleSleepDurationNs(CONDUCTOR_SLEEP_NS);
+            final AeronStreams streams = AeronStreams.connect(context, failures::onAeronError, failures);
             failures.watch(streams);
 
             return new LinkDriver(driver, driver.lent(), streams);
