@@ -3,6 +3,7 @@ package io.belay.journal;
 import java.io.IOException;
 import java.util.List;
 
+import io.belay.journal.chronicle.ClientsFileSchedule;
 import io.belay.journal.chronicle.CyclePreparer;
 import io.belay.journal.chronicle.CycleSealer;
 import io.belay.journal.chronicle.CycleWriter;
@@ -96,7 +97,7 @@ public final class ChronicleJournal implements Journal
         programs = retention.newHolder("program");
         housekeeping = new JournalHousekeeping(
             preparer,
-            new CycleSealer(catalog, clock.wall(), directBytes, opening.cache(), disk, listener),
+            new CycleSealer(catalog, clock.wall(), directBytes, opening.cache(), new ClientsFileSchedule(config), disk, listener),
             retention,
             new Pace(() -> isRolling ? 0 : durableBytes),
             this::durableSequence,

@@ -26,7 +26,7 @@ import org.agrona.concurrent.EpochClock;
 
 /**
  * Puts a summary beside each cycle file that is finished, and what the markets remember of their clients beside the
- * newest one. Of the housekeeping thread.
+ * newest one, see {@link ClientsFileSchedule}. Of the housekeeping thread.
  * <p>
  * It waits until the first entry of the next file is on the disk. So a summary says not only that its own file is
  * whole, but also that another one follows: where that is gone, {@link LostEntry} knows.
@@ -47,9 +47,11 @@ public final class CycleSealer implements AutoCloseable
     private final JournalListener listener;
     private final WriteCache cache;
     private final ClientsFile clientsFile = new ClientsFile();
+    private final ClientsFileSchedule schedule;
     private Path path;
     private SealingWalk walk;
     private CycleSummary unwritten;
+    private boolean isClientsDue;
     private boolean isClientsWritten;
     /**
      * As they stood at the end of the cycle that was sealed last, for the next one to go on from. Read again for each file, the
@@ -63,6 +65,7 @@ public final class CycleSealer implements AutoCloseable
         final EpochClock clock,
         final int directBytes,
         final WriteCache cache,
+        final ClientsFileSchedule schedule,
         final Disk disk,
         final JournalListener listener)
     {
@@ -70,6 +73,7 @@ public final class CycleSealer implements AutoCloseable
         this.clock = clock;
         this.directBytes = directBytes;
         this.cache = cache;
+        this.schedule = schedule;
         this.disk = disk;
         this.listener = listener;
     }
@@ -146,6 +150,7 @@ public final class CycleSealer implements AutoCloseable
             if (walk.step(bytes))
             {
                 unwritten = walk.summary(clock.time());
+                isClientsDue = schedule.onFileFinished(unwritten.bytesLength());
                 isClientsWritten = false;
                 sealed = walk.markets();
                 sealedCycle = unwritten.cycle();
@@ -231,9 +236,10 @@ public final class CycleSealer implements AutoCloseable
 
         try
         {
-            if (!isClientsWritten)
+            if (isClientsDue && !isClientsWritten)
             {
                 clientsFile.write(path, summary, sealed, disk);
+                schedule.onTablesWritten(Files.size(CycleName.clients(path)));
                 isClientsWritten = true;
             }
 
@@ -251,7 +257,10 @@ public final class CycleSealer implements AutoCloseable
         unwritten = null;
         catalog.seal(summary);
         listener.onSealed(summary);
-        dropEarlierClients(catalog.clientsKeptBeside(summary.cycle()));
+        if (isClientsDue)
+        {
+            dropEarlierClients(catalog.clientsKeptBeside(summary.cycle()));
+        }
 
         return true;
     }
