@@ -63,6 +63,10 @@ public final class CrashCommand implements SubCommand, Callable<Integer>
         "named twice comes twice as often. Default: all.")
     private List<String> only;
 
+    @Option(names = "--defaults", description = "Runs every pair with the default thread layout and write mode. Without it, " +
+        "most pairs have them.")
+    private boolean isDefaults;
+
     @Option(names = "--dir", paramLabel = "DIR", description = "For journals and logs, on a disk; empty or not there " +
         "yet. Default: a new one in the temporary folder, deleted at the end when nothing was violated.")
     private Path directory;
@@ -173,7 +177,8 @@ public final class CrashCommand implements SubCommand, Callable<Integer>
             kinds,
             null == directory ? Files.createTempDirectory("belay-crash") : directory,
             null == orders ? null : orders.toAbsolutePath(),
-            isKept);
+            isKept,
+            isDefaults);
     }
 
     private long durationNs()

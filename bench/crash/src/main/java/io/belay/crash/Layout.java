@@ -23,13 +23,16 @@ record Layout(
     /** Names of the markets. */
     static final List<String> MARKETS = List.of("CRASH-01", "CRASH-02");
 
-    private static final List<Driver> DRIVERS =
-        List.of(Driver.EMBEDDED, Driver.OWN, Driver.LENT, Driver.SHARED);
+    private static final List<Driver> DEFAULT_DRIVERS = List.of(Driver.SHARED, Driver.OWN, Driver.OWN);
+    private static final List<Driver> DRIVERS = List.of(
+        Driver.OWN, Driver.OWN, Driver.LENT, Driver.SHARED, Driver.OWN, Driver.EMBEDDED, Driver.OWN, Driver.LINKS,
+        Driver.SHARED, Driver.OWN);
     /** More often what most do. */
     private static final List<Survivor> SURVIVORS =
         List.of(Survivor.DEGRADE, Survivor.HEIR, Survivor.ARBITER, Survivor.STOP, Survivor.STOP);
-    private static final int RATE_MIN = 100;
-    private static final int RATE_MAX = 600;
+    /** A burst of 20 ms has at least six appends. */
+    private static final int RATE_MIN = 300;
+    private static final int RATE_MAX = 1_000;
     /** Few pairs are so busy: the processor is needed to start what was killed. */
     private static final int BUSY_RATE_MAX = 3_000;
 
@@ -53,10 +56,17 @@ record Layout(
         EMBEDDED,
         /** In its node, on the one thread of owner and journal. */
         LENT,
-        /** A process of its own on each machine. */
+        /** A process of its own on each machine, and the node's default layout. */
         OWN,
+        /** A process on each machine that also carries the links: the node has no private driver. */
+        LINKS,
         /** One process for both nodes, on one machine. */
         SHARED;
+
+        boolean isProcessPerMachine()
+        {
+            return OWN == this || LINKS == this;
+        }
 
         boolean isInNode()
         {
@@ -67,7 +77,9 @@ record Layout(
     /** Pairs take turns with their drivers; a driver that both share needs one network for both. */
     static Layout choose(final Workbench bench, final int number, final Random random)
     {
-        final Driver driver = DRIVERS.get(number % DRIVERS.size());
+        final boolean isDefaults = bench.settings().isDefaults();
+        final List<Driver> drivers = isDefaults ? DEFAULT_DRIVERS : DRIVERS;
+        final Driver driver = drivers.get(number % drivers.size());
         final Volume.Kind kind = random.nextBoolean() || !Volume.Kind.XFS.isThere() ? Volume.Kind.EXT4 : Volume.Kind.XFS;
 
         return new Layout(
@@ -77,7 +89,7 @@ record Layout(
             0 == random.nextInt(4) ? random.nextInt(RATE_MAX, BUSY_RATE_MAX) : random.nextInt(RATE_MIN, RATE_MAX),
             null == bench.whyNot(FaultKind.Need.VOLUMES) ? kind : null,
             null != bench.namespaces() && Driver.SHARED != driver,
-            0 == random.nextInt(3) ? "QUEUE" : "DIRECT",
+            !isDefaults && 0 == random.nextInt(5) ? "QUEUE" : "DIRECT",
             SURVIVORS.get(random.nextInt(SURVIVORS.size())));
     }
 

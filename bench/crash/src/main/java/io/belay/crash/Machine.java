@@ -10,6 +10,9 @@ import java.util.function.Consumer;
 import io.belay.bench.audit.Span;
 import io.belay.bench.process.ChildProcess;
 import io.belay.bench.process.RunProcesses;
+import io.belay.journal.CycleDefect;
+import io.belay.journal.CycleFile;
+import io.belay.journal.JournalFiles;
 import io.belay.node.NodeStatus;
 
 /**
@@ -132,7 +135,7 @@ final class Machine implements AutoCloseable
 
     private boolean hasDriver()
     {
-        return Layout.Driver.OWN == pair.layout().driver() ||
+        return pair.layout().driver().isProcessPerMachine() ||
             (Layout.Driver.SHARED == pair.layout().driver() && 0 == index);
     }
 
@@ -163,6 +166,21 @@ final class Machine implements AutoCloseable
     ChildProcess coordinator()
     {
         return coordinator;
+    }
+
+    /** Whether the node runs, and its current journal file has the format that it starts for a client's batches. */
+    boolean isStoringBatches() throws IOException
+    {
+        if (!isNodeReady())
+        {
+            return false;
+        }
+
+        final List<Path> paths = JournalFiles.open(journal()).paths();
+        try (CycleFile file = CycleFile.open(paths.get(paths.size() - 1)))
+        {
+            return CycleDefect.NONE == file.defect() && CycleFile.BATCH_FORMAT_VERSION == file.formatVersion();
+        }
     }
 
     void awaitDriver() throws IOException, InterruptedException

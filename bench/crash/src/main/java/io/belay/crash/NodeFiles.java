@@ -150,6 +150,11 @@ final class NodeFiles
             lines.put("belay.threading", "DEDICATED"); // As on many cores, on whichever machine this runs.
         }
 
+        if (Layout.Driver.LINKS == pair.layout().driver())
+        {
+            lines.put("belay.driver.private", "false");
+        }
+
         if (Layout.Driver.LENT == pair.layout().driver())
         {
             lines.put("belay.threading", "SHARED");

@@ -15,6 +15,7 @@ import io.belay.bench.audit.History;
 import io.belay.bench.audit.JournalFrames;
 import io.belay.bench.audit.Violations;
 import io.belay.bench.audit.Violations.Kind;
+import io.belay.bench.process.Until;
 import io.belay.journal.CorruptJournalException;
 
 /**
@@ -25,6 +26,7 @@ final class Round
     private static final int PROGRESS_MAX = 200;
     private static final int PROGRESS_TIMEOUT_MS = 5_000;
     private static final long START_TIMEOUT_MS = 10_000;
+    private static final long POLL_MS = 200;
     private static final int STARTED = 20;
     /** About as long as a node takes to start. */
     private static final int STARTING_MS_MAX = 3_000;
@@ -71,6 +73,7 @@ final class Round
             pair.wish(History.Wish.REST);
             pair.bench().classes().make();
             pair.wish(History.Wish.TRADE);
+            awaitStoredBatches();
             injectAll();
             pair.note("mend");
             pair.mend();
@@ -111,6 +114,20 @@ final class Round
             TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beginNs));
     }
 
+    /** For some seconds after a restart a node stores single frames. The short runs of the test suite do not wait for that. */
+    private void awaitStoredBatches() throws IOException, InterruptedException
+    {
+        if (!pair.bench().settings().isOneDeal())
+        {
+            Until.holds(POLL_MS, TimeUnit.MILLISECONDS.toNanos(START_TIMEOUT_MS), this::areBothStoringBatches);
+        }
+    }
+
+    private boolean areBothStoringBatches() throws IOException
+    {
+        return pair.machine(0).isStoringBatches() && pair.machine(1).isStoringBatches();
+    }
+
     private void injectAll() throws IOException, InterruptedException, StuckException
     {
         for (int left = 1 + random.nextInt(pair.bench().settings().faults()); left > 0 && !isDealtOut(); left--)
@@ -130,8 +147,9 @@ final class Round
                 break;
             }
 
+            final String storedForm = areBothStoringBatches() ? " [stored batches]" : "";
             final Fault fault = kind.injection().inject(kind.name(), pair, random);
-            faults.add(fault.text());
+            faults.add(fault.text() + storedForm);
             if (fault.isDone())
             {
                 kinds.add(kind.name());

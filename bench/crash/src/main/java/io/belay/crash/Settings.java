@@ -14,9 +14,11 @@ import java.util.List;
  * @param directory  for journals and logs.
  * @param orders     LOBSTER message file, or null for events that are made up.
  * @param isKept     whether journals of rounds without a violation are kept.
+ * @param isDefaults whether all pairs have the default thread layout and write mode.
  */
 record Settings(
-    int rounds, int faults, long durationNs, long seed, List<String> kinds, Path directory, Path orders, boolean isKept)
+    int rounds, int faults, long durationNs, long seed, List<String> kinds, Path directory, Path orders, boolean isKept,
+    boolean isDefaults)
 {
     Settings
     {

@@ -28,7 +28,7 @@ enum Target
         {
             case OWNER -> pair.machine(pair.owner(random.nextInt(Layout.MARKETS.size())));
             case STANDBY -> pair.machine(1 - pair.owner(random.nextInt(Layout.MARKETS.size())));
-            case DRIVER -> pair.machine(Layout.Driver.OWN == pair.layout().driver() ? random.nextInt(2) : 0);
+            case DRIVER -> pair.machine(pair.layout().driver().isProcessPerMachine() ? random.nextInt(2) : 0);
             case CLIENT -> pair.traders().get(random.nextInt(pair.traders().size())).machine();
             case COORDINATOR -> pair.machine(0);
             case READER -> pair.follower().machine();

@@ -22,6 +22,7 @@ final class Trader implements AutoCloseable
     private final Pair pair;
     private final String market;
     private final long seed;
+    private final boolean isBatching;
     private final Path file;
     private final History history;
     private ChildProcess process;
@@ -33,6 +34,7 @@ final class Trader implements AutoCloseable
         this.machine = machine;
         this.market = market;
         this.seed = seed + number;
+        isBatching = 1 == number % 2; // Every pair has both kinds. The owner coalesces the bursts of the others.
         file = pair.shared().resolve(machine.name() + "-trader-" + number + ".history");
         history = History.create(file, ROOM, 1 + (seed >>> 2), List.of(market));
         lives = number << 16;
@@ -66,6 +68,11 @@ final class Trader implements AutoCloseable
             "--market", market, "--history", file.toString(),
             "--rate", String.valueOf(pair.layout().rate()), "--burst-ms", "20",
             "--seed", String.valueOf(seed + lives), "--first-number", String.valueOf(++lives * NUMBERS_A_LIFE)));
+        if (isBatching)
+        {
+            command.add("--batch");
+        }
+
         if (null != pair.bench().settings().orders())
         {
             command.addAll(List.of("--orders", pair.bench().settings().orders().toString()));

@@ -104,7 +104,7 @@ class DeckTest
     void shouldDealAKindAsOftenAsItIsNamed()
     {
         final Settings settings =
-            new Settings(1, 1, 1, 1, List.of("kill", "kill-owner", "power-one"), Path.of("unused"), null, false);
+            new Settings(1, 1, 1, 1, List.of("kill", "kill-owner", "power-one"), Path.of("unused"), null, false, false);
         assertEquals(2, settings.turns("kill-owner"));
         assertEquals(1, settings.turns("kill-both"));
         assertEquals(0, settings.turns("power-both"));

@@ -24,7 +24,7 @@ final class FaultRounds
     static void assertNothingLost(final Path directory, final List<String> kinds) throws Exception
     {
         final Settings settings =
-            new Settings(ROUNDS, FAULTS, Long.MAX_VALUE, SEED, kinds, directory.resolve("run"), null, false);
+            new Settings(ROUNDS, FAULTS, Long.MAX_VALUE, SEED, kinds, directory.resolve("run"), null, false, false);
         final Tally tally;
         try (CrashRun run = new CrashRun(settings, FaultRounds::print))
         {

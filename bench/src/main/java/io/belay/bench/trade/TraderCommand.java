@@ -54,8 +54,7 @@ public final class TraderCommand implements SubCommand, Callable<Integer>
     @Option(names = "--resend", description = "Leaves it to its client to send again what is refused or not answered.")
     private boolean isResending;
 
-    @Option(names = "--batch", description = "Sends appends in batches. The history of a trader that is killed may then " +
-        "lack its last append.")
+    @Option(names = "--batch", description = "Sends appends in batches.")
     private boolean isBatching;
 
     @Option(names = "--compiler-priority", description = "Priority of the JIT compiler: IDLE or NORMAL.")

@@ -229,7 +229,9 @@ final class TradingProcess implements OutcomeHandler
     {
         final Market market = markets.get(orders.market());
         final int length = orders.length();
-        final long sequence = places.isBatching() ? market.append(orders.bytes(), 0, length) : market.claim(length);
+        // The history must have an append before it is sent. A claim waits for its commit, a batched append for the next call.
+        final boolean isBatched = places.isBatching() && client.inFlight() > 0;
+        final long sequence = isBatched ? market.append(orders.bytes(), 0, length) : market.claim(length);
         if (Market.TRY_LATER == sequence)
         {
             return false;
@@ -239,7 +241,7 @@ final class TradingProcess implements OutcomeHandler
             orders.sinceNs(nowNs), orders.bytes(), length);
         orders.sent();
         hasBegun = dormant.isEmpty();
-        if (!places.isBatching())
+        if (!isBatched)
         {
             market.buffer().putBytes(market.offset(), orders.bytes(), 0, length);
             market.commit();
