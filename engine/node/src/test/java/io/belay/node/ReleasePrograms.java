@@ -6,6 +6,7 @@ import static io.belay.node.Cluster.BETA;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -74,6 +75,14 @@ final class ReleasePrograms
         return run(classPath, "Embedder", directory.toString(), Integer.toString(UdpPorts.free()));
     }
 
+    /** Returns the class path on which {@link Child#belayOn} runs the commands of a release. */
+    static String classPath(final Release release, final Path directory) throws IOException, URISyntaxException
+    {
+        final Path tests = Path.of(ChildMain.class.getProtectionDomain().getCodeSource().getLocation().toURI());
+
+        return String.join(File.pathSeparator, release.classes(directory).toString(), tests.toString(), libraries());
+    }
+
     /** Those of others: they are today's for old classes, too. */
     static String libraries()
     {
@@ -82,7 +91,7 @@ final class ReleasePrograms
             .collect(Collectors.joining(File.pathSeparator));
     }
 
-    private static String run(final String classPath, final String program, final String... args) throws IOException
+    static String run(final String classPath, final String program, final String... args) throws IOException
     {
         final Process process = Child.javaOn(classPath, program, args).redirectErrorStream(true).start();
         try (InputStream output = process.getInputStream())

@@ -6,7 +6,6 @@ import static io.belay.node.Release.BTC;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.io.File;
 import java.io.IOException;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
@@ -17,9 +16,10 @@ import io.belay.client.BelayClient;
 import io.belay.client.Outcome;
 import io.belay.transport.Await;
 import org.agrona.concurrent.UnsafeBuffer;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** While a pair is upgraded, a node of a released version and one of this one keep a market together, and decide together. */
 @Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -62,15 +62,14 @@ class ReleasedNodesTest
         return CommandRun.of("cluster", "keepers", "--config", cluster.file(BETA).toString());
     }
 
-    @Test
-    void shouldWorkWithAnOldNode() throws IOException, URISyntaxException
+    @ParameterizedTest
+    @EnumSource(from = "SECOND")
+    void shouldWorkWithAnOldNode(final Release release) throws IOException, URISyntaxException
     {
-        final Path ofTests = Path.of(ChildMain.class.getProtectionDomain().getCodeSource().getLocation().toURI());
-        final String old = String.join(
-            File.pathSeparator, Release.SECOND.classes(directory).toString(), ofTests.toString(), ReleasePrograms.libraries());
-        try (Cluster cluster = Release.SECOND.cluster(directory); Child alpha = startOld(cluster, old))
+        final String old = ReleasePrograms.classPath(release, directory);
+        try (Cluster cluster = release.cluster(directory); Child alpha = startOld(cluster, old))
         {
-            final RunningNode beta = Release.SECOND.start(cluster, BETA);
+            final RunningNode beta = release.start(cluster, BETA);
             beta.awaitState(BTC, "FOLLOWING");
             append(cluster, 2);
             handOver(cluster, ALPHA, BETA);
