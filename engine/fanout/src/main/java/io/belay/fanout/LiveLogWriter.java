@@ -2,6 +2,7 @@ package io.belay.fanout;
 
 import java.io.IOException;
 import java.nio.MappedByteBuffer;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -172,11 +173,24 @@ public final class LiveLogWriter implements EntryHandler
         if (isRejected)
         {
             Files.createDirectories(directory);
-            Files.createSymbolicLink(link, directory.relativize(JournalFiles.lockFile(log.journal())));
+            link(link, JournalFiles.lockFile(log.journal()));
         }
         else
         {
             Files.deleteIfExists(directory);
+        }
+    }
+
+    /** Prefers a hard link: a symbolic one dangles while the node's directory is deleted, and Agrona's delete fails on that. */
+    private static void link(final Path link, final Path target) throws IOException
+    {
+        try
+        {
+            Files.createLink(link, target);
+        }
+        catch (final FileSystemException ex)
+        {
+            Files.createSymbolicLink(link, link.getParent().relativize(target)); // The journal is on another file system.
         }
     }
 
