@@ -43,7 +43,7 @@ enum Release
      * Beside them are {@link #COPY} and {@link #PLACES} of readers.
      */
     SECOND("77afd287", Cluster.ALPHA),
-    /** The nodes of the second release, upgraded and left in the same condition. Adds {@link ReleaseServices}. */
+    /** The nodes of the second release, upgraded; alpha owns the markets at W=1. Adds {@link ReleaseServices}. */
     THIRD("4599dc31", Cluster.ALPHA);
 
     static final String BTC = "BTC-USD";

@@ -5,7 +5,6 @@ import static io.belay.node.Release.BTC;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.io.File;
 import java.io.IOException;
 import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
@@ -146,8 +145,7 @@ class ReleasedReadersTest
 
     private void use(final Release release) throws IOException, URISyntaxException
     {
-        oldClassPath = String.join(File.pathSeparator, release.classes(directory).toString(), ReleasePrograms.libraries(),
-            Path.of(ChildMain.class.getProtectionDomain().getCodeSource().getLocation().toURI()).toString());
+        oldClassPath = ReleasePrograms.classPath(release, directory);
     }
 
     private Child old(final String... args)

@@ -193,7 +193,7 @@ class ReleasedStateTest
 
     /** Alpha went on alone and has what beta lacks. Beta's journal does not say so. */
     @ParameterizedTest
-    @EnumSource(from = "SECOND")
+    @EnumSource(names = "SECOND") // In later records beta is the standby, and knows of the decision.
     void shouldKnowWhatTheCoordinatorsHaveDecided(final Release release) throws IOException
     {
         release.unpackNodes(directory);
