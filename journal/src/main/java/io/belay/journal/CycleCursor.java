@@ -45,6 +45,7 @@ public final class CycleCursor
     private final Crc32c crc = new Crc32c();
     /** Null if the file's format has no batches. */
     private final FrameBatch batch;
+    private boolean checksBatchEnvelopes = true;
     private boolean isInBatch;
     private boolean isFrameRepeated;
     /** The current frame of the batch, once it has been expanded. */
@@ -110,6 +111,15 @@ public final class CycleCursor
         expectedSequence += batch.count() - 1;
 
         return batch;
+    }
+
+    /**
+     * Verifies batches only by their own checksum, which covers all their frames, and saves a second pass over the bytes. The
+     * caller must not use {@link #syncedSequence()}, which is then unverified.
+     */
+    public void skipBatchEnvelopeChecksums()
+    {
+        checksBatchEnvelopes = false;
     }
 
     private Step next(final boolean checkBytes)
@@ -199,7 +209,9 @@ public final class CycleCursor
             return stop(CycleDefect.LENGTH);
         }
 
-        if (checkBytes && !Envelope.crcMatches(buffer, envelope, crc))
+        final boolean isBatch = null != batch && messageLength() >= Entry.HEADER_LENGTH &&
+            FrameBatch.TEMPLATE_ID == Entry.templateId(buffer, messageOffset());
+        if (checkBytes && (checksBatchEnvelopes || !isBatch) && !Envelope.crcMatches(buffer, envelope, crc))
         {
             return stop(CycleDefect.CRC);
         }
@@ -209,8 +221,7 @@ public final class CycleCursor
             return stop(CycleDefect.SEQUENCE);
         }
 
-        if (null != batch && messageLength() >= Entry.HEADER_LENGTH &&
-            FrameBatch.TEMPLATE_ID == Entry.templateId(buffer, messageOffset()))
+        if (isBatch)
         {
             return enterBatch(length);
         }
@@ -223,14 +234,15 @@ public final class CycleCursor
 
     private Step enterBatch(final int length)
     {
+        // The checksum comes first because it loads the bytes into the cache faster than the walk over the frames.
+        if (messageLength() >= Entry.PREFIX_LENGTH && !crc.matches(buffer, messageOffset(), messageLength()))
+        {
+            return stop(CycleDefect.CRC);
+        }
+
         if (Defect.NONE != FrameBatch.check(buffer, messageOffset(), messageLength()))
         {
             return stop(CycleDefect.MAGIC);
-        }
-
-        if (!crc.matches(buffer, messageOffset(), messageLength()))
-        {
-            return stop(CycleDefect.CRC);
         }
 
         batch.wrap(buffer, messageOffset());

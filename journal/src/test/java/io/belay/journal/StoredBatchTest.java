@@ -67,13 +67,14 @@ class StoredBatchTest
         assertTrue(message.startsWith("sequence 12 is lost"), message);
     }
 
-    @Test
-    void shouldDetectCorruptionWhenAReaderStartsInsideTheBatch() throws IOException
+    @ParameterizedTest
+    @ValueSource(ints = {12, 15})
+    void shouldDetectCorruptionWhenAReaderStartsInsideTheBatch(final int sequenceInBatch) throws IOException
     {
-        try (JournalReader reader = JournalFiles.open(corruptBatchAt(12)).newReader(15))
+        try (JournalReader reader = JournalFiles.open(corruptBatchAt(12)).newReader(sequenceInBatch))
         {
             assertThrows(CorruptJournalException.class, () -> reader.poll((sequence, buffer, offset, length) -> true, 100));
-            assertEquals(15, reader.nextSequence());
+            assertEquals(sequenceInBatch, reader.nextSequence());
         }
     }
 

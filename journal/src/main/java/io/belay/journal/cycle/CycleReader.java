@@ -195,6 +195,7 @@ public final class CycleReader implements JournalReader
         }
 
         cursor = file.cursor();
+        cursor.skipBatchEnvelopeChecksums();
 
         return true;
     }
