@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 
 import io.belay.bench.floor.DiskRoom;
 import io.belay.bench.floor.LateArchive;
@@ -17,13 +18,14 @@ import io.belay.bench.result.FanoutGoals;
 import io.belay.bench.run.Findings;
 import io.belay.bench.system.BelaySettings;
 import io.belay.bench.system.BelaySystem;
+import io.belay.bench.system.BelayTarget;
 import io.belay.bench.system.Site;
 
 /**
  * Measures how fast a new process reads stored frames: a Belay reader, {@code belay replay} on the same files, and a reader of
  * Aeron Archive with as many messages. The data is written once, and every round reads it from the page cache.
  */
-record CatchUpRounds(Findings found, Comparison comparison, BelaySettings settings)
+record CatchUpRounds(Findings found, Comparison comparison, BelaySettings settings, boolean isBatched)
 {
     private static final LoadPlan FILL = LoadPlan.closed(256, FanoutRound.BYTES, 500_000_000L, 0);
     private static final long ROOM_BYTES = 4L << 30;
@@ -46,6 +48,8 @@ record CatchUpRounds(Findings found, Comparison comparison, BelaySettings settin
             DiskRoom.require(found.directory(), ROOM_BYTES);
             final BelaySystem belay = new BelaySystem(site, settings);
             final long frames = fill(belay);
+            found.describe("catch-up", Map.of(BelayTarget.BATCH_SETTING, Boolean.toString(isBatched)));
+            found.screen().line("catch-up: " + BelayTarget.BATCH_SETTING + "=" + isBatched);
             peer.prepare(settings.profile(), List.of(), List.of());
             final LateArchive archive = new LateArchive(peer.processes(), settings.profile(), frames, FanoutRound.BYTES);
             new QuietDisk().await(found.directory());
@@ -71,9 +75,10 @@ record CatchUpRounds(Findings found, Comparison comparison, BelaySettings settin
         }
     }
 
-    private static long fill(final BelaySystem belay) throws RunException, IOException, InterruptedException
+    private long fill(final BelaySystem belay) throws RunException, IOException, InterruptedException
     {
-        final LoadedSystem load = belay.load(FanoutGoals.CALM, 1, List.of(FILL), null);
+        final LoadedSystem load = isBatched ?
+            belay.loadInBatches(FanoutGoals.CALM, 1, List.of(FILL)) : belay.load(FanoutGoals.CALM, 1, List.of(FILL), null);
         while (belay.committedTxid() < FanoutGoals.LATE_FRAMES)
         {
             load.run(FILL);

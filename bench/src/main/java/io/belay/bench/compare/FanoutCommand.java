@@ -52,6 +52,11 @@ public final class FanoutCommand implements Callable<Integer>
             "--duration do not apply.")
     private boolean isCatchUpOnly;
 
+    @Option(names = "--unbatched",
+        description = "Writes the frames for the catch-up with a client that does not set batchAppends, so that each is " +
+            "stored separately.")
+    private boolean isUnbatched;
+
     @Mixin
     private SystemOptions system;
 
@@ -79,7 +84,7 @@ public final class FanoutCommand implements Callable<Integer>
             comparison.run(others.subList(1, 2), round, round);
         }
 
-        comparison.attempt(1, () -> new CatchUpRounds(found, comparison, system.settings("wait", 1)).run(rounds));
+        comparison.attempt(1, () -> new CatchUpRounds(found, comparison, system.settings("wait", 1), !isUnbatched).run(rounds));
         found.revise(FloorSum::added);
         final FanoutGoals table = new FanoutGoals(found.measurements(), found.figures());
         final List<Goal> goals = isCatchUpOnly ? table.catchUpRows() : table.rows();

@@ -6,7 +6,7 @@ package io.belay.bench.fanout;
  * @param frames    of that live reader which got the fewest.
  * @param bytes     allocated for each frame on the first reader's thread: the median of many stretches.
  * @param stretches how many these were.
- * @param timeNs    from when the first reader had connected until it ended.
+ * @param timeNs    from the first reader's first frame until it ended.
  */
 public record ReadResult(long frames, double bytes, int stretches, long timeNs)
 {

@@ -26,6 +26,7 @@ final class TimedReader implements Runnable
     private final boolean isStopping;
     private long lastTxid;
     private long frames;
+    private long startNs;
     private long timeNs;
     /** Its thread came to the end: an error, such as too little memory, ends it without one. */
     private boolean isWhole;
@@ -78,7 +79,6 @@ final class TimedReader implements Runnable
         try (BelayReader reader = BelayReader.connect(context))
         {
             isConnected = true;
-            final long startNs = System.nanoTime(); // A replay, too, has opened its files when its time begins.
             while (!hasEnded())
             {
                 if (isStopping && frames > 0)
@@ -113,14 +113,21 @@ final class TimedReader implements Runnable
             times.note(txid, System.nanoTime());
         }
 
-        if (frames > 0 && lastTxid + 1 != txid)
+        if (0 == frames)
+        {
+            startNs = System.nanoTime(); // As for the reader of Aeron Archive.
+        }
+        else if (lastTxid + 1 != txid)
         {
             throw new LoadException("txid " + txid + " came behind " + lastTxid);
         }
 
         lastTxid = txid;
         frames++;
-        allocated.count();
+        if (0 == spec.lastTxid()) // Only live readers report their allocation.
+        {
+            allocated.count();
+        }
     }
 
     long frames()
