@@ -450,7 +450,7 @@ final class PlantedFaults
         fault("skip-the-checksum-of-what-is-stored", "S8: bytes that were damaged on a disk are never handed over",
             Mix.FILES, 1,
             edit("CycleCursor",
-                "if (checkBytes && !Envelope.crcMatches(buffer, envelope, crc))",
+                "if (checkBytes && (checksBatchEnvelopes || !isBatch) && !Envelope.crcMatches(buffer, envelope, crc))",
                 "if (checkBytes && length < 0)")),
         fault("trust-the-length-of-a-torn-tail", "S8: a recovery keeps an entry when all its bytes are right", Mix.FILES, 1,
             edit("JournalScan",
