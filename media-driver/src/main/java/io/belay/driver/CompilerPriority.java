@@ -25,6 +25,8 @@ public enum CompilerPriority
 
     /** The setting, for nodes and drivers. */
     public static final String KEY = "belay.compiler.priority";
+    /** The start of the warning that {@link #IDLE} could not be applied. */
+    public static final String NOT_APPLIED = "cannot run the JIT compiler at idle priority";
 
     private static final String THREAD_PREFIX = "C2 CompilerThre";
     private static final String DYNAMIC = "UseDynamicNumberOfCompilerThreads";
@@ -62,8 +64,8 @@ public enum CompilerPriority
         }
         catch (final IOException | IllegalArgumentException | LinkageError ex) // The last two: no HotSpot, or no jdk.management.
         {
-            onWarning.accept("cannot run the JIT compiler at idle priority, so latency may be higher after a start or a " +
-                "failover: " + (IOException.class == ex.getClass() ? ex.getMessage() : ex));
+            onWarning.accept(NOT_APPLIED + ", so latency may be higher after a start or a failover: " +
+                (IOException.class == ex.getClass() ? ex.getMessage() : ex));
         }
     }
 

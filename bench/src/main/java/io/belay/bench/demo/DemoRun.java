@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
@@ -308,6 +309,14 @@ final class DemoRun implements Demo
         processes.requireAlive(accident.nodes());
     }
 
+    /** The latencies depend on the compiler's priority, and the processes report a failure to set it only in their logs. */
+    private void reportCompilerWarning() throws IOException
+    {
+        new String(Files.readAllBytes(directories.log("trader")), StandardCharsets.UTF_8).lines()
+            .filter((line) -> line.contains(CompilerPriority.NOT_APPLIED))
+            .forEach(screen::notice);
+    }
+
     private LatencyReport reportLatencies(final TraderResult result) throws IOException
     {
         screen.step("orders", String.format(Locale.ROOT,
@@ -319,6 +328,7 @@ final class DemoRun implements Demo
                 "too busy for it, and the latencies hold the queue that grew", config.targetRate()));
         }
 
+        reportCompilerWarning();
         final LatencyReport latencies = LatencyReport.read(directories.out().resolve("latency.hlog"));
         for (final Stage stage : Stage.values())
         {

@@ -14,6 +14,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
+import io.belay.driver.DriverProfile;
 import io.belay.node.cli.Belay;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -86,6 +87,7 @@ class DemoTest
 
         assertTrue(Files.size(outDirectory.resolve("latency-total.hgrm")) > 0);
         assertFalse(Files.exists(outDirectory.resolve("alpha")), "journals are deleted unless they are asked for");
+        assertDefaultLayout();
         assertNoTraceIn(Path.of("/dev/shm"));
     }
 
@@ -98,6 +100,7 @@ class DemoTest
         assertTrue(out.toString().contains("wrong secret heard nothing"), out::toString);
         assertTrue(out.toString().contains("after 1,500 frames each driver seals with"), out::toString);
         assertTrue(out.toString().contains("read 2,000 frames meanwhile, and has the same books"), out::toString);
+        assertDefaultLayout();
         assertNoTraceIn(Path.of("/dev/shm"));
     }
 
@@ -169,6 +172,7 @@ class DemoTest
             assertTrue(objects.anyMatch((object) -> object.toString().endsWith(".rest")), "the cold tier stays");
         }
 
+        assertDefaultLayout();
         assertNoTraceIn(Path.of("/dev/shm"));
     }
 
@@ -183,6 +187,7 @@ class DemoTest
         assertEquals(Files.readString(results.resolve("summary.json")), out.toString());
         assertEquals(6, out.toString().lines().filter((line) -> line.contains("\"equal\": true")).count(), out::toString);
         assertFalse(Files.exists(results.resolve("gamma")));
+        assertDefaultLayout();
         assertNoTraceIn(Path.of("/dev/shm"));
     }
 
@@ -201,6 +206,7 @@ class DemoTest
         assertTrue(number(summary, "valueBefore") < number(summary, "valueNow"), summary);
         assertTrue(out.toString().strip().endsWith("--at -5s  ->  " + number(summary, "valueBefore")), out::toString);
         assertFalse(Files.exists(results.resolve("c3")));
+        assertDefaultLayout();
         assertNoTraceIn(Path.of("/dev/shm"));
     }
 
@@ -224,7 +230,17 @@ class DemoTest
         assertEquals(number(summary, "ackedBefore"), number(summary, "presentAfter"));
         assertTrue(number(summary, "pauseMs") > 0, "the kill comes before the pause ends: " + summary);
         assertTrue(number(summary, "backMs") > 0, summary);
+        assertDefaultLayout();
         assertNoTraceIn(Path.of("/dev/shm"));
+    }
+
+    private void assertDefaultLayout() throws IOException
+    {
+        for (final String node : PairDemo.NODES)
+        {
+            final String log = Files.readString(directory.resolve("out/log/" + node + ".log"));
+            assertTrue(log.contains(DriverProfile.FRUGAL == DriverProfile.ofMachine() ? "links=private" : "links=shared"), log);
+        }
     }
 
     private static long number(final String summary, final String member)
