@@ -1,6 +1,6 @@
 package io.belay.journal;
 
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicLongFieldUpdater;
 
 /**
  * What is committed of one market's log. Written by the threads that own and store the market, looked at by any. For the owner
@@ -32,7 +32,13 @@ public final class Watermarks
         }
     };
 
-    private final AtomicLong committedPosition = new AtomicLong();
+    private static final AtomicLongFieldUpdater<Watermarks> POSITION =
+        AtomicLongFieldUpdater.newUpdater(Watermarks.class, "committedPosition");
+    private static final AtomicLongFieldUpdater<Watermarks> TXID =
+        AtomicLongFieldUpdater.newUpdater(Watermarks.class, "committedTxid");
+
+    // Release stores: a fence per market would wait for each of its cache misses in turn.
+    private volatile long committedPosition;
     private volatile long committedTxid;
     private Mirror mirror = NOBODY;
 
@@ -74,7 +80,7 @@ public final class Watermarks
      */
     public void stored(final long position)
     {
-        if (position > committedPosition.getPlain())
+        if (position > committedPosition)
         {
             mirror.onNearCommit();
         }
@@ -87,9 +93,9 @@ public final class Watermarks
      */
     public void commit(final long position)
     {
-        if (position != committedPosition.getPlain())
+        if (position != committedPosition)
         {
-            committedPosition.setRelease(position);
+            POSITION.lazySet(this, position);
             mirror.onCommitted(position);
         }
     }
@@ -103,7 +109,7 @@ public final class Watermarks
     {
         if (txid != committedTxid)
         {
-            committedTxid = txid;
+            TXID.lazySet(this, txid);
             mirror.onFrameCommitted(txid);
         }
     }
@@ -113,7 +119,7 @@ public final class Watermarks
      */
     public long committedPosition()
     {
-        return committedPosition.getAcquire();
+        return committedPosition;
     }
 
     /**

@@ -21,14 +21,14 @@ public final class PendingAppends implements WrittenEntries
     private static final int JOURNAL_TIME_NS = 6;
     private static final int STANDBY_TIME_NS = 7;
     private static final int BYTES_BEFORE = 8;
-    private static final int ROW_LENGTH = 9;
+    private static final int REPEATED = 9;
+    private static final int ROW_LENGTH = 10;
 
     private final int limit;
     private int mask;
     private long firstPosition;
     private int size;
     private ClientSession[] sessions;
-    private boolean[] repeated;
     private long[] rows;
     private long bytes;
 
@@ -110,7 +110,7 @@ public final class PendingAppends implements WrittenEntries
         }
 
         sessions[(int)position & mask] = null;
-        repeated[(int)position & mask] = false;
+        set(position, REPEATED, 0);
         set(position, CLIENT_SEQUENCE, 0);
         set(position, EPOCH, epoch);
         set(position, TXID, txid);
@@ -174,12 +174,12 @@ public final class PendingAppends implements WrittenEntries
     void repeat(final long position, final ClientSession session)
     {
         sessions[heldIndex(position)] = session;
-        repeated[(int)position & mask] = true;
+        set(position, REPEATED, 1);
     }
 
     boolean isRepeated(final long position)
     {
-        return repeated[(int)position & mask];
+        return 0 != get(position, REPEATED);
     }
 
     public void noteJournal(final long fromPosition, final long toPosition, final long timeNs)
@@ -281,7 +281,6 @@ public final class PendingAppends implements WrittenEntries
     {
         final int oldMask = mask;
         final ClientSession[] oldSessions = sessions;
-        final boolean[] oldRepeated = repeated;
         final long[] oldRows = rows;
         allocate((oldMask + 1) * 2);
         for (long position = firstPosition; position < firstPosition + size; position++)
@@ -289,7 +288,6 @@ public final class PendingAppends implements WrittenEntries
             final int from = (int)position & oldMask;
             final int to = (int)position & mask;
             sessions[to] = oldSessions[from];
-            repeated[to] = oldRepeated[from];
             System.arraycopy(oldRows, from * ROW_LENGTH, rows, to * ROW_LENGTH, ROW_LENGTH);
         }
     }
@@ -298,7 +296,6 @@ public final class PendingAppends implements WrittenEntries
     {
         mask = capacity - 1;
         sessions = new ClientSession[capacity];
-        repeated = new boolean[capacity];
         rows = new long[capacity * ROW_LENGTH];
     }
 }

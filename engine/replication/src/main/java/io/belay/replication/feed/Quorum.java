@@ -189,7 +189,11 @@ public final class Quorum
         slot.ackedPosition = position;
         advance(nowNs);
         marks.stored(position);
-        tellHeld();
+        if (0 != own.heldPosition ||
+            (null != standby && 0 != standby.slot().heldPosition)) // Else only what is committed is held.
+        {
+            tellHeld();
+        }
     }
 
     private void advance(final long nowNs)

@@ -1,10 +1,5 @@
 package io.belay.replication.log;
 
-import java.util.Queue;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentMap;
-import java.util.concurrent.atomic.AtomicLong;
-
 import io.belay.journal.CommonPoint;
 import io.belay.journal.EpochChain;
 import io.belay.journal.MarketHistory;
@@ -13,6 +8,12 @@ import io.belay.journal.Watermarks;
 import io.belay.replication.MarketDefinition;
 import io.belay.wire.Epoch;
 import org.agrona.concurrent.ManyToOneConcurrentLinkedQueue;
+
+import java.util.Queue;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicLongFieldUpdater;
 
 /**
  * What the owner's and the journal's agents of one node let each other know of their markets beside their messages.
@@ -27,6 +28,11 @@ public final class MarketShelf
     /** One market's. Who writes does so through notes of its own: {@link OwnerNotes}, or {@link JournalNotes}. */
     public static final class Place
     {
+        private static final AtomicLongFieldUpdater<Place> DURABLE_POSITION =
+            AtomicLongFieldUpdater.newUpdater(Place.class, "durablePosition");
+        private static final AtomicLongFieldUpdater<Place> DURABLE_TXID =
+            AtomicLongFieldUpdater.newUpdater(Place.class, "durableTxid");
+
         private final Watermarks marks = new Watermarks();
         private volatile boolean isOwned;
         private volatile int fedNodeId = MarketDefinition.NOBODY;
@@ -284,8 +290,8 @@ public final class MarketShelf
             /** Once per sync: the last entry on the own disk, the last frame, and the last one that is known to be committed. */
             public void hold(final long position, final long txid, final long committed)
             {
-                durablePosition = position;
-                durableTxid = txid;
+                DURABLE_POSITION.lazySet(Place.this, position);
+                DURABLE_TXID.lazySet(Place.this, txid);
                 marks.commitFrame(committed);
             }
 
