@@ -40,11 +40,13 @@ class WriteOnceTest
         private boolean canAllocate = true;
         private int allocations;
         private long zeroBytes;
+        private long zeroBytesBeforeAllocation = Long.MAX_VALUE;
 
         @Override
         public boolean allocate(final Path file, final long length)
         {
             allocations++;
+            zeroBytesBeforeAllocation = Math.min(zeroBytesBeforeAllocation, zeroBytes);
 
             return canAllocate;
         }
@@ -100,7 +102,7 @@ class WriteOnceTest
                 journal.sync();
             }
 
-            assertEquals(0, disk.allocations);
+            assertEquals(0, disk.zeroBytesBeforeAllocation / 4096, "zeros before the allocation fragment the file");
             assertTrue(disk.zeroBytes >= 2 * CYCLE_BYTES);
         }
     }

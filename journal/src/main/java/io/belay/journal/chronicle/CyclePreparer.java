@@ -58,7 +58,7 @@ public final class CyclePreparer implements AutoCloseable
     private FileChannel filling;
     private int filledBytes;
     private int forcedBytes;
-    private boolean mayAllocate;
+    private boolean isAllocated;
     private final Refusal refusal;
     private volatile boolean ready;
 
@@ -207,12 +207,14 @@ public final class CyclePreparer implements AutoCloseable
             if (null == filling)
             {
                 begin();
+                // Allocating before any zeros keeps the file contiguous. With few extents ext4 stores them in the inode, and a
+                // synchronous write into an uninitialized block has one metadata block less to write.
+                isAllocated = directBytes > 0 && (isUrgent || bytes < zeroBytes) && disk.allocate(fillingPath, zeroBytes);
             }
 
-            if (isUrgent && mayAllocate)
+            if (isUrgent && isAllocated)
             {
-                mayAllocate = disk.allocate(fillingPath, zeroBytes);
-                zeroBytes = mayAllocate ? filledBytes : zeroBytes;
+                zeroBytes = filledBytes;
             }
 
             final int end = Math.min(zeroBytes, filledBytes + bytes);
@@ -260,7 +262,7 @@ public final class CyclePreparer implements AutoCloseable
 
         filling = FileChannel.open(fillingPath, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
         forcedBytes = 0;
-        disk.write(fillingPath, filling, ByteBuffer.allocate(1), fileBytes - 1);
+        disk.write(fillingPath, filling, ByteBuffer.allocate(1), fileBytes);
         filling.truncate(fileBytes);
         if (UNKNOWN == directBytes)
         {
@@ -268,7 +270,6 @@ public final class CyclePreparer implements AutoCloseable
             zeros = directBytes > 0 ? ThroughFile.alignedBuffer(Pace.LARGE_BYTES, directBytes) : page;
         }
 
-        mayAllocate = directBytes > 0;
         zeroBytes = cycleBytes;
         if (directBytes > 0)
         {
