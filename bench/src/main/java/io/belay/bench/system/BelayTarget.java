@@ -80,6 +80,7 @@ public final class BelayTarget implements Target, OutcomeHandler
     private boolean isMeasured;
     private boolean isClosedLoop;
     private boolean samplesStages;
+    private boolean announcesBursts;
     private int bytes;
     private int marketCount;
 
@@ -161,6 +162,11 @@ public final class BelayTarget implements Target, OutcomeHandler
     @Override
     public boolean send(final long id)
     {
+        if (announcesBursts)
+        {
+            client.beginBatch();
+        }
+
         final long sequence = markets[next].append(payload, 0, bytes);
         if (Market.TRY_LATER == sequence)
         {
@@ -243,6 +249,7 @@ public final class BelayTarget implements Target, OutcomeHandler
         isMeasured = plan.windowNs() > 0;
         isClosedLoop = LoadPlan.Kind.CLOSED == plan.kind();
         samplesStages = isClosedLoop && plan.inFlight() > ALL_STAGES_IN_FLIGHT_MAX;
+        announcesBursts = batchesAppends && isClosedLoop && plan.inFlight() > 1;
         bytes = plan.bytes();
         marketCount = Math.min(plan.markets(), markets.length);
         next = 0;

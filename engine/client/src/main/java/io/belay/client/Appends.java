@@ -36,6 +36,7 @@ final class Appends implements Session.Listener
     /** The highest that any market holds of this client: an earlier process with its id may have used them. */
     private long highestUsedSequence;
     private boolean isPolling;
+    private boolean isBurstAnnounced;
 
     Appends(final BelayClient.Context context, final NanoClock clock, final Nodes nodes)
     {
@@ -171,8 +172,15 @@ final class Appends implements Session.Listener
         return delivered;
     }
 
+    void beginBatch()
+    {
+        isBurstAnnounced = true;
+    }
+
     boolean flush()
     {
+        isBurstAnnounced = false;
+
         return !context.isBatching || (end.isOpen() && sessions.flush());
     }
 
@@ -259,9 +267,9 @@ final class Appends implements Session.Listener
         final long sequence = inFlight.nextSequence();
         try
         {
-            // An append with nothing in flight before it is sent immediately, unless the end of a poll is about to send it.
+            final boolean isAlone = 0 == inFlight.count() && !isPolling && !isBurstAnnounced;
             final AppendBatcher batcher = session.requests().batcher();
-            final boolean isBatched = null != batcher && batcher.accepts(length) && (inFlight.count() > 0 || isPolling);
+            final boolean isBatched = null != batcher && batcher.accepts(length) && !isAlone;
             final long refusalsSeen = session.refusalsSeen(market);
             final boolean isTaken = isBatched ?
                 batcher.add(market, refusalsSeen, sequence, buffer, offset, length) :

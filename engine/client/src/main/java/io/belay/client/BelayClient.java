@@ -305,6 +305,16 @@ public final class BelayClient implements AutoCloseable
     }
 
     /**
+     * Announces a burst of appends, so that its first append also waits for the next {@link #flush} or poll. Otherwise that one
+     * is sent immediately if nothing is in flight, and may take an fsync of its own. Has no effect without
+     * {@link Context#batchAppends}.
+     */
+    public void beginBatch()
+    {
+        appends.beginBatch();
+    }
+
+    /**
      * Sends the appends that {@link Context#batchAppends} has collected. {@link #poll}, {@link #await} and {@link #close} do this
      * too. Does not block, and does not wait for outcomes.
      *

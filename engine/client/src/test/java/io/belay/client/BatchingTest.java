@@ -57,6 +57,22 @@ class BatchingTest
     }
 
     @Test
+    void shouldKeepAnAnnouncedBurstTogetherUntilTheNextFlushOnly()
+    {
+        final Market market = burst(0);
+        node.answersAtOnce = true;
+        rig.client.beginBatch();
+        rig.append(market, 1);
+        rig.append(market, 1);
+        assertReceived(0);
+
+        rig.pass(2);
+        rig.append(market, 1);
+        assertReceived(3);
+        assertEquals(List.of(2), node.batches);
+    }
+
+    @Test
     void shouldSendTheLastBatchOnCloseAndEndEachAppend()
     {
         burst(3);
