@@ -315,8 +315,8 @@ public final class BelayClient implements AutoCloseable
     }
 
     /**
-     * Sends the appends that {@link Context#batchAppends} has collected. {@link #poll}, {@link #await} and {@link #close} do this
-     * too. Does not block, and does not wait for outcomes.
+     * Sends the appends that {@link Context#batchAppends} has collected. {@link #poll} and {@link #await} do this too.
+     * {@link #close} tries once, and reports every unanswered append as UNKNOWN. Does not block or wait for outcomes.
      *
      * @return false if appends remain unsent because the node's stream is full or lost. The next poll tries again, and each
      *     append still gets its outcome.

@@ -88,7 +88,7 @@ final class ClientAdapter implements MessageHandler
         {
             case AppendDecoder.TEMPLATE_ID -> onAppend(buffer, offset, length);
             case AppendBatchDecoder.TEMPLATE_ID -> onAppendBatch(buffer, offset, length);
-            default -> clients.flush() && onRequest(buffer, offset, length, sourceId);
+            default -> clients.flush(sourceId) && onRequest(buffer, offset, length, sourceId);
         };
     }
 

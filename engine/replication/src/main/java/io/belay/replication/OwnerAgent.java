@@ -71,6 +71,7 @@ public final class OwnerAgent implements Agent
     private long nextLookNs;
     private boolean takesRequests = true;
     private long requestCount;
+    private boolean isQueuedFirst;
     /** Stays so when a step throws: then half of it was done, and nothing that is known here can be promised. */
     private boolean isInStep;
 
@@ -305,6 +306,10 @@ public final class OwnerAgent implements Agent
             work += peerStreams.get(i).poll(peerAdapter, ACK_LIMIT);
         }
 
+        // Room in a saturated WAL stream goes to heartbeats first, then alternately to queued appends and to new requests.
+        links.retryHeartbeats();
+        isQueuedFirst = !isQueuedFirst;
+        work += isQueuedFirst ? clients.admitQueued() : 0;
         if (null != appendStream && takesRequests)
         {
             final int requests = appendStream.poll(clientAdapter, APPEND_LIMIT) +

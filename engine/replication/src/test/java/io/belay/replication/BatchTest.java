@@ -2,6 +2,8 @@ package io.belay.replication;
 
 import io.belay.sbe.client.AppendBatchEncoder;
 import io.belay.sbe.client.MessageHeaderEncoder;
+import io.belay.sbe.client.OpenRemoteSessionEncoder;
+import io.belay.sbe.wal.HeartbeatDecoder;
 import io.belay.sbe.wal.ReplicaHeartbeatEncoder;
 import io.belay.wire.Entry;
 import io.belay.wire.FrameBatch;
@@ -197,6 +199,36 @@ class BatchTest
         cluster.wal.block(false);
         assertStored("1:a", "2:b", "3:c");
         assertEquals(0, cluster.owner.sessionCount());
+    }
+
+    @Test
+    void shouldServeOtherClientsWhileOneWaitsForAFullStream()
+    {
+        final Pipe other = new Pipe();
+        cluster.owner.remoteAppendStream(other::listen, (endpoint) -> new Pipe());
+        cluster.wal.block(true);
+        batch(1, "a", "b");
+        cluster.run(2);
+
+        final ExpandableArrayBuffer open = new ExpandableArrayBuffer();
+        other.offer(open, 0, new OpenRemoteSessionEncoder().wrapAndApplyHeader(open, 0, new MessageHeaderEncoder())
+            .endpoint("127.0.0.1:1").name("other").limit());
+        cluster.run(2);
+
+        assertEquals(2, cluster.owner.sessionCount());
+    }
+
+    @Test
+    void shouldSendAPostponedHeartbeatBeforeQueuedAppends()
+    {
+        cluster.wal.block(true);
+        batch(1, "a", "b", "c");
+        cluster.pass(2 * TestCluster.HEARTBEAT_NS);
+        cluster.wal.block(false);
+        cluster.owner.doWork();
+
+        assertEquals(List.of(HeartbeatDecoder.TEMPLATE_ID, Entry.WAL_FRAME, FrameBatch.TEMPLATE_ID),
+            cluster.betaWal.takeAll().stream().map((message) -> Entry.templateId(new UnsafeBuffer(message), 0)).toList());
     }
 
     @Test

@@ -12,7 +12,7 @@ import java.util.List;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 /**
- * Collects the appends of one poll in arrival order, so that those that continue each other are admitted as one run. The owner
+ * Collects one client's appends in arrival order, so that those that continue each other are admitted as one run. The owner
  * empties the queue after each poll; appends stay only while the WAL stream is full.
  */
 final class AppendQueue
@@ -86,6 +86,12 @@ final class AppendQueue
     boolean isEmpty()
     {
         return head == tail;
+    }
+
+    /** Returns the source of the appends; the queue must not be empty. */
+    int sourceId()
+    {
+        return first().first.session.sourceId;
     }
 
     AppendRun first()

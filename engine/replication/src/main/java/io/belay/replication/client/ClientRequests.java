@@ -19,7 +19,7 @@ public final class ClientRequests
     private final ClientSessions sessions;
     private final Consumer<String> onDefect;
     private final Long2ObjectHashMap<ClientMarket> markets = new Long2ObjectHashMap<>();
-    private final AppendQueue queue = new AppendQueue();
+    private final AppendQueues queues = new AppendQueues(this::drain);
 
     public ClientRequests(final OwnerNode node, final ClientSessions sessions, final Consumer<String> onDefect)
     {
@@ -113,51 +113,45 @@ public final class ClientRequests
         append.session = session;
         if (Attempt.FIRST != append.attempt || append.length > AppendQueue.FRAME_LENGTH_MAX)
         {
-            return flush() && admit(marketId, append, node.nanoTime());
+            return flush(session.sourceId) && admit(marketId, append, node.nanoTime());
         }
 
-        if (!queue.hasRoom(AppendRun.HEADER_LENGTH + append.length) && !flush())
+        final AppendQueue queue = queues.queueFor(session, AppendRun.HEADER_LENGTH + append.length);
+        if (null != queue)
         {
-            return false;
+            queue.add(marketId, append);
         }
-        queue.add(marketId, append);
 
-        return true;
+        return null != queue;
     }
 
     /** Queues a valid batch whose payloads are in the given range. Returns false if the message must be delivered again. */
     public boolean onAppendBatch(final AppendBatchDecoder batch, final int offset, final int length)
     {
-        if (!queue.hasRoom(length) && !flush())
-        {
-            return false;
-        }
-
         final ClientSession session = session(batch.clientSession());
-        if (null != session)
+        final AppendQueue queue = null == session ? null : queues.queueFor(session, length);
+        if (null != queue)
         {
             queue.add(session, batch, offset, length);
         }
 
-        return true;
+        return null == session || null != queue;
     }
 
-    /** Admits the queued appends, which no other request may overtake. Returns false if some must wait. */
-    public boolean flush()
+    /** Admits the queued appends of a source, which its next request must not overtake. Returns false if some must wait. */
+    public boolean flush(final int sourceId)
     {
-        admitQueued();
-
-        return queue.isEmpty();
+        return queues.flush(sourceId);
     }
 
-    /** Admits queued appends until one must wait, and returns the amount of work done. */
+    /** Admits all queued appends that need not wait, and returns the amount of work done. */
     public int admitQueued()
     {
-        if (queue.isEmpty())
-        {
-            return 0;
-        }
+        return queues.drainAll();
+    }
 
+    private int drain(final AppendQueue queue)
+    {
         final long nowNs = node.nanoTime();
         int work = 0;
         while (!queue.isEmpty())

@@ -18,6 +18,8 @@ public final class OwnerLink
     final List<StandbyFeed> feeds = new ArrayList<>();
     /** In words while the standby is not heard; null while it is. */
     String silence;
+    /** Whether the stream had no room for the last heartbeat. */
+    boolean isHeartbeatPending;
 
     private long lastHeardNs;
     private long standbyInstance;
@@ -104,7 +106,8 @@ public final class OwnerLink
             publisher.heartbeatMarket(feed.market().log(), feed.slot().session, feed.promisedPosition());
         }
 
-        if (publisher.endHeartbeat())
+        isHeartbeatPending = !publisher.endHeartbeat();
+        if (!isHeartbeatPending)
         {
             nextHeartbeatMarket = index;
         }

@@ -65,7 +65,7 @@ public final class OwnerLinks
                 continue;
             }
 
-            link.heartbeat(node.disk().isStalled() ? 0 : HEARTBEAT_MARKETS_MAX); // Who cannot store speaks for no market.
+            heartbeat(link);
             if (link.expire(nowNs, node.config().replicaTimeoutNs()))
             {
                 link.silence = "standby " + link.standbyName + " is silent";
@@ -78,6 +78,24 @@ public final class OwnerLinks
                 node.report(link.silence, null);
             }
         }
+    }
+
+    /** Sends the heartbeats that found their stream full, so that a busy owner is not taken for an unresponsive one. */
+    public void retryHeartbeats()
+    {
+        for (int i = links.size() - 1; i >= 0; i--)
+        {
+            if (links.get(i).isHeartbeatPending && links.get(i).isAlive())
+            {
+                heartbeat(links.get(i));
+            }
+        }
+    }
+
+    /** An owner whose disk is stalled names no market. */
+    private void heartbeat(final OwnerLink link)
+    {
+        link.heartbeat(node.disk().isStalled() ? 0 : HEARTBEAT_MARKETS_MAX);
     }
 
     private void loseStandby(final OwnerLink link, final long nowNs, final String why)

@@ -189,8 +189,9 @@ public final class Quorum
         slot.ackedPosition = position;
         advance(nowNs);
         marks.stored(position);
-        if (0 != own.heldPosition ||
-            (null != standby && 0 != standby.slot().heldPosition)) // Else only what is committed is held.
+
+        // Unless a replica reports held entries, only committed ones are known to be held, and those were just answered.
+        if (0 != own.heldPosition || (null != standby && 0 != standby.slot().heldPosition))
         {
             tellHeld();
         }

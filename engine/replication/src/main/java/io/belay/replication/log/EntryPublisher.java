@@ -41,6 +41,8 @@ public final class EntryPublisher
     private final SnapshotMarkEncoder snapshotMark = new SnapshotMarkEncoder();
     private final FrameBatchBuilder builder = new FrameBatchBuilder();
     private int batchLengthMax;
+    /** Set when the stream refuses a batch. Until it accepts a single frame, no other batch is built in vain. */
+    private boolean isFull;
 
     public EntryPublisher(final int ownerNodeId, final OutboundStream stream)
     {
@@ -62,7 +64,7 @@ public final class EntryPublisher
 
     int batchLengthMax()
     {
-        return batchLengthMax;
+        return isFull ? 0 : batchLengthMax;
     }
 
     /** Sends the first frames of a run as one message and returns it, valid until the next call. */
@@ -79,8 +81,9 @@ public final class EntryPublisher
             .clientSequence(run.firstSequence());
         run.addTo(builder, count);
         final FrameBatch batch = builder.end();
+        isFull = !stream.offer(batch.buffer(), batch.offset(), batch.length());
 
-        return stream.offer(batch.buffer(), batch.offset(), batch.length()) ? batch : null;
+        return isFull ? null : batch;
     }
 
     boolean frame(
@@ -113,14 +116,13 @@ public final class EntryPublisher
             .crc32c(0)
             .putBytes(source, sourceOffset, sourceLength);
         crc.seal(buffer, offset, length);
-        if (!isClaimed)
+        if (isClaimed)
         {
-            return stream.offer(staging, 0, length);
+            stream.commit();
         }
+        isFull = !isClaimed && !stream.offer(staging, 0, length);
 
-        stream.commit();
-
-        return true;
+        return !isFull;
     }
 
     DirectBuffer epochStart(

@@ -1,0 +1,91 @@
+package io.belay.replication.client;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.function.ToIntFunction;
+
+/**
+ * The queue that is collecting appends, and the queues that wait for room in a WAL stream. Each holds the appends of one source,
+ * which is one client's stream, so a client that waits for a slow standby delays no other client.
+ */
+final class AppendQueues
+{
+    private final ToIntFunction<AppendQueue> drain;
+    private final List<AppendQueue> blocked = new ArrayList<>();
+    private final Deque<AppendQueue> spare = new ArrayDeque<>();
+    private AppendQueue collecting = new AppendQueue();
+    private int work;
+
+    /**
+     * @param drain admits appends of a queue until one must wait, and returns the amount of work done.
+     */
+    AppendQueues(final ToIntFunction<AppendQueue> drain)
+    {
+        this.drain = drain;
+    }
+
+    /** Returns the queue for the next bytes of a session, or null while earlier appends of its source must wait. */
+    AppendQueue queueFor(final ClientSession session, final int bytes)
+    {
+        final boolean continues = !collecting.isEmpty() && collecting.sourceId() == session.sourceId && collecting.hasRoom(bytes);
+
+        return continues || flush(session.sourceId) ? collecting : null;
+    }
+
+    /** Admits what has been collected. Returns false if appends of the given source must still wait. */
+    boolean flush(final int sourceId)
+    {
+        drainCollected();
+        for (int i = 0; i < blocked.size(); i++)
+        {
+            if (blocked.get(i).sourceId() == sourceId)
+            {
+                work += drain.applyAsInt(blocked.get(i));
+
+                return releaseIfEmpty(i);
+            }
+        }
+
+        return true;
+    }
+
+    /** Tries every queue, the one that has waited longest first. Returns the work done since the previous call. */
+    int drainAll()
+    {
+        int index = 0;
+        while (index < blocked.size())
+        {
+            work += drain.applyAsInt(blocked.get(index));
+            index += releaseIfEmpty(index) ? 0 : 1;
+        }
+
+        drainCollected();
+        final int done = work;
+        work = 0;
+
+        return done;
+    }
+
+    private void drainCollected()
+    {
+        work += collecting.isEmpty() ? 0 : drain.applyAsInt(collecting);
+        if (!collecting.isEmpty())
+        {
+            blocked.add(collecting);
+            collecting = spare.isEmpty() ? new AppendQueue() : spare.pop();
+        }
+    }
+
+    private boolean releaseIfEmpty(final int index)
+    {
+        final boolean isEmpty = blocked.get(index).isEmpty();
+        if (isEmpty)
+        {
+            spare.push(blocked.remove(index));
+        }
+
+        return isEmpty;
+    }
+}
