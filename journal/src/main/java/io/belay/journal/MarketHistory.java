@@ -20,7 +20,11 @@ public final class MarketHistory
 {
     private final long marketId;
     private final EpochChain chain = new EpochChain();
+    private final DeferredFrames deferred = new DeferredFrames();
+    /** Lacks the deferred frames: use {@link #currentClients()}. */
     private ClientWindows clients = new ClientWindows();
+    private boolean hasDeferred;
+    private boolean isTableShared;
     private Crc32c crc;
     private long lastPosition;
     private long lastTxid;
@@ -80,7 +84,7 @@ public final class MarketHistory
             case Entry.EPOCH_START -> onEpochStart(buffer, offset);
             case Entry.EPOCH_ESTABLISHED -> chain.establish(lastEpoch);
             case Entry.CEILING_LEASE -> ceilingMs = Math.max(ceilingMs, Entry.firstWord(buffer, offset));
-            case Entry.CLIENT_SESSION -> clients.onSession(
+            case Entry.CLIENT_SESSION -> currentClients().onSession(
                 Entry.firstWord(buffer, offset), Entry.secondWord(buffer, offset), lastPosition,
                 Entry.txid(buffer, offset));
             default ->
@@ -112,12 +116,18 @@ public final class MarketHistory
     private void onFrame(final DirectBuffer buffer, final int offset)
     {
         lastTxid = Entry.txid(buffer, offset);
-        clients.onFrame(
+        hasDeferred = true;
+        deferred.add(
+            clients,
             Entry.firstWord(buffer, offset),
             Entry.secondWord(buffer, offset),
             lastTxid,
             lastEpoch,
             payloadCrc(buffer, offset));
+        if (isTableShared)
+        {
+            deferred.applyTo(clients);
+        }
     }
 
     /**
@@ -185,7 +195,7 @@ public final class MarketHistory
         lastTxid = txid;
         lastHlc = Math.max(lastHlc, hlc);
         committedTxid = Math.max(committedTxid, committed);
-        clients.onFrame(clientId, clientSequence, txid, lastEpoch, payloadCrc);
+        currentClients().onFrame(clientId, clientSequence, txid, lastEpoch, payloadCrc);
     }
 
     /**
@@ -212,7 +222,8 @@ public final class MarketHistory
         batch.rewind();
         while (batch.next())
         {
-            clients.onFrame(clientId, firstSequence + batch.index(), firstTxid + batch.index(), lastEpoch, batch.payloadCrc());
+            currentClients().onFrame(clientId, firstSequence + batch.index(), firstTxid + batch.index(), lastEpoch,
+                batch.payloadCrc());
         }
     }
 
@@ -227,7 +238,7 @@ public final class MarketHistory
         copy.restore(lastPosition, lastTxid, lastEpoch, highestEpoch, lastHlc, committedTxid, ceilingMs);
         copy.chain.addFirst(chain, chain.size());
         copy.chain.base(chain.basePosition(), chain.baseTxid());
-        copy.clients = clients.copy();
+        copy.clients = currentClients().copy();
 
         return copy;
     }
@@ -241,7 +252,7 @@ public final class MarketHistory
     public void supersedeFrom(final long position, final long txid)
     {
         chain.truncateFrom(position);
-        clients.supersedeFrom(position, txid);
+        currentClients().supersedeFrom(position, txid);
         lastPosition = position - 1;
         lastTxid = txid - 1;
         committedTxid = Math.min(committedTxid, lastTxid); // Less only when an operator has accepted that loss.
@@ -294,10 +305,26 @@ public final class MarketHistory
     }
 
     /**
-     * @return what is remembered of the clients.
+     * @return the deduplication table, which every later entry updates immediately.
      */
     public ClientWindows clients()
     {
+        isTableShared = true;
+
+        return currentClients();
+    }
+
+    /**
+     * @return the deduplication table, valid until the next entry. Unlike {@link #clients()}, this lets updates be grouped.
+     */
+    public ClientWindows currentClients()
+    {
+        if (hasDeferred)
+        {
+            hasDeferred = false;
+            deferred.applyTo(clients);
+        }
+
         return clients;
     }
 
@@ -311,7 +338,7 @@ public final class MarketHistory
      */
     public byte[] clientsAsOf(final long position, final long txid)
     {
-        final ClientWindows asOf = clients.copy();
+        final ClientWindows asOf = currentClients().copy();
         asOf.supersedeFrom(position + 1, txid + 1);
 
         return ClientWindowsCodec.encode(marketId, asOf);
@@ -320,6 +347,7 @@ public final class MarketHistory
     /** Puts windows in place that were kept elsewhere. */
     public void clients(final ClientWindows kept)
     {
+        deferred.applyTo(clients); // They belong to the table that is replaced.
         clients = kept;
     }
 

@@ -160,14 +160,14 @@ public final class ClientsFile
         final Markets markets,
         final Disk disk) throws IOException
     {
-        final long count = markets.all().stream().filter(market -> !market.clients().isBlank()).count();
+        final long count = markets.all().stream().filter(market -> !market.currentClients().isBlank()).count();
         int length = encodeHead(output, summary, count);
         long offset = 0;
         for (final MarketHistory market : markets.all())
         {
-            if (!market.clients().isBlank())
+            if (!market.currentClients().isBlank())
             {
-                length += codec.encodeMarket(output, length, market.marketId(), market.clients());
+                length += codec.encodeMarket(output, length, market.marketId(), market.currentClients());
                 BackgroundThread.giveWay();
             }
 

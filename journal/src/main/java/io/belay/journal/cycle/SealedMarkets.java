@@ -74,7 +74,7 @@ public record SealedMarkets(Markets markets, int clientsCycle, boolean isForgetf
 
         for (final MarketHistory market : walked.all())
         {
-            markets.getOrCreate(market.marketId()).clients(market.clients());
+            markets.getOrCreate(market.marketId()).clients(market.currentClients());
         }
 
         return new SealedMarkets(markets, clientsCycle, isForgetful);

@@ -13,10 +13,12 @@ final class WaitingAppends
 
     private final ArrayDeque<Append> waiting = new ArrayDeque<>();
     private long bytes;
+    /** Every append asks this, and need not load the queue for it. */
+    private boolean isEmpty = true;
 
     boolean isEmpty()
     {
-        return waiting.isEmpty();
+        return isEmpty;
     }
 
     /** False when there is no room. */
@@ -29,6 +31,7 @@ final class WaitingAppends
 
         waiting.addLast(append.copy());
         bytes += append.length;
+        isEmpty = false;
 
         return true;
     }
@@ -42,5 +45,6 @@ final class WaitingAppends
     void removeFirst()
     {
         bytes -= waiting.removeFirst().length;
+        isEmpty = waiting.isEmpty();
     }
 }

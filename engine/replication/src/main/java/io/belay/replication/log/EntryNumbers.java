@@ -5,16 +5,11 @@ package io.belay.replication.log;
  */
 final class EntryNumbers
 {
-    final long marketId;
+    long marketId;
     long epoch;
     long position;
     /** Of a frame or of the first one behind the start of an epoch; of other entries the last one before them. */
     long txid;
     long committedTxid;
     long hlc;
-
-    EntryNumbers(final long marketId)
-    {
-        this.marketId = marketId;
-    }
 }

@@ -37,7 +37,8 @@ public final class ForcedEpoch
         epochs.leapFar();
         epochs.next();
 
-        final EntryNumbers numbers = new EntryNumbers(marketId);
+        final EntryNumbers numbers = new EntryNumbers();
+        numbers.marketId = marketId;
         numbers.epoch = epochs.present();
         numbers.position = history.lastPosition() + 1;
         numbers.txid = history.lastTxid() + 1;

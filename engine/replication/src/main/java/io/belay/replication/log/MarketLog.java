@@ -21,6 +21,7 @@ public final class MarketLog
 {
     private final OwnerNode node;
     private final WrittenEntries written;
+    private final long marketId;
     private final EntryNumbers next;
     private final CeilingLease lease = new CeilingLease();
     private EntryPublisher entries;
@@ -50,14 +51,15 @@ public final class MarketLog
         this.node = node;
         this.history = history;
         this.written = written;
-        next = new EntryNumbers(history.marketId());
+        marketId = history.marketId();
+        next = node.nextEntry;
         restart();
         node.clock().floor(history.lastHlc());
     }
 
     public long marketId()
     {
-        return next.marketId;
+        return marketId;
     }
 
     /** All that was written, and what the own journal will hold. */
@@ -352,6 +354,7 @@ public final class MarketLog
 
     private EntryNumbers number(final long hlc, final long txid)
     {
+        next.marketId = marketId;
         next.epoch = epoch;
         next.position = history.lastPosition() + 1;
         next.txid = txid;

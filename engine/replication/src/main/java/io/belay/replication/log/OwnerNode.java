@@ -18,6 +18,8 @@ public final class OwnerNode
     private final Crc32c payloadCrc = new Crc32c();
     private final OwnDisk disk;
     private long nextSession;
+    /** Shared by all markets, so that it stays in the cache. */
+    final EntryNumbers nextEntry = new EntryNumbers();
     /** Who decides which node goes on alone, where either may. Known before the markets. */
     public Arbiter arbiter = Arbiter.NOBODY;
     /** Known before the agent starts. */

@@ -1,0 +1,48 @@
+package io.belay.journal;
+
+/**
+ * The last few frames of one client that have not been entered into a market's deduplication table yet. Not thread-safe.
+ * <p>
+ * A journal updates the table for every frame but rarely reads it. With many markets the table is not in the CPU's cache, and
+ * entering several frames at a time shares those cache misses.
+ */
+final class DeferredFrames
+{
+    private static final int CAPACITY = 16;
+
+    /** For each frame: the distance of its sequence from the first one, and its checksum. */
+    private final int[] words = new int[2 * CAPACITY];
+    private int count;
+    private long clientId;
+    private long epoch;
+    private long firstSequence;
+    private long firstTxid;
+
+    /** Has the effect of {@link ClientWindows#onFrame} once {@link #applyTo} has been called. */
+    void add(
+        final ClientWindows table, final long client, final long sequence, final long txid, final long ofEpoch, final int crc)
+    {
+        final long distance = sequence - firstSequence;
+        if (CAPACITY == count || client != clientId || ofEpoch != epoch || txid != firstTxid + count || distance != (int)distance)
+        {
+            applyTo(table);
+            clientId = client;
+            epoch = ofEpoch;
+            firstSequence = sequence;
+            firstTxid = txid;
+        }
+
+        words[2 * count] = (int)(sequence - firstSequence);
+        words[2 * count + 1] = crc;
+        count++;
+    }
+
+    void applyTo(final ClientWindows table)
+    {
+        for (int i = 0; i < count; i++)
+        {
+            table.onFrame(clientId, firstSequence + words[2 * i], firstTxid + i, epoch, words[2 * i + 1]);
+        }
+        count = 0;
+    }
+}
