@@ -53,6 +53,11 @@ final class DiskChecks
         checks.add(null == mount ?
             Check.unknown(FILE_SYSTEM, DURABLE, "the kernel lists no mount above " + existing) : fileSystem(mount));
         checks.add(blockSize(existing, journal.writeMode()));
+        if (WriteMode.DIRECT == journal.writeMode())
+        {
+            checks.add(fallocate());
+        }
+
         checks.add(0 == existing.toFile().getTotalSpace() ?
             Check.unknown("room", "-", "the file system does not say how large it is") :
             room(journal, node.config().readersKeepBytes(), freeBytes, device));
@@ -139,6 +144,16 @@ final class DiskChecks
         {
             return Check.unknown("block size", wanted, "Java cannot tell the file system of " + existing);
         }
+    }
+
+    private Check fallocate()
+    {
+        final String wanted = "installed";
+
+        return files.hasProgram("fallocate") ? Check.of("fallocate", wanted, wanted) :
+            Check.of("fallocate", "missing", wanted).warning(
+                "without this program the journal fills each file with zeros first, so it writes every byte twice",
+                "install util-linux, and put fallocate on the node's PATH");
     }
 
     Check room(final JournalConfig journal, final long keptBytes, final long freeBytes, final String device)

@@ -25,6 +25,14 @@ record SystemFiles(Path root)
         return Files.exists(path(name));
     }
 
+    /** Whether an executable file of this name is on the PATH of this process. */
+    boolean hasProgram(final String name)
+    {
+        return Stream.of(System.getenv().getOrDefault("PATH", "/bin:/usr/bin").split(":"))
+            .map((directory) -> path(Path.of(directory, name).toAbsolutePath().toString()))
+            .anyMatch((file) -> Files.isRegularFile(file) && Files.isExecutable(file));
+    }
+
     Optional<String> text(final String name)
     {
         try (InputStream in = Files.newInputStream(path(name)))

@@ -79,6 +79,18 @@ class DoctorTest
     }
 
     @Test
+    void shouldWarnWhenFallocateIsMissingOrNotExecutable() throws IOException
+    {
+        assertRow("fallocate alpha", "missing: warning");
+
+        final Path program = machine.install("fallocate");
+        assertRow("fallocate alpha", "installed: ok");
+
+        Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rw-------"));
+        assertRow("fallocate alpha", "missing: warning");
+    }
+
+    @Test
     void shouldFailWhenAFileStandsInTheWayOfTheDirectory() throws IOException
     {
         Files.createFile(directory.resolve("disk"));

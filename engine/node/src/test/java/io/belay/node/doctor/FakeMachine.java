@@ -6,6 +6,7 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -47,6 +48,15 @@ public final class FakeMachine implements Network
     public FakeMachine on(final String type, final String options)
     {
         return with("/proc/self/mountinfo", "32 2 254:0 / / rw,relatime shared:1 - " + type + " /dev/vda " + options);
+    }
+
+    /** Puts an executable file on the PATH, and returns it. */
+    public Path install(final String program) throws IOException
+    {
+        final String name = Path.of(System.getenv("PATH").split(":", 2)[0], program).toAbsolutePath().toString();
+        with(name, "");
+
+        return Files.setPosixFilePermissions(root.resolve(name.substring(1)), PosixFilePermissions.fromString("rwx------"));
     }
 
     public Path root()
