@@ -2,6 +2,7 @@ package io.belay.journal;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 import io.belay.journal.chronicle.ClientsFileSchedule;
 import io.belay.journal.chronicle.CyclePreparer;
@@ -63,6 +64,7 @@ public final class ChronicleJournal implements Journal
     private volatile long durableSequence;
     private volatile JournalFailedException failure;
     private volatile boolean areBatchesAllowed;
+    private BooleanSupplier batchFormatGuard = () -> true;
     private boolean hasSeenCompactBatch;
     private boolean isBatchFile;
     private boolean wasRollEarly;
@@ -92,8 +94,7 @@ public final class ChronicleJournal implements Journal
         this.appendedSequence = opening.lastSequence();
         this.durableSequence = appendedSequence;
         this.fileFirstSequence = appendedSequence + 1;
-        retention = new Retention(
-            catalog, paths, journalId, config.retentionBytes(), config.retentionAgeMs(), clock, disk);
+        retention = new Retention(catalog, paths, journalId, config, clock, disk);
         programs = retention.newHolder("program");
         housekeeping = new JournalHousekeeping(
             preparer,
@@ -207,6 +208,16 @@ public final class ChronicleJournal implements Journal
         areBatchesAllowed = isAllowed;
     }
 
+    /**
+     * Delays each change to {@link CycleFile#BATCH_FORMAT_VERSION} until a guard agrees. Call it before the first append.
+     *
+     * @param guard called by appends, only after a compact batch has arrived and while batches are allowed. It must not block.
+     */
+    public void guardBatchFormat(final BooleanSupplier guard)
+    {
+        batchFormatGuard = guard;
+    }
+
     @Override
     public void appendBatch(final FrameBatch batch)
     {
@@ -262,7 +273,8 @@ public final class ChronicleJournal implements Journal
 
     private void rollIfNeeded(final int length)
     {
-        final boolean wantsBatchFile = hasSeenCompactBatch && areBatchesAllowed;
+        final boolean wantsBatchFile =
+            hasSeenCompactBatch && areBatchesAllowed && (isBatchFile || batchFormatGuard.getAsBoolean());
         final boolean fits = writer.fits(length);
         if (!fits || (wantsBatchFile != isBatchFile && mayRollEarly()))
         {
@@ -472,12 +484,7 @@ public final class ChronicleJournal implements Journal
      */
     public long heldBytes(final long fromSequence)
     {
-        final long dueSequence = retention.dueSequence();
-
-        return catalog.all().stream().map(Cycle::summary)
-            .filter((summary) -> null != summary)
-            .filter((summary) -> fromSequence <= summary.lastSequence() && summary.lastSequence() <= dueSequence)
-            .mapToLong(CycleSummary::bytesLength).sum();
+        return retention.heldBytes(fromSequence);
     }
 
     /**

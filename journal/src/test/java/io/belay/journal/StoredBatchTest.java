@@ -16,6 +16,7 @@ import io.belay.journal.cycle.Envelope;
 import io.belay.wire.Crc32c;
 import io.belay.wire.Entry;
 import io.belay.wire.FrameBatch;
+import org.agrona.concurrent.SystemEpochClock;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -172,6 +173,33 @@ class StoredBatchTest
 
             assertEquals(List.of(1L, 2L, 1L), formats(journal));
             assertEquals(journal.appendedSequence(), Journals.readAll(journal.newReader(1)));
+        }
+    }
+
+    @Test
+    void shouldCountTheWholeAllocationOfAFileThatAFormatChangeEnded()
+    {
+        final JournalConfig small = journals.small(directory);
+        final JournalConfig config = small.withRetention(small.cycleBytes() * 3L / 2, 0);
+        try (ChronicleJournal journal = ChronicleJournal.open(config, SystemEpochClock.INSTANCE))
+        {
+            journal.retainFrom(1);
+            journal.allowStoredBatches(true);
+            while (journal.cycles().size() < 3)
+            {
+                journal.appendBatch(frames.batch(journal.appendedSequence() + 1, COUNT, 2000, true));
+                journal.sync();
+                Journals.keepHouse(journal);
+            }
+
+            assertEquals(config.cycleBytes(), journal.heldBytes(1));
+        }
+
+        try (ChronicleJournal journal = ChronicleJournal.open(config, SystemEpochClock.INSTANCE))
+        {
+            appendBatch(journal); // After a restart, retention waits until another file is sealed.
+            Journals.keepHouse(journal);
+            assertEquals(COUNT + 1, journal.firstSequence());
         }
     }
 

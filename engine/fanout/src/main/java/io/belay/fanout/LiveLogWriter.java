@@ -1,6 +1,7 @@
 package io.belay.fanout;
 
 import java.io.IOException;
+import java.lang.invoke.VarHandle;
 import java.nio.MappedByteBuffer;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -162,21 +163,32 @@ public final class LiveLogWriter implements EntryHandler
      * <p>
      * Those versions have no way to receive an error from the node. So they are directed to a directory whose name is the
      * message, and report that it is not a journal. It holds only a link to the journal's lock, without which they would
-     * consider the node dead and wait for it.
+     * consider the node dead and wait for it. The link therefore exists for as long as they are directed there.
+     * <p>
+     * A reader signals before it reads the path. So once this method has returned, each old reader that can signal is either
+     * rejected or counted in {@link #oldReaderSignals()}.
      */
     public void rejectOldReaders(final boolean isRejected) throws IOException
     {
-        log.showRejection(isRejected);
         final Path directory = Path.of(log.journal() + LiveLog.REJECTION_SUFFIX);
         final Path link = JournalFiles.lockFile(directory);
-        Files.deleteIfExists(link);
         if (isRejected)
         {
-            Files.createDirectories(directory);
-            link(link, JournalFiles.lockFile(log.journal()));
+            final Path lock = JournalFiles.lockFile(log.journal());
+            if (!Files.exists(link) || !Files.isSameFile(link, lock)) // A full disk may have no space for a new link.
+            {
+                Files.createDirectories(directory);
+                Files.deleteIfExists(link);
+                link(link, lock);
+            }
+
+            log.showRejection(true);
+            VarHandle.fullFence();
         }
         else
         {
+            log.showRejection(false);
+            Files.deleteIfExists(link);
             Files.deleteIfExists(directory);
         }
     }

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 import io.belay.clock.HybridLogicalClock;
@@ -419,7 +420,8 @@ final class NodeWiring implements AutoCloseable
 
     private void wireStoredBatches(final NodeGauges gauges)
     {
-        readerAgents.add(new OldReaderBarrier(journal::cycles, live, nanoClock, errors));
+        final OldReaderBarrier barrier = new OldReaderBarrier(journal::cycles, live, nanoClock, errors);
+        readerAgents.add(barrier);
         if (NodeConfig.Batches.NEVER == config.batches())
         {
             errors.note(BatchStorage.DISABLED.line());
@@ -430,11 +432,19 @@ final class NodeWiring implements AutoCloseable
         final BatchGate gate = new BatchGate(config.directory(), Path.of(aeronStreams.aeron().context().aeronDirectoryName()),
             live::oldReaderSignals, 0 == journal.appendedSequence(), nanoClock, errors::note);
         readerAgents.add(gate);
+        final BooleanSupplier isGateOpen = () -> BatchStorage.ALLOWED == gate.state();
+        journal.guardBatchFormat(() -> barrier.request(isGateOpen));
         journalGauges.add(() ->
         {
             final BatchStorage state = gate.state();
-            journal.allowStoredBatches(BatchStorage.ALLOWED == state);
-            gauges.batchStorage(state);
+            final boolean isAllowed = BatchStorage.ALLOWED == state;
+            journal.allowStoredBatches(isAllowed);
+            if (!isAllowed)
+            {
+                barrier.withdraw();
+            }
+
+            gauges.batchStorage(isAllowed && barrier.hasFailed() ? BatchStorage.CHECK_FAILED : state);
         });
     }
 

@@ -9,6 +9,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import io.belay.journal.Cycle;
 import io.belay.journal.CycleSummary;
 import io.belay.journal.EntryHolder;
+import io.belay.journal.JournalConfig;
 import io.belay.journal.cycle.CycleCatalog;
 import io.belay.journal.cycle.CycleName;
 import io.belay.journal.cycle.JournalPaths;
@@ -30,6 +31,7 @@ public final class Retention
     private final long journalId;
     private final long bytesMax;
     private final SealedAges ages; // Null when files may become as old as they will.
+    private final CycleSizes sizes;
     private final Disk disk;
     private final Collection<EntryHolder> holders = new CopyOnWriteArrayList<>();
     private Cycle leaving;
@@ -39,16 +41,17 @@ public final class Retention
         final CycleCatalog catalog,
         final JournalPaths paths,
         final long journalId,
-        final long bytesMax,
-        final long ageMaxMs,
+        final JournalConfig config,
         final MachineClock clock,
         final Disk disk)
     {
         this.catalog = catalog;
         this.paths = paths;
         this.journalId = journalId;
-        this.bytesMax = bytesMax;
+        this.bytesMax = config.retentionBytes();
         this.disk = disk;
+        sizes = new CycleSizes(config);
+        final long ageMaxMs = config.retentionAgeMs();
         ages = 0 == ageMaxMs ? null : new SealedAges(clock, paths, disk, journalId, ageMaxMs);
     }
 
@@ -64,10 +67,22 @@ public final class Retention
         return new EntryHolder(name, holders, bytesMax);
     }
 
-    /** Up to which sequence files would have gone if nobody held them, 0 when none would. Any thread may ask. */
-    public long dueSequence()
+    /** Returns the size of the files from a sequence on that would be deleted if nobody held them. Thread-safe. */
+    public long heldBytes(final long fromSequence)
     {
-        return dueSequence;
+        final long toSequence = dueSequence;
+        final List<Cycle> cycles = catalog.all();
+        long bytes = 0;
+        for (int i = 0; i < cycles.size(); i++)
+        {
+            final CycleSummary summary = cycles.get(i).summary();
+            if (null != summary && fromSequence <= summary.lastSequence() && summary.lastSequence() <= toSequence)
+            {
+                bytes += sizes.of(cycles, i);
+            }
+        }
+
+        return bytes;
     }
 
     /**
@@ -88,6 +103,7 @@ public final class Retention
         Files.deleteIfExists(CycleName.clients(leaving.path()));
         disk.forceDirectory(leaving.path().getParent());
         final CycleSummary summary = leaving.summary();
+        sizes.forget(leaving);
         leaving = null;
 
         return summary;
@@ -144,9 +160,9 @@ public final class Retention
         }
 
         long left = 0;
-        for (final Cycle cycle : cycles)
+        for (int i = 0; i < cycles.size(); i++)
         {
-            left += bytes(cycle);
+            left += sizes.of(cycles, i);
         }
 
         long due = 0;
@@ -160,17 +176,12 @@ public final class Retention
             }
 
             sequence = last;
-            due += bytes(cycles.get(i));
-            left -= bytes(cycles.get(i));
+            due += sizes.of(cycles, i);
+            left -= sizes.of(cycles, i);
         }
 
         dueSequence = sequence;
 
         return due;
-    }
-
-    private static long bytes(final Cycle cycle)
-    {
-        return null == cycle.summary() ? 0 : cycle.summary().bytesLength();
     }
 }
