@@ -76,6 +76,26 @@ class ReleasedReadersTest
     }
 
     @Test
+    void shouldStoreNoBatchesUntilOldReadersCanBeRejected() throws Exception
+    {
+        use(Release.THIRD);
+        restart(BatchStorage.ALLOWED);
+        final Path obstacle = Files.createFile(node.directory().resolve("journal-has-stored-batches--" + REJECTION));
+        append();
+        await(BatchStorage.CHECK_FAILED);
+        append();
+        try (Child verify = old("verify", node.directory().toString()))
+        {
+            assertEquals(0, verify.awaitExit(), verify::output);
+        }
+
+        Files.delete(obstacle);
+        appendUntilBatchesAreStored();
+        await(BatchStorage.ALLOWED);
+        assertRejected(old(readAll()));
+    }
+
+    @Test
     void shouldRejectOldServicesUntilRetentionHasDeletedTheBatches() throws Exception
     {
         use(Release.THIRD);
@@ -169,6 +189,11 @@ class ReleasedReadersTest
     private void storeBatches()
     {
         restart(BatchStorage.ALLOWED);
+        appendUntilBatchesAreStored();
+    }
+
+    private void appendUntilBatchesAreStored()
+    {
         Await.until("batches are stored", () ->
         {
             append();
