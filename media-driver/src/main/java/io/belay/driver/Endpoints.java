@@ -244,7 +244,7 @@ final class Endpoints
             final InetSocketAddress source,
             final int transportIndex)
         {
-            if (frameLength > DataHeaderFlyweight.HEADER_LENGTH) // Else it only says that the sender lives.
+            if (!DataHeaderFlyweight.isHeartbeat(buffer, frameLength)) // Padding is as short, but readers must pass it.
             {
                 watch.onData(header.sessionId(), header.streamId(), frameLength);
             }

@@ -47,6 +47,11 @@ class ReleasedNodesTest
 
                 return w == outcome.w();
             });
+
+            // Longer than an eighth of this version's terms, which is the most that released versions send.
+            final UnsafeBuffer longest = new UnsafeBuffer(new byte[Cluster.FRAME_LENGTH_MAX]);
+            final Outcome outcome = client.market(BTC).appendAndAwait(longest, 0, longest.capacity());
+            assertTrue(outcome.isDurable(), outcome::toString);
         }
     }
 

@@ -58,12 +58,13 @@ final class AeronOutboundStream implements OutboundStream
     {
         requireNoClaim();
         requireLength(length, claimLengthMax());
+        final long startPosition = publication.position();
         long result = Publication.ADMIN_ACTION;
         for (int i = 0; Publication.ADMIN_ACTION == result && i < ADMIN_ACTION_ATTEMPTS; i++)
         {
             result = publication.tryClaim(length, claim);
         }
-        isClaimed = isAccepted(result);
+        isClaimed = isAccepted(result, startPosition);
 
         return isClaimed;
     }
@@ -115,6 +116,7 @@ final class AeronOutboundStream implements OutboundStream
     {
         requireNoClaim();
         requireLength(length, messageLengthMax());
+        final long startPosition = publication.position();
         long result = Publication.ADMIN_ACTION;
         for (int i = 0; Publication.ADMIN_ACTION == result && i < ADMIN_ACTION_ATTEMPTS; i++)
         {
@@ -122,7 +124,7 @@ final class AeronOutboundStream implements OutboundStream
                 publication.offer(buffer, offset, length) : longMessages.offer(buffer, offset, length);
         }
 
-        if (!isAccepted(result))
+        if (!isAccepted(result, startPosition))
         {
             return false;
         }
@@ -201,7 +203,7 @@ final class AeronOutboundStream implements OutboundStream
         isClaimed = false;
     }
 
-    private boolean isAccepted(final long result)
+    private boolean isAccepted(final long result, final long startPosition)
     {
         if (result > 0)
         {
@@ -217,12 +219,17 @@ final class AeronOutboundStream implements OutboundStream
             throw new TransportException(name() + " has come to its last position");
         }
 
+        if (publication.position() > startPosition)
+        {
+            wrote(); // Padding occupies the window until the readers have passed it.
+        }
+
         if (null != sleeper && Publication.BACK_PRESSURED == result)
         {
             sleeper.needsDriver(route);
         }
 
-        return false; // BACK_PRESSURED, NOT_CONNECTED, ADMIN_ACTION: nothing was written.
+        return false; // BACK_PRESSURED, NOT_CONNECTED, ADMIN_ACTION: no message was written.
     }
 
     private TransportException closed()

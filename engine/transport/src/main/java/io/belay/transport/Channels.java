@@ -14,6 +14,12 @@ public final class Channels
     /** The shortest term that carries the longest frame that a node can accept. */
     public static final int FRAME_TERM_BYTES = 2 << 20;
 
+    /**
+     * The term of a client's requests. Its window holds the padding before a frame of 1 MiB even if the driver has not yet seen
+     * that the previous frame was read, so a client that awaits each outcome is not told to try later.
+     */
+    static final int REQUEST_TERM_BYTES = 2 * FRAME_TERM_BYTES;
+
     /** A frame of 1 MiB and ample space for headers. */
     private static final int LONG_MESSAGE_BYTES = 1280 << 10;
     /** With shorter fragments, their headers and such a message exceed the term. */

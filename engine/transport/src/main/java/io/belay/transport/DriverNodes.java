@@ -179,7 +179,7 @@ public final class DriverNodes implements Nodes
 
             return new NodeConnection(
                 node,
-                streams.ofThread(sleeper).outbound(Channels.ipc(Channels.FRAME_TERM_BYTES), node.appendStreamId()),
+                streams.ofThread(sleeper).outbound(Channels.ipc(Channels.REQUEST_TERM_BYTES), node.appendStreamId()),
                 responses,
                 responseStreamId);
         }

@@ -27,8 +27,8 @@ final class LongMessages
     private static final int PADDING_BYTES = 32 << 10;
 
     private final ExclusivePublication publication;
-    private final BufferClaim first = new BufferClaim();
-    private final ExpandableArrayBuffer rest = new ExpandableArrayBuffer(0);
+    private final BufferClaim guard = new BufferClaim();
+    private final ExpandableArrayBuffer block = new ExpandableArrayBuffer(0);
     private final DataHeaderFlyweight header = new DataHeaderFlyweight(new UnsafeBuffer(new byte[HEADER_LENGTH]));
 
     LongMessages(final ExclusivePublication publication)
@@ -39,8 +39,8 @@ final class LongMessages
     /** Publishes the whole message or none of it. Returns the same results as {@link Publication#offer}. */
     long offer(final DirectBuffer buffer, final int offset, final int length)
     {
-        final int payloadLength = publication.maxPayloadLength();
-        final int framedLength = LogBufferDescriptor.computeFragmentedFrameLength(length, payloadLength);
+        final int framedLength =
+            HEADER_LENGTH + LogBufferDescriptor.computeFragmentedFrameLength(length, publication.maxPayloadLength());
         while (framedLength > publication.termBufferLength() - publication.termOffset())
         {
             final long padded = publication.appendPadding(PADDING_BYTES);
@@ -50,7 +50,8 @@ final class LongMessages
             }
         }
 
-        long result = publication.tryClaim(payloadLength, first);
+        // The block must begin within the window, of which padding may have left little. So the claim before it is empty.
+        long result = publication.tryClaim(0, guard);
         if (result < 0)
         {
             return result;
@@ -59,43 +60,39 @@ final class LongMessages
         result = Publication.BACK_PRESSURED;
         try
         {
-            first.flags(FrameDescriptor.BEGIN_FRAG_FLAG).putBytes(buffer, offset, payloadLength);
-            final int restLength = fragment(buffer, offset + payloadLength, length - payloadLength);
+            final int blockLength = fragment(buffer, offset, length);
 
             // If this process dies, the driver pads an open claim. Extend the claim over the block, which may be incomplete.
-            first.buffer().putInt(HeaderFlyweight.FRAME_LENGTH_FIELD_OFFSET, -framedLength, LITTLE_ENDIAN);
-            result = publication.offerBlock(rest, 0, restLength);
+            guard.buffer().putInt(HeaderFlyweight.FRAME_LENGTH_FIELD_OFFSET, -framedLength, LITTLE_ENDIAN);
+            result = publication.offerBlock(block, 0, blockLength);
 
             return result;
         }
         finally
         {
-            if (result > 0)
+            if (Publication.CLOSED != result)
             {
-                first.commit();
-            }
-            else if (Publication.CLOSED != result)
-            {
-                first.abort();
+                guard.abort(); // Readers skip it as padding, and only now reach the block.
             }
         }
     }
 
-    /** Encodes the fragments that follow the claimed one, and returns their length. */
+    /** Encodes the fragments that follow the claim, and returns their length. */
     private int fragment(final DirectBuffer buffer, final int offset, final int length)
     {
-        header.putBytes(0, first.buffer(), 0, HEADER_LENGTH);
+        header.putBytes(0, guard.buffer(), 0, HEADER_LENGTH);
         int end = 0;
         for (int done = 0; done < length; done += publication.maxPayloadLength())
         {
             final int part = Math.min(length - done, publication.maxPayloadLength());
             final int alignedLength = BitUtil.align(HEADER_LENGTH + part, FrameDescriptor.FRAME_ALIGNMENT);
+            final int beginFlag = 0 == done ? DataHeaderFlyweight.BEGIN_FLAG : 0;
             header.termOffset(publication.termOffset() + end)
-                .flags(done + part == length ? DataHeaderFlyweight.END_FLAG : 0)
+                .flags((short)(beginFlag | (done + part == length ? DataHeaderFlyweight.END_FLAG : 0)))
                 .frameLength(HEADER_LENGTH + part);
-            rest.checkLimit(end + alignedLength);
-            rest.putBytes(end, header, 0, HEADER_LENGTH);
-            rest.putBytes(end + HEADER_LENGTH, buffer, offset + done, part);
+            block.checkLimit(end + alignedLength);
+            block.putBytes(end, header, 0, HEADER_LENGTH);
+            block.putBytes(end + HEADER_LENGTH, buffer, offset + done, part);
             end += alignedLength;
         }
 

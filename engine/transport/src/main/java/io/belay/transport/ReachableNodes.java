@@ -105,7 +105,7 @@ public final class ReachableNodes implements Nodes
             return new NodeConnection(
                 place.node,
                 thread.outbound(
-                    Channels.udp(endpoint, RemoteNode.MTU_BYTES, Channels.FRAME_TERM_BYTES), RemoteNode.REQUEST_STREAM_ID),
+                    Channels.udp(endpoint, RemoteNode.MTU_BYTES, Channels.REQUEST_TERM_BYTES), RemoteNode.REQUEST_STREAM_ID),
                 responses,
                 RemoteNode.RESPONSE_STREAM_ID,
                 local.endpointOf(responses));

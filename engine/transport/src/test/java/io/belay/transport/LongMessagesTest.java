@@ -1,5 +1,6 @@
 package io.belay.transport;
 
+import static io.aeron.protocol.DataHeaderFlyweight.HEADER_LENGTH;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.Random;
 
+import io.aeron.ExclusivePublication;
 import io.aeron.FragmentAssembler;
 import io.aeron.Subscription;
 import io.aeron.driver.MediaDriver;
@@ -95,10 +97,33 @@ class LongMessagesTest
             assertThrows(IllegalArgumentException.class, () -> offer(out, message(out.messageLengthMax() + 1)));
             Await.until("connected", () -> offer(out, message(8)));
             assertThrows(IndexOutOfBoundsException.class, () -> out.offer(new UnsafeBuffer(new byte[100_000]), 0, MIB));
-            assertTrue(offer(out, message(MIB - 100_000)));
+            final int framedLength = MIB - 5 * HEADER_LENGTH; // Leaves one header's length of the window.
+            final int fragments = framedLength / (HEADER_LENGTH + out.claimLengthMax()) + 1;
+            assertTrue(offer(out, message(framedLength - fragments * HEADER_LENGTH)));
 
-            assertFalse(offer(out, message(MIB / 2)), "only its first fragment begins within the window");
+            assertFalse(offer(out, message(MIB / 2)), "only its empty claim begins within the window");
             send(out, in, 8, MIB / 2);
+        }
+    }
+
+    @Test
+    void shouldAcceptOneMebibyteAfterAnotherHasBeenRead()
+    {
+        try (DriverFixture fixture = new DriverFixture(folder))
+        {
+            final Subscription in = fixture.streams.aeron().addSubscription(Channels.ipc(), 1);
+            final ExclusivePublication publication =
+                fixture.streams.aeron().addExclusivePublication(Channels.ipc(Channels.FRAME_TERM_BYTES, 8192), 1);
+            final OutboundStream out = new AeronOutboundStream(publication, null, null);
+            for (int i = 0; i < 4; i++)
+            {
+                Await.until("the stream is drained", () ->
+                {
+                    drain(in);
+                    return MIB == publication.availableWindow();
+                });
+                assertTrue(offer(out, message(MIB)), "message " + i);
+            }
         }
     }
 
