@@ -28,6 +28,7 @@ public final class LinkCounters
     private final CountersReader counters;
     private final LinkCounters other;
     private final Map<Kind, Integer> ids = new EnumMap<>(Kind.class);
+    private final Map<Kind, Long> otherAtStart = new EnumMap<>(Kind.class);
 
     /** What is shown. Codes never change. */
     public enum Kind
@@ -87,8 +88,9 @@ public final class LinkCounters
 
     /**
      * Combines two drivers that use one secret file. Counts are added. While their states differ, the less secure one is shown.
+     * The other driver is counted from now on: monitoring takes a sum that falls only in part for a reset followed by a spike.
      *
-     * @param counters of one driver.
+     * @param counters of a driver that has just started.
      * @param other    the other driver, or null.
      */
     public LinkCounters(final CountersReader counters, final LinkCounters other)
@@ -99,6 +101,10 @@ public final class LinkCounters
         counters.forEach((id, typeId, key, label) -> Stream.of(Kind.values())
             .filter((kind) -> TYPE_ID == typeId && kind.code == key.getInt(0, LITTLE_ENDIAN))
             .forEach((kind) -> ids.put(kind, id)));
+        if (null != other)
+        {
+            Stream.of(Kind.values()).forEach((kind) -> otherAtStart.put(kind, other.get(kind)));
+        }
     }
 
     /** Whether the driver was given a secret file, whatever that holds now. */
@@ -118,7 +124,8 @@ public final class LinkCounters
             case SEALING_ID -> Secret.PLAIN == other.get(kind) ? Secret.PLAIN : value;
             case SECRETS -> Math.min(value, other.get(kind));
             case TAKES_PLAIN, FILE_REFUSED -> Math.max(value, other.get(kind));
-            case REFUSED_PLAIN, REFUSED_FOREIGN, REFUSED_REPEATED, REFUSED_STALE, SEALED -> value + other.get(kind);
+            case REFUSED_PLAIN, REFUSED_FOREIGN, REFUSED_REPEATED, REFUSED_STALE, SEALED ->
+                value + other.get(kind) - otherAtStart.get(kind);
         };
     }
 

@@ -17,6 +17,9 @@ final class PublishedConfig
 {
     static final String FILE_NAME = "belay-driver.properties";
 
+    private static final String NAMESPACE_KEY = "network.namespace";
+    private static final String UNKNOWN = "unknown";
+
     private PublishedConfig()
     {
     }
@@ -26,6 +29,7 @@ final class PublishedConfig
     {
         final Properties values = new Properties();
         values.putAll(config.loan());
+        values.setProperty(NAMESPACE_KEY, networkNamespace());
         final LinkConfig link = config.link();
         values.putAll(link.values());
         if (null != link.secretFile())
@@ -46,7 +50,7 @@ final class PublishedConfig
     }
 
     /**
-     * @throws DriverRefusedException if the driver has published nothing, or runs as another user.
+     * @throws DriverRefusedException if the driver has published nothing, or has another user or network namespace.
      */
     static DriverConfig read(final Path directory)
     {
@@ -73,6 +77,25 @@ final class PublishedConfig
             throw new DriverRefusedException("cannot read " + file + ": " + ex, ex);
         }
 
+        final Object namespace = values.remove(NAMESPACE_KEY);
+        if (UNKNOWN.equals(namespace) || !networkNamespace().equals(namespace))
+        {
+            throw new DriverRefusedException("the driver's network namespace is " + namespace + " and the node's is " +
+                networkNamespace() + "; run both in the same one");
+        }
+
         return DriverConfig.of(DriverProfile.FRUGAL).withAll(values, "the media driver in " + directory);
+    }
+
+    private static String networkNamespace()
+    {
+        try
+        {
+            return Files.readSymbolicLink(Path.of("/proc/self/ns/net")).toString();
+        }
+        catch (final IOException ex)
+        {
+            return UNKNOWN;
+        }
     }
 }

@@ -5,6 +5,7 @@ import static io.belay.node.Cluster.BETA;
 import static io.belay.node.Machines.BTC;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -14,6 +15,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -107,6 +109,16 @@ class PrivateDriverTest
     }
 
     @Test
+    void shouldUseTheMachinesDriverIfThatIsInAnotherNetworkNamespace() throws IOException
+    {
+        prepare(FRUGAL);
+        final Path published = Path.of(machines.driver(ALPHA), "belay-driver.properties");
+        Files.writeString(published, Files.readString(published).replaceFirst(":\\[\\d+]", ":[1]"));
+
+        assertFallsBack(machines.start(ALPHA), "network namespace is net:[1]");
+    }
+
+    @Test
     void shouldNotCompeteForTheSenderPortsOfTheMachinesDriver()
     {
         final int port = UdpPorts.free(2);
@@ -141,7 +153,7 @@ class PrivateDriverTest
     }
 
     @Test
-    void shouldAddTheRefusedDatagramsOfBothDrivers() throws IOException
+    void shouldAddTheRefusedDatagramsOfBothDriversSinceTheNodeStarted() throws IOException
     {
         prepare(FRUGAL);
         machines.writeSecrets(ALPHA, SecretFile.newSecret());
@@ -156,6 +168,31 @@ class PrivateDriverTest
         }
 
         Await.until("all are counted", () -> 3 == alpha.status().value(NodeCounters.NodeField.LINK_PLAIN), alpha::status);
+
+        alpha.close();
+        final RunningNode again = machines.start(ALPHA);
+        Await.until("links are shown", () -> 0 < again.status().value(NodeCounters.NodeField.LINK_SEALED), again::status);
+        assertEquals(0, again.status().value(NodeCounters.NodeField.LINK_PLAIN));
+    }
+
+    @Test
+    void shouldAcceptTheLongestFrameAsSoonAsThePreviousOneIsDurable()
+    {
+        prepare(FRUGAL);
+        machines.start(BETA);
+        machines.start(ALPHA).awaitOwner(BTC, 2);
+        final List<Boolean> outcomes = new ArrayList<>();
+        final BelayClient client = machines.opened(
+            BelayClient.connect(machines.clientOn(ALPHA).outcomeHandler((outcome) -> outcomes.add(outcome.isDurable()))));
+        final Market market = client.market(BTC);
+        final UnsafeBuffer frame = new UnsafeBuffer(new byte[Cluster.FRAME_LENGTH_MAX]);
+        for (int i = 0; i < 16; i++)
+        {
+            // Shorter frames vary the padding that the end of a term needs.
+            assertNotEquals(Market.TRY_LATER, market.append(frame, 0, frame.capacity() - (0 == i % 3 ? 500 : 0)), "frame " + i);
+            Await.until("the outcome", () -> client.poll() >= 0 && !outcomes.isEmpty());
+            assertTrue(outcomes.remove(0));
+        }
     }
 
     @Test
