@@ -2,7 +2,9 @@ package io.belay.driver;
 
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 import com.sun.management.HotSpotDiagnosticMXBean;
@@ -16,7 +18,7 @@ import com.sun.management.HotSpotDiagnosticMXBean;
  */
 public enum CompilerPriority
 {
-    /** {@code belay node} and {@code belay driver} choose by profile. In any other program it means {@link #NORMAL}. */
+    /** {@code belay node} and {@code belay driver} choose by profile and privileges. Elsewhere it means {@link #NORMAL}. */
     AUTO,
     /** C2 runs under Linux's {@code SCHED_IDLE} policy, when a CPU has nothing else to do. It lasts until the JVM exits. */
     IDLE,
@@ -35,7 +37,7 @@ public enum CompilerPriority
     private static boolean isLowered;
 
     /**
-     * Returns what {@link #AUTO} stands for in Belay's own processes.
+     * Returns what {@link #AUTO} stands for in Belay's own processes, subject to {@link #applyDefault}.
      *
      * @param isBusyWaiting whether a thread of the process never sleeps, and so could starve the compiler.
      */
@@ -53,6 +55,11 @@ public enum CompilerPriority
      */
     public void apply(final Consumer<String> onWarning)
     {
+        apply(onWarning, () -> true);
+    }
+
+    private void apply(final Consumer<String> onWarning, final BooleanSupplier isAllowed)
+    {
         if (IDLE != this)
         {
             return;
@@ -60,7 +67,10 @@ public enum CompilerPriority
 
         try
         {
-            lower(onWarning);
+            if (hasC2() && isAllowed.getAsBoolean())
+            {
+                lower(onWarning);
+            }
         }
         catch (final IOException | IllegalArgumentException | LinkageError ex) // The last two: no HotSpot, or no jdk.management.
         {
@@ -72,19 +82,39 @@ public enum CompilerPriority
     /** As {@link #apply}, for a priority that comes from {@link #KEY}. Warnings are log lines that name that setting. */
     public void applySetting(final Consumer<String> log)
     {
-        apply((warning) -> log.accept("belay: WARNING " + warning + "; correct that, or set " + KEY + "=NORMAL"));
+        apply(settingWarnings(log));
+    }
+
+    /** As {@link #applySetting}, for what {@link #AUTO} stands for: lowers the priority only if it can be raised again. */
+    public void applyDefault(final Consumer<String> log)
+    {
+        apply(settingWarnings(log), () ->
+        {
+            final boolean mayRaise = NicePrivilege.isHeldBy(Path.of("/proc/self"));
+            if (!mayRaise)
+            {
+                log.accept("belay: the JIT compiler keeps normal priority, because this process could not raise it again. For " +
+                    "lower latency after a start, give it " + NicePrivilege.REQUIREMENT + "; or set " + KEY + "=NORMAL");
+            }
+
+            return mayRaise;
+        });
+    }
+
+    private static Consumer<String> settingWarnings(final Consumer<String> log)
+    {
+        return (warning) -> log.accept("belay: WARNING " + warning + "; correct that, or set " + KEY + "=NORMAL");
     }
 
     private static synchronized void lower(final Consumer<String> onWarning) throws IOException
     {
-        final boolean isTiered = isOn("TieredCompilation");
-        if (isLowered || !isOn("UseCompiler") || (isTiered && Integer.parseInt(option("TieredStopAtLevel")) < C2_TIER))
+        if (isLowered)
         {
             return;
         }
 
         // Compiler threads start each other on demand. A C1 thread would inherit the policy from C2, and a C2 thread miss it.
-        if (isOn(DYNAMIC) && Integer.parseInt(option("CICompilerCount")) > (isTiered ? 2 : 1))
+        if (isOn(DYNAMIC) && Integer.parseInt(option("CICompilerCount")) > (isOn("TieredCompilation") ? 2 : 1))
         {
             throw new IOException("Java was started without -XX:-" + DYNAMIC);
         }
@@ -97,6 +127,11 @@ public enum CompilerPriority
 
         new CompilerWatchdog(threadIds, onWarning).start();
         isLowered = true;
+    }
+
+    private static boolean hasC2() throws IOException
+    {
+        return isOn("UseCompiler") && (!isOn("TieredCompilation") || Integer.parseInt(option("TieredStopAtLevel")) >= C2_TIER);
     }
 
     private static boolean isOn(final String name) throws IOException

@@ -20,11 +20,14 @@ final class CompilerWatchdog
     private static final long SAMPLE_MS = 50;
     private static final long BOOST_MS_MIN = 50;
     private static final long BOOST_MS_MAX = 60_000;
+    private static final long RETRY_MS_MIN = 250;
+    private static final long RETRY_MS_MAX = 60_000;
     private static final long SOON_MS = 2_000;
 
     private final List<String> threadIds;
     private final List<ThreadProgress> threads = new ArrayList<>();
     private final Consumer<String> onWarning;
+    private boolean hasWarned;
 
     CompilerWatchdog(final List<String> threadIds, final Consumer<String> onWarning)
     {
@@ -63,15 +66,14 @@ final class CompilerWatchdog
             while (true)
             {
                 boostMs = awaitStarvationMs() < SOON_MS ? Math.min(2 * boostMs, BOOST_MS_MAX) : BOOST_MS_MIN;
-                setIdle(false);
+                setIdleWithRetries(false);
                 Thread.sleep(boostMs);
-                setIdle(true);
+                setIdleWithRetries(true);
             }
         }
         catch (final IOException ex)
         {
-            onWarning.accept("cannot protect the JIT compiler from starvation, so this process may pause for seconds while " +
-                "all CPUs are busy: " + ex.getMessage() + ". That needs a nice limit of 20 (LimitNICE=20, ulimit -e 20)");
+            onWarning.accept("the JIT compiler is no longer protected from starvation: cannot read its state: " + ex);
         }
         catch (final InterruptedException ex)
         {
@@ -105,6 +107,37 @@ final class CompilerWatchdog
         }
 
         return isStarved;
+    }
+
+    /** A failure may be temporary, as when no process can be started. */
+    private void setIdleWithRetries(final boolean isIdle) throws InterruptedException
+    {
+        for (long retryMs = RETRY_MS_MIN; !trySetIdle(isIdle); retryMs = Math.min(2 * retryMs, RETRY_MS_MAX))
+        {
+            Thread.sleep(retryMs);
+        }
+    }
+
+    private boolean trySetIdle(final boolean isIdle)
+    {
+        try
+        {
+            setIdle(isIdle);
+
+            return true;
+        }
+        catch (final IOException ex)
+        {
+            if (!hasWarned)
+            {
+                hasWarned = true;
+                onWarning.accept("cannot change the JIT compiler's priority, and will retry: " + ex.getMessage() + ". Its " +
+                    "starvation may pause this process for seconds while all CPUs are busy. Raising the priority needs " +
+                    NicePrivilege.REQUIREMENT);
+            }
+
+            return false;
+        }
     }
 
     private void setIdle(final boolean isIdle) throws IOException

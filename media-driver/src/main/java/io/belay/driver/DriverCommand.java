@@ -196,7 +196,7 @@ public final class DriverCommand implements Callable<Integer>
             warn(driver.warnings());
             Optional.ofNullable(driver.link()).ifPresent(Link::warmUp);
             System.gc(); // Later ones are short then, and rare.
-            new DriverScheduling(config).standaloneCompiler().applySetting(System.err::println);
+            new DriverScheduling(config).standaloneCompiler().applyDefault(System.err::println);
             final PrintWriter out = spec.commandLine().getOut();
             out.println("READY driver dir=" + driver.aeronDirectoryName() +
                 " pid=" + ProcessHandle.current().pid() + " profile=" + config.profile() +

@@ -1,6 +1,7 @@
 package io.belay.driver;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -10,11 +11,13 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 
+import io.belay.transport.Await;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Each case has its own JVM, which prints the warnings and the policies of its compiler threads: 0 is normal, 5 is idle. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -23,6 +26,8 @@ class CompilerPriorityTest
     private static final String TWO_THREADS = "-XX:CICompilerCount=2";
     private static final String SIX_THREADS = "-XX:CICompilerCount=6";
     private static final int POLICY_FIELD = 38;
+
+    private final List<String> launcher = new ArrayList<>();
 
     @TempDir
     private Path directory;
@@ -74,15 +79,61 @@ class CompilerPriorityTest
         assertEquals("C1=[0] C2=[0]\nC1=[0] C2=[5]", run("embed", TWO_THREADS));
     }
 
-    /** The first boost is only pretended, so that the test needs no privilege. */
     @Test
-    void shouldBoostAStarvedThreadLowerItAgainAndWarnIfThatIsRefused() throws Exception
+    void shouldKeepNormalPriorityByDefaultIfItCouldNotBeRestored() throws Exception
     {
-        replaceChrt("PATH='" + path + "'; printf %s $1 >>$0.calls; case $(cat $0.calls) in *-i) exec chrt \"$@\" ;; " +
-            "-i-o) ;; *) echo Operation not permitted >&2; exit 1 ;; esac");
+        launcher.addAll(List.of("prlimit", "--nice=0"));
+        if ("root".equals(System.getProperty("user.name")))
+        {
+            launcher.addAll(List.of("setpriv", "--bounding-set=-sys_nice", "--inh-caps=-sys_nice"));
+        }
 
-        assertContains(run("starve", TWO_THREADS), "starvation", "Operation not permitted", "LimitNICE=20");
-        assertEquals("-i-o-i-o", Files.readString(directory.resolve("chrt.calls")));
+        assertContains(run("default", TWO_THREADS), "keeps normal priority", "LimitNICE=20", "C1=[0] C2=[0]");
+        assertEquals("C1=[0] C2=[5]", run("apply", TWO_THREADS));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "19, 0, 1000, 0, 0, 4294967295, false",
+        "20, -5, 1000, 0, 0, 4294967295, false",
+        "0, 0, 0, a80425fb, 0, 4294967295, false", // Root in Docker.
+        "0, 0, 0, 1ffffffffff, 0, 65536, false", // Root in a rootless container.
+        "0, 0, 1000, 800000, 0, 4294967295, false", // A capability of the java executable.
+        "0, 0, 1000, 800000, 800000, 4294967295, true",
+        "0, 0, 0, 1ffffffffff, 0, 4294967295, true",
+        "20, 0, 1000, 0, 0, 65536, true",
+        "unlimited, -5, 1000, 0, 0, 4294967295, true"})
+    void shouldKnowWhoMayRestoreThePriority(
+        final String limit,
+        final int nice,
+        final int uid,
+        final String effective,
+        final String ambient,
+        final long users,
+        final boolean isHeld) throws IOException
+    {
+        assertFalse(NicePrivilege.isHeldBy(directory));
+        Files.writeString(directory.resolve("limits"), "Limit\nMax nice priority         " + limit + "    unlimited\n");
+        Files.writeString(directory.resolve("stat"), "7 (java) S 1 7 7 0 -1 4194304 90 0 0 0 3 1 0 0 20 " + nice + " 18 0\n");
+        Files.writeString(directory.resolve("uid_map"), "         0          0 " + users + "\n");
+        Files.writeString(directory.resolve("status"),
+            "Uid:\t" + uid + "\t" + uid + "\nCapEff:\t" + effective + "\nCapAmb:\t" + ambient + "\n");
+
+        assertEquals(isHeld, NicePrivilege.isHeldBy(directory));
+    }
+
+    /** The third attempt to boost pretends to succeed, so that the test needs no privilege. */
+    @Test
+    void shouldWarnOnceAndRetryUntilAStarvedThreadIsBoostedAndLoweredAgain() throws Exception
+    {
+        replaceChrt("PATH='" + path + "'; printf %s $1 >>$0.calls; case $(cat $0.calls) in -i) exec chrt \"$@\" ;; " +
+            "-i-o|-i-o-o) echo Operation not permitted >&2; exit 1 ;; -i-o-o-o-i) touch $0.done ;; esac");
+
+        final String output = run("starve", TWO_THREADS, "-Ddone=" + directory.resolve("chrt.done"));
+
+        assertContains(output, "starvation", "Operation not permitted", "LimitNICE=20");
+        assertEquals(1, output.lines().count(), output);
+        assertContains(Files.readString(directory.resolve("chrt.calls")), "-i-o-o-o-i");
     }
 
     @Test
@@ -121,6 +172,7 @@ class CompilerPriorityTest
             "--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED", "-cp", System.getProperty("java.class.path"),
             Program.class.getName(), action);
         builder.command().addAll(1, List.of(flags));
+        builder.command().addAll(0, launcher);
         builder.environment().put("PATH", path);
         final Process process = builder.redirectError(directory.resolve("errors").toFile()).start();
         final String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
@@ -137,6 +189,11 @@ class CompilerPriorityTest
             {
                 case "embed" -> embed();
                 case "starve" -> starve();
+                case "default" ->
+                {
+                    CompilerPriority.IDLE.applyDefault(System.out::println);
+                    printPolicies();
+                }
                 default ->
                 {
                     CompilerPriority.IDLE.apply(System.out::println);
@@ -156,14 +213,14 @@ class CompilerPriorityTest
         }
 
         /** Two threads spin on one CPU, one of them at idle priority. */
-        private static void starve() throws IOException, InterruptedException
+        private static void starve() throws IOException
         {
-            final CountDownLatch warned = new CountDownLatch(1);
+            final CountDownLatch done = new CountDownLatch(1);
             for (final String name : List.of("busy", "starved"))
             {
                 final Thread thread = CpuAffinity.parse(Scheduler.allowedCpus().split("\\D", 2)[0]).newThread(() ->
                 {
-                    while (warned.getCount() > 0)
+                    while (done.getCount() > 0)
                     {
                         Thread.onSpinWait();
                     }
@@ -172,13 +229,15 @@ class CompilerPriorityTest
                 thread.start();
             }
 
-            new CompilerWatchdog(Scheduler.threadIds("starved"), (warning) ->
+            try
             {
-                System.out.println(warning);
-                warned.countDown();
-            }).start();
-            warned.await(30, TimeUnit.SECONDS);
-            warned.countDown();
+                new CompilerWatchdog(Scheduler.threadIds("starved"), System.out::println).start();
+                Await.until("the thread is lowered again", () -> Files.exists(Path.of(System.getProperty("done"))));
+            }
+            finally
+            {
+                done.countDown();
+            }
         }
 
         private static void printPolicies() throws IOException

@@ -37,6 +37,7 @@ import io.belay.node.cli.ExitCodes;
 final class DemoRun implements Demo
 {
     static final int WINDOW = 1024;
+    private static final CompilerPriority COMPILER = CompilerPriority.of(DriverProfile.ofMachine(), false);
     private static final String HISTORY = "history";
     private static final long LOOK_INTERVAL_MS = 100;
     private static final long SHORT_INTERVAL_MS = 10;
@@ -198,7 +199,7 @@ final class DemoRun implements Demo
 
     private ChildProcess startDriver(final String name, final Path directory) throws RunException, InterruptedException
     {
-        final ChildProcess driver = processes.startDriver(name, DriverProfile.ofMachine().profileName(), directory, linkLines());
+        final ChildProcess driver = processes.startDriver(name, DriverProfile.ofMachine().profileName(), directory, settings());
         processes.awaitReady(driver);
         screen.verdict("driver", true,
             "media driver   pid " + driver.pid() + "  dir=" + directory + (null == links ? "" : "  " + links.inWords()));
@@ -206,15 +207,19 @@ final class DemoRun implements Demo
         return driver;
     }
 
-    private List<String> linkLines()
+    /** For drivers and nodes. With AUTO, a user without privileges would get the compiler's normal priority. */
+    private List<String> settings()
     {
-        return null == links ? List.of() : links.nodeLines();
+        final List<String> lines = new ArrayList<>(null == links ? List.of() : links.nodeLines());
+        lines.add(CompilerPriority.KEY + "=" + COMPILER);
+
+        return lines;
     }
 
     private ChildProcess startNode(final NodeFile nodes, final DemoGroup group, final String name)
         throws RunException, IOException
     {
-        final List<String> more = new ArrayList<>(linkLines());
+        final List<String> more = settings();
         if (null != group)
         {
             more.addAll(group.configuration(name));
@@ -281,7 +286,7 @@ final class DemoRun implements Demo
     private List<String> traderCommand()
     {
         final List<String> command = new ArrayList<>(List.of("trader", "--resend", "--batch",
-            "--compiler-priority", CompilerPriority.of(DriverProfile.ofMachine(), false).name(),
+            "--compiler-priority", COMPILER.name(),
             "--place", NodeFile.OWNER + "=" + directories.aeron(),
             "--market", String.join(",", config.markets()),
             "--history", directories.shared().resolve(HISTORY).toString(),

@@ -120,9 +120,11 @@ class SchedulingTest
     }
 
     @Test
-    void shouldPinTheFrugalLayoutAndLowerItsCompilersOrWarn()
+    void shouldPinTheFrugalLayoutAndLowerItsCompilersOrWarn() throws IOException, InterruptedException
     {
         assumeTrue(cpus.length > 1, "needs two CPUs");
+        final boolean mayRaise = 0 == new ProcessBuilder("chrt", "-i", "0", "chrt", "-o", "0", "true").start().waitFor();
+        cluster.with(CompilerPriority.KEY, mayRaise ? "AUTO" : "IDLE");
         cluster.with("belay.driver.profile", "frugal").with("belay.cpu.driver.sender", cpus[0]);
         final Child driver = start("driver", ALPHA).awaitLine("READY");
         final Child owner = start("node", ALPHA, "-Dbelay.cpu.owner=" + cpus[1]);

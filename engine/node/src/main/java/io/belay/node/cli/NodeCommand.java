@@ -128,7 +128,7 @@ public final class NodeCommand implements Callable<Integer>
         try (Node node = Node.launch(config, System.err, (cause) -> end(cause, failure, stop), isToGoOn, coordinator))
         {
             System.gc(); // What the start leaves is old now: a collection under load takes 2 to 10 ms, else 35 to 95.
-            config.scheduling().standaloneCompiler(config.driverProfile(), config.idle()).applySetting(System.err::println);
+            config.scheduling().standaloneCompiler(config.driverProfile(), config.idle()).applyDefault(System.err::println);
             ready(node, config, System.out);
             ServiceManager.tellReady(System.getenv(), spec.commandLine().getErr());
             while (null == failure.get() && !stop.isProcessEnding())
