@@ -221,6 +221,13 @@ final class MarketGauges
         {
             try
             {
+                if (OWNER != role) // A new ownership must not show the times of the previous one.
+                {
+                    refreshTimes(totals);
+                    ackP50Ns = 0;
+                    ackP99Ns = 0;
+                }
+
                 if (isOwner)
                 {
                     publishOwner();
