@@ -211,7 +211,7 @@ final class PlantedFaults
                 "        return shared < 0 ? 0 : Math.min(endOf(a, shared, lastA), endOf(b, " +
                 "b.indexOf(a.epoch(shared)), lastB));",
                 "        return shared < 0 ? 0 : Math.min(lastA, lastB);")),
-        fault("follow-an-older-epoch", "R8: a replica refuses epochs below its fence", Mix.TWO_WAY, 152,
+        fault("follow-an-older-epoch", "R8: a replica refuses epochs below its fence", Mix.TWO_WAY, 249,
             edit("OwnerCheck",
                 "if (epoch < market.fenceEpoch || (epoch == market.fenceEpoch",
                 "if ((epoch == market.fenceEpoch"),
@@ -506,7 +506,7 @@ final class PlantedFaults
         fault("drop-a-partly-duplicated-batch", "S4: the new frames of a batch are stored", Mix.BATCHES, 1,
             edit("ReplicaCore", "if (position <= expected - count)", "if (position < expected)")),
         fault("acknowledge-the-lost-end-of-a-split-batch", "R15: after a failover each frame of a batch is looked up",
-            Mix.BATCHES, 1,
+            Mix.BATCHES, 51,
             edit("Admission",
                 "if (Remembered.NEW != remembered)",
                 "if (Remembered.NEW == remembered && Attempt.FIRST != append.attempt && session.usesBatches &&\n" +
@@ -515,9 +515,9 @@ final class PlantedFaults
                 "    answers.repeat(session, append.clientSequence, clients.foundTxid(), clients.foundEpoch(), nowNs))\n" +
                 "    return null;\n" +
                 "if (Remembered.NEW != remembered)")),
-        fault("deduplicate-only-the-start-of-a-batch", "R15: every frame of a batch is deduplicated", Mix.BATCHES, 1,
+        fault("deduplicate-only-the-start-of-a-batch", "R15: every frame of a batch is deduplicated", Mix.BATCHES, 21,
             edit("MarketHistory", "while (batch.next())", "if (batch.next())")),
-        fault("store-a-corrupt-batch", "S8: a batch is verified before it is expanded", Mix.BATCHES, 1,
+        fault("store-a-corrupt-batch", "S8: a batch is verified before it is expanded", Mix.BATCHES, 31,
             edit("ReplicaCore", "if (!crc.matches(buffer, offset, length))",
                 "if (1 == count && !crc.matches(buffer, offset, length))")),
         fault("hear-the-first-ack-of-a-message", "ALIVE: each ack of a message counts",
