@@ -223,7 +223,7 @@ final class SimActs
         network.overlapBatches();
     }
 
-    /** A node dies while the other one may hold only the first frames of a batch, and stays down until that one takes over. */
+    /** A node dies while the other one may hold only the first frames of a batch, and stays down until the other takes over. */
     void splitBatch()
     {
         tearBatch();

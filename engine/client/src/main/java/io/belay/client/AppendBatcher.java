@@ -32,7 +32,7 @@ final class AppendBatcher
     private long runIncarnation;
     private long runRefusalsSeen;
     private int runCount;
-    /** Whether the message is complete, but the stream had no room for it. */
+    /** Whether the message is complete, but the stream was full. */
     private boolean isBlocked;
 
     AppendBatcher(final OutboundStream stream, final long sessionId)
@@ -96,7 +96,7 @@ final class AppendBatcher
         return used + RUN_LENGTH + Integer.BYTES + length <= message.capacity();
     }
 
-    /** Sends the batch, if there is one. Returns false if the stream has no room for it. */
+    /** Sends the batch, if there is one. Returns false if the stream is full. */
     boolean flush()
     {
         if (0 == payloadsLength)

@@ -305,7 +305,7 @@ public final class BelayClient implements AutoCloseable
     }
 
     /**
-     * Announces a burst of appends, so that its first append also waits for the next {@link #flush} or poll. Otherwise that one
+     * Announces a burst of appends, so that its first append also waits for the next {@link #flush} or poll. Otherwise it
      * is sent immediately if nothing is in flight, and may take an fsync of its own. Has no effect without
      * {@link Context#batchAppends}.
      */

@@ -174,7 +174,7 @@ public final class ClientRequests
         return work;
     }
 
-    /** A batch takes only new appends that can be written now. Any other append is decided by itself. */
+    /** A batch takes only new appends that can be written now. Any other append is decided singly. */
     private boolean admitSome(final AppendRun run, final long nowNs)
     {
         final ClientMarket market = run.count > 1 ? markets.get(run.marketId) : null;

@@ -18,7 +18,7 @@ public final class OwnerLink
     final List<StandbyFeed> feeds = new ArrayList<>();
     /** In words while the standby is not heard; null while it is. */
     String silence;
-    /** Whether the stream had no room for the last heartbeat. */
+    /** Whether the stream was too full for the last heartbeat. */
     boolean isHeartbeatPending;
 
     private long lastHeardNs;
