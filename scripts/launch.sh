@@ -84,6 +84,9 @@ launch()
         metrics | dashboard) COMPILERS=-XX:TieredStopAtLevel=1 HEAP=-Xms16m NICE="nice -n 19" ;; # They only look.
     esac
 
+    # The JIT compiler allocates blocks of just under 32 KiB and more. Only mapped blocks go back to the system when they are freed.
+    export MALLOC_MMAP_THRESHOLD_="${MALLOC_MMAP_THRESHOLD_:-32000}"
+
     # Threads inherit it: a park takes 4 microseconds in place of 55.
     { echo 1 >/proc/$$/timerslack_ns; } 2>/dev/null || :
 
