@@ -17,7 +17,9 @@ class NameLookupsTest
     /** These ask on a thread of their own, or before anything runs. */
     private static final Set<String> MAY_WAIT = Set.of(
         "DoctorCommand.java", "GroupMember.java", "HostAddress.java", "HostLookup.java", "KnownHost.java", "OwnEndpoint.java",
-        "PatientNames.java", "WebServer.java");
+        "PatientNames.java", "WebServer.java",
+        // Benchmarks: the first parses an option, and the others pass addresses that are already resolved.
+        "HostAndPort.java", "Flood.java", "RemoteStandby.java", "StandbyServer.java");
 
     /** An address in hand is none. */
     private static final Pattern LOOKUP = Pattern.compile(
