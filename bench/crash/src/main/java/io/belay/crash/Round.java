@@ -255,7 +255,7 @@ final class Round
         {
             final long fromSequence = pair.checked().sequences().get(machine.index());
             check.holdsAlready(machine.name(), machine.index(),
-                JournalFrames.read(machine.journal(), fromSequence).markets(), pair.doubts());
+                JournalFrames.readValidPrefix(machine.journal(), fromSequence).markets(), pair.doubts());
         }
 
         violations.addAll(check.violations());

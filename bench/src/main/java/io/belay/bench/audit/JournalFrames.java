@@ -1,15 +1,7 @@
 package io.belay.bench.audit;
 
-import java.io.IOException;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.HashSet;
-import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.TreeMap;
-
 import io.belay.bench.flow.OrderEvent;
+import io.belay.journal.CorruptJournalException;
 import io.belay.journal.EntryHandler;
 import io.belay.journal.JournalFiles;
 import io.belay.journal.JournalReader;
@@ -18,6 +10,15 @@ import io.belay.sbe.wal.MessageHeaderDecoder;
 import io.belay.wire.Crc32c;
 import io.belay.wire.Entry;
 import org.agrona.DirectBuffer;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
 
 /**
  * Reads the frames that live in a journal, in the order in which they stand there, twice: what stands in a tail that a
@@ -35,6 +36,7 @@ public final class JournalFrames
     private final Crc32c crc = new Crc32c();
     private final OrderEvent event = new OrderEvent();
     private long nextSequence;
+    private boolean mayBeTorn;
 
     /** Is told of each frame; the bytes that were appended are valid until it returns. */
     @FunctionalInterface
@@ -61,7 +63,24 @@ public final class JournalFrames
      */
     public static JournalFrames read(final Path directory, final long fromSequence) throws IOException
     {
+        return collect(new JournalFrames(), directory, fromSequence);
+    }
+
+    /**
+     * Reads up to the first invalid record, for a journal that a power cut may have left with a torn write. The caller detects
+     * lost data by checking that every acknowledged frame is in the result.
+     */
+    public static JournalFrames readValidPrefix(final Path directory, final long fromSequence) throws IOException
+    {
         final JournalFrames frames = new JournalFrames();
+        frames.mayBeTorn = true;
+
+        return collect(frames, directory, fromSequence);
+    }
+
+    private static JournalFrames collect(final JournalFrames frames, final Path directory, final long fromSequence)
+        throws IOException
+    {
         frames.read(directory, fromSequence, (frame, buffer, bytesOffset) ->
             frames.markets.computeIfAbsent(frame.marketId(), (id) -> new ArrayList<>()).add(frame));
 
@@ -92,7 +111,7 @@ public final class JournalFrames
         });
     }
 
-    private static void poll(final JournalFiles files, final long fromSequence, final EntryHandler handler)
+    private void poll(final JournalFiles files, final long fromSequence, final EntryHandler handler)
         throws IOException
     {
         try (JournalReader reader = files.newReader(fromSequence))
@@ -100,6 +119,13 @@ public final class JournalFrames
             while (reader.poll(handler, POLL_LIMIT) > 0)
             {
                 // Until there is no more.
+            }
+        }
+        catch (final CorruptJournalException ex)
+        {
+            if (!mayBeTorn)
+            {
+                throw ex;
             }
         }
     }
