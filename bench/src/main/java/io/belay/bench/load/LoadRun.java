@@ -115,6 +115,15 @@ public final class LoadRun implements AnswerListener
         windowStartNs = startNs + plan.warmupNs();
         windowEndNs = windowStartNs + plan.windowNs();
         load(plan, due, startNs, windowStartNs);
+        if (isClosed && 0 == ended && sent > 0)
+        {
+            // A cold system can take longer for its first answer than warm-up and window together, which would measure nothing.
+            drain();
+            answeredInWindow = 0;
+            windowStartNs = clock.nanoTime();
+            windowEndNs = windowStartNs + plan.windowNs();
+        }
+
         load(plan, due, startNs, windowEndNs);
         final long backlog = backlog(plan, due);
         sendBacklog(plan, due, startNs);

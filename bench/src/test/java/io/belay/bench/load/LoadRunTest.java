@@ -67,6 +67,17 @@ class LoadRunTest
     }
 
     @Test
+    void shouldNotStartTheWindowBeforeAColdSystemHasAnswered()
+    {
+        target.answerNs = 5 * MS;
+
+        final Measurement found = run.run(LoadPlan.closed(1, 1, MS, MS));
+
+        assertTrue(found.valid(), found.invalidReason());
+        assertEquals(1, found.count());
+    }
+
+    @Test
     void shouldBeInvalidWhenARequestFailed()
     {
         target.failingId = 7;

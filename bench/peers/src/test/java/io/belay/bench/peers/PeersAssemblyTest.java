@@ -65,7 +65,7 @@ class PeersAssemblyTest
         final Process process = start(system);
         process.outputWriter()
             .append(BenchJson.line(LoadPlan.closed(1, 256, WARMUP_NS, WINDOW_NS)) + "\n")
-            .append(BenchJson.line(LoadPlan.closed(64, 256, WARMUP_NS, WINDOW_NS)) + "\nEND\n")
+            .append(BenchJson.line(LoadPlan.closed(64, 256, 0, WINDOW_NS)) + "\nEND\n")
             .flush();
 
         final List<String> said = process.inputReader().lines().toList();
