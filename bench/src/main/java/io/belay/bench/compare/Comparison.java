@@ -1,13 +1,5 @@
 package io.belay.bench.compare;
 
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.List;
-import java.util.Optional;
-
 import io.belay.bench.load.ChildResult;
 import io.belay.bench.load.LoadException;
 import io.belay.bench.load.LoadPlan;
@@ -25,6 +17,15 @@ import io.belay.bench.system.Site;
 import io.belay.node.cli.ExitCodes;
 import org.agrona.CloseHelper;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
 /**
  * Has contenders up at the same time, and gives them each load in turn, in the reverse order each round. So the two sides of a
  * ratio are measured within seconds, and a drift of the machine meets both alike.
@@ -39,7 +40,7 @@ final class Comparison
     private final List<String> failures = new ArrayList<>();
 
     /** A contender that is up. */
-    private record Entrant(Contender contender, Site site, LoadedSystem system, String warmUp)
+    private record Entrant(Contender contender, Site site, LoadedSystem system, String warmUp, Compilers compilers)
     {
     }
 
@@ -116,14 +117,15 @@ final class Comparison
         final Site site = new Site(directory(contender.name(), round), false, contender.java().pausable());
         sites.add(site);
         final LoadedSystem system = contender.starter().start(site, round);
-        final String warmUp = warmUp(contender, site, system);
+        final Compilers compilers = new Compilers(Path.of("/proc"), site.processes().pidsWithDescendants());
+        final String warmUp = warmUp(contender, system, compilers);
         site.pause();
 
-        return new Entrant(contender, site, system, warmUp);
+        return new Entrant(contender, site, system, warmUp, compilers);
     }
 
     /** Returns a description for the report. */
-    private String warmUp(final Contender contender, final Site site, final LoadedSystem system)
+    private String warmUp(final Contender contender, final LoadedSystem system, final Compilers compilers)
         throws RunException, IOException, InterruptedException
     {
         if (0 == warmUpLimitNs)
@@ -133,7 +135,6 @@ final class Comparison
             return LoadPlan.warmUp(contender.plans());
         }
 
-        final Compilers compilers = new Compilers(Path.of("/proc"), site.processes().pidsWithDescendants());
         final WarmUp warmUp = WarmUp.run(system, contender.plans(), compilers, warmUpLimitNs);
         final String line = contender.name() + ": " + warmUp.text();
         found.screen().line(line);
@@ -163,9 +164,11 @@ final class Comparison
     private void measure(final Entrant entrant, final LoadPlan plan, final int round)
         throws RunException, IOException, InterruptedException
     {
+        entrant.compilers.beginTurn();
         entrant.site.processes().resume();
         final List<Measurement> measured = entrant.system.turn(plan, round);
         entrant.site.pause();
+        entrant.compilers.endTurn();
         measured.forEach((each) -> found.add(each.inRound(round)));
     }
 
@@ -178,6 +181,12 @@ final class Comparison
         found.describe(entrant.contender.name(), result.settings(), entrant.warmUp);
         Optional.ofNullable(result.settings().get(BelayTarget.BATCH_SETTING))
             .ifPresent((value) -> found.screen().line(entrant.contender.name() + ": " + BelayTarget.BATCH_SETTING + "=" + value));
+        if (0 != warmUpLimitNs)
+        {
+            found.screen().line(String.format(Locale.ROOT, "%s: the JIT compilers used %.2f cores during the rounds",
+                entrant.contender.name(), entrant.compilers.coresInTurns()));
+        }
+
         entrant.site.discard();
     }
 

@@ -27,7 +27,7 @@ import picocli.CommandLine.Option;
 public final class FloorCommand implements Callable<Integer>
 {
     private static final long WINDOW_NS = 2_000_000_000L;
-    private static final long WARM_UP_LIMIT_NS = 20_000_000_000L;
+    private static final long WARM_UP_LIMIT_NS = 30_000_000_000L;
     private static final int RATE = 5000;
 
     @Option(names = "--rounds", paramLabel = "N", defaultValue = "3", description = "Default: ${DEFAULT-VALUE}.")

@@ -25,6 +25,9 @@ record WarmUp(boolean isComplete, long timeNs, double compilerCores)
     private static final double IDLE_CORES = 0.1;
     private static final long SAMPLE_INTERVAL_MS = 30;
 
+    /** Code that runs once per batch reaches its compile threshold seconds after the code that runs once per frame. */
+    private static final int IDLE_PASSES = 3;
+
     /** Repeats passes until the compilers are idle or the time limit is reached. */
     static WarmUp run(final LoadedSystem system, final List<LoadPlan> plans, final Compilers compilers, final long limitNs)
         throws RunException, IOException, InterruptedException
@@ -32,6 +35,7 @@ record WarmUp(boolean isComplete, long timeNs, double compilerCores)
         final long startNs = System.nanoTime();
         final long passNs = Math.min(PASS_NS, limitNs);
         compilers.areAsleep(); // The first sample: what the start took is not part of a pass.
+        int idlePasses = 0;
         WarmUp result;
         do
         {
@@ -45,7 +49,8 @@ record WarmUp(boolean isComplete, long timeNs, double compilerCores)
 
             final boolean areAsleep = Until.holds(SAMPLE_INTERVAL_MS, passNs, compilers::areAsleep);
             final double cores = (compilers.cpuNs() - beforeNs) / (double)loadNs;
-            result = new WarmUp(areAsleep && cores < IDLE_CORES, System.nanoTime() - startNs, cores);
+            idlePasses = areAsleep && cores < IDLE_CORES ? idlePasses + 1 : 0;
+            result = new WarmUp(idlePasses >= IDLE_PASSES, System.nanoTime() - startNs, cores);
         }
         while (!result.isComplete && result.timeNs < limitNs);
 

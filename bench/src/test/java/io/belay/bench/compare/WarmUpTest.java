@@ -43,8 +43,8 @@ class WarmUpTest implements LoadedSystem
     @Test
     void shouldRepeatTheMeasuredLoadUntilTheCompilerIsIdle() throws Exception
     {
-        assertTrue(warmUp(MINUTE_NS, "S 200", "S 250", "S 251").isComplete());
-        assertEquals(Collections.nCopies(3, LoadPlan.closed(64, 256, 500_000_000, 1_500_000_000)), given);
+        assertTrue(warmUp(MINUTE_NS, "S 200", "S 201", "S 250", "S 251", "S 252", "S 253").isComplete());
+        assertEquals(Collections.nCopies(6, LoadPlan.closed(64, 256, 500_000_000, 1_500_000_000)), given);
     }
 
     private WarmUp warmUp(final long limitNs, final String... statesAndTicks) throws Exception
