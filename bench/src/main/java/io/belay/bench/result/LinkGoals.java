@@ -47,6 +47,8 @@ public final class LinkGoals
                 PerRound.against(all, SEALED, Goals.BELAY, false, Measurement::p99Ns), MISSING),
             Goals.goal("frames/s, 256 in flight, sealed against plain", "x", new Bounds(0.75, 0.9, false),
                 PerRound.against(all, SEALED, Goals.BELAY, true, Measurement::rate), MISSING),
+            Goals.goal("p99 of acks under 50,000 foreign datagrams/s, against none", "x", new Bounds(2, 1.3, true),
+                PerRound.against(all, FLOODED, SEALED, false, Measurement::p99Ns), MISSING),
             Goals.goal("p99 under 50,000 foreign datagrams/s, against an unrelated socket", "x", new Bounds(2, 1.2, true),
                 PerRound.against(isTooWeak ? List.of() : all, FLOODED, BESIDE_FLOOD, false, Measurement::p99Ns),
                 isTooWeak ? String.format(Locale.ROOT, "only %,.0f datagrams/s were sent", sent) : MISSING));

@@ -145,5 +145,10 @@ final class ComparedLoad implements LoadedSystem
         final boolean isBelay = Goals.BELAY.equals(name);
         figures.add(new Figure((isBelay ? "" : name + ".") + figure.name(), round, figure.value(), figure.unit(),
             (isBelay ? "" : name + ": ") + figure.label()));
+        if (Goals.BELAY_MARKETS.equals(name) && figure.name().startsWith(Goals.ALLOCATED_PREFIX))
+        {
+            // Released versions report it without the system's name.
+            figures.add(new Figure(figure.name(), round, figure.value(), figure.unit(), name + ": " + figure.label()));
+        }
     }
 }

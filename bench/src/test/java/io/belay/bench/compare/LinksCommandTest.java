@@ -40,7 +40,7 @@ class LinksCommandTest
 
         assertTrue(code <= 1, said::toString);
         final BenchFile found = BenchJson.readBench(json);
-        assertEquals(4, found.goals().size(), said::toString);
+        assertEquals(5, found.goals().size(), said::toString);
         assertTrue(found.goals().get(2).value() > 0, said::toString); // Open loops may end unanswered on a busy machine.
         assertEquals("sealed", found.settings().get(LinkGoals.SEALED).get("belay.link"));
         assertNull(found.settings().get(Goals.BELAY).get("belay.link"));

@@ -27,7 +27,7 @@ class LinkGoalsTest
     {
         return LinkGoals.rows(
             List.of(p99(LinkGoals.SEALED, 100), p99(LinkGoals.BESIDE_FLOOD, 600), p99(LinkGoals.FLOODED, 900)),
-            List.of(new Figure(LinkGoals.FLOODED + LinkGoals.FLOOD_RATE, 1, sent, "/s", ""))).get(3);
+            List.of(new Figure(LinkGoals.FLOODED + LinkGoals.FLOOD_RATE, 1, sent, "/s", ""))).get(4);
     }
 
     private static Measurement p99(final String system, final long ns)
