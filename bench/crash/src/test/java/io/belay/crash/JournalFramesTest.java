@@ -1,14 +1,5 @@
 package io.belay.crash;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
-import java.io.IOException;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
-
 import io.belay.bench.audit.Append;
 import io.belay.bench.audit.Fate;
 import io.belay.bench.audit.Frame;
@@ -17,6 +8,7 @@ import io.belay.bench.audit.Violations;
 import io.belay.bench.audit.Violations.Kind;
 import io.belay.bench.flow.OrderEvent;
 import io.belay.journal.ChronicleJournal;
+import io.belay.journal.CorruptJournalException;
 import io.belay.journal.JournalConfig;
 import io.belay.sbe.wal.MessageHeaderEncoder;
 import io.belay.sbe.wal.SupersededEncoder;
@@ -26,6 +18,19 @@ import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * What the checks see of a real journal.
@@ -102,6 +107,28 @@ class JournalFramesTest
                 new HistoryCheck(appends).holds("alpha", JournalFrames.read(directory, 0).markets(), List.of()).violations();
             assertEquals(2, found.count(Kind.LOST), found::toString);
         }
+    }
+
+    @Test
+    void shouldReadUpToATornWriteOnlyOnRequestAndFlagItIfItWasAcknowledged() throws IOException
+    {
+        final Path file;
+        try (ChronicleJournal journal = open())
+        {
+            append(journal, 1, 1);
+            append(journal, 2, 2);
+            file = journal.cycles().get(0).path();
+        }
+
+        final byte[] bytes = Files.readAllBytes(file);
+        final int payload = new String(bytes, ISO_8859_1).indexOf(new String(event(2).byteArray(), ISO_8859_1));
+        Arrays.fill(bytes, payload, bytes.length, (byte)0);
+        Files.write(file, bytes);
+
+        assertThrows(CorruptJournalException.class, () -> JournalFrames.read(directory, 0));
+        final Map<Long, List<Frame>> valid = JournalFrames.readValidPrefix(directory, 0).markets();
+        assertEquals(List.of(1L), valid.get(MARKET).stream().map(Frame::txid).toList());
+        assertEquals(1, new HistoryCheck(appends).holds("alpha", valid, List.of()).violations().count(Kind.LOST));
     }
 
     @Test
