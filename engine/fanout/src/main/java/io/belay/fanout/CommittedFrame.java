@@ -17,6 +17,7 @@ public final class CommittedFrame
     /** Positioned at this frame; null for a single entry. */
     private FrameBatch batch;
     private int index;
+    private long firstTxid;
     private boolean isEntryReady;
     private String market;
     private boolean isRefused;
@@ -34,6 +35,7 @@ public final class CommittedFrame
         entryLength = length;
         batch = null;
         index = 0;
+        firstTxid = Entry.txid(buffer, offset);
         isEntryReady = false;
 
         return this;
@@ -45,6 +47,16 @@ public final class CommittedFrame
         wrap(name, frames.buffer(), frames.offset(), frames.frameLength());
         batch = frames;
         index = frames.index();
+
+        return this;
+    }
+
+    /** Follows the batch, which has moved to its next frame. */
+    CommittedFrame nextInBatch()
+    {
+        entryLength = batch.frameLength();
+        index++;
+        isEntryReady = false;
 
         return this;
     }
@@ -123,7 +135,7 @@ public final class CommittedFrame
      */
     public long txid()
     {
-        return Entry.txid(source, prefixOffset) + index;
+        return firstTxid + index;
     }
 
     /**

@@ -246,7 +246,8 @@ final class FollowedMarket
                 break;
             }
 
-            if (isNextFrame() || isWanted(held.buffer(), held.offset()))
+            final boolean isDelivered = isNextFrame() || isWanted(held.buffer(), held.offset());
+            if (isDelivered)
             {
                 handler.onFrame(held.view(frame, name));
                 if (frame.isRefused())
@@ -267,6 +268,35 @@ final class FollowedMarket
             passed = next;
             handledPosition = isHandled ? next : Math.max(handledPosition, position);
             provenPassed = isHandled ? provenPassed : next;
+            final int rest = isDelivered ? Math.min(held.restOfBatch(), limit - count) : 0;
+            held.removeFirst();
+            count += deliverRestOfBatch(handler, frame, rest);
+            if (frame.isRefused())
+            {
+                break;
+            }
+        }
+
+        return count;
+    }
+
+    /** Delivers frames that follow a delivered one in its batch. They continue it, so only their commit needs checking. */
+    private int deliverRestOfBatch(final FrameHandler handler, final CommittedFrame frame, final int limit)
+    {
+        final long committed = Math.min(limit, Math.max(committedPosition - position, committedTxid - txid));
+        int count = 0;
+        for (; count < committed; count++)
+        {
+            handler.onFrame(frame.nextInBatch());
+            if (frame.isRefused())
+            {
+                break;
+            }
+
+            passed = ++position;
+            handledPosition = position;
+            txid++;
+            lastHlc = ++hlc;
             held.removeFirst();
         }
 

@@ -70,7 +70,7 @@ final class HeldEntries
         }
         else
         {
-            final byte[] longer = new byte[Math.addExact(Math.multiplyExact(2, held), needed)];
+            final byte[] longer = new byte[Math.max(Math.addExact(held, needed), Math.multiplyExact(2, buffer.capacity()))];
             buffer.getBytes(head, longer, 0, held);
             buffer.wrap(longer);
         }
@@ -150,6 +150,12 @@ final class HeldEntries
     long hlc()
     {
         return hlc;
+    }
+
+    /** Returns the number of frames that follow the first entry in its batch. */
+    int restOfBatch()
+    {
+        return remaining - 1;
     }
 
     void removeFirst()
