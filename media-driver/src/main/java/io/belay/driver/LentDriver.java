@@ -1,5 +1,12 @@
 package io.belay.driver;
 
+import io.aeron.driver.MediaDriver;
+import io.aeron.driver.ThreadingMode;
+import io.belay.wake.Sleeper;
+import org.agrona.concurrent.AgentInvoker;
+import org.agrona.concurrent.IdleStrategy;
+import org.agrona.concurrent.YieldingIdleStrategy;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.DatagramChannel;
@@ -10,13 +17,7 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
-
-import io.aeron.driver.MediaDriver;
-import io.aeron.driver.ThreadingMode;
-import io.belay.wake.Sleeper;
-import org.agrona.concurrent.AgentInvoker;
-import org.agrona.concurrent.IdleStrategy;
-import org.agrona.concurrent.YieldingIdleStrategy;
+import java.util.function.IntSupplier;
 
 /**
  * A driver that another thread runs between its own work: what that thread writes leaves, and what comes for it is there, without
@@ -45,6 +46,8 @@ public final class LentDriver extends WatchedSockets implements AutoCloseable
     private final ReceivedRoutes receivedByBorrower = new ReceivedRoutes();
     private final AtomicLong borrowerTurns = new AtomicLong();
     private AgentInvoker driver;
+    private DriverParts parts;
+    private IntSupplier allParts;
     private Thread standIn;
     private Sleeper standInSleeper;
     private Sleeper borrower;
@@ -72,6 +75,10 @@ public final class LentDriver extends WatchedSockets implements AutoCloseable
     {
         PolledSockets.install(launched.context());
         driver = launched.sharedAgentInvoker();
+        parts = DriverParts.of(launched);
+        // The conductor comes first: it schedules NAKs for the receiver to send, and does not count that as work.
+        allParts = () -> parts.conductor().getAsInt() + parts.sender().getAsInt() + parts.receiver().getAsInt();
+
         standInSleeper = Sleeper.ofAgent(wakeDirectory);
         standIn = threads.newThread(this::standIn);
         standIn.setName("belay-driver-stand-in");
@@ -151,6 +158,23 @@ public final class LentDriver extends WatchedSockets implements AutoCloseable
      */
     public boolean run()
     {
+        return repeat(allParts);
+    }
+
+    /** Like {@link #run()}, but only receives. Flow control, loss detection and timers need that method. */
+    public boolean receive()
+    {
+        return repeat(parts.receiver());
+    }
+
+    /** Like {@link #run()}, but only sends. */
+    public boolean send()
+    {
+        return repeat(parts.sender());
+    }
+
+    private boolean repeat(final IntSupplier part)
+    {
         turn.lock();
         try
         {
@@ -158,7 +182,7 @@ public final class LentDriver extends WatchedSockets implements AutoCloseable
             hasReceived = false;
             refusedCount = 0;
             int rounds = 0;
-            while (!isClosed && rounds < ROUNDS_MAX && refusedCount < REFUSED_MAX && (driver.invoke() > 0 || awaitDatagram()))
+            while (!isClosed && rounds < ROUNDS_MAX && refusedCount < REFUSED_MAX && (part.getAsInt() > 0 || awaitDatagram()))
             {
                 rounds++;
             }
@@ -183,7 +207,7 @@ public final class LentDriver extends WatchedSockets implements AutoCloseable
         while (System.nanoTime() - startNs < NEXT_DATAGRAM_NS)
         {
             YieldingIdleStrategy.INSTANCE.idle();
-            if (driver.invoke() > 0)
+            if (parts.receiver().getAsInt() > 0)
             {
                 return true;
             }

@@ -8,7 +8,7 @@ import org.agrona.concurrent.NanoClock;
  */
 final class AwakeWait
 {
-    static final long WAIT_NS = 60_000;
+    static final long WAIT_NS = 210_000;
 
     private final NanoClock clock;
     private final Runnable yielding;
@@ -42,6 +42,11 @@ final class AwakeWait
         }
 
         hasWorked = work > 0;
+        if (hasWorked && waits.isPaying())
+        {
+            yieldAfterWork();
+        }
+
         if (isWaiting)
         {
             yielding.run();
@@ -49,5 +54,18 @@ final class AwakeWait
         }
 
         return isWaiting ? 1 : work;
+    }
+
+    /** A thread that the work has woken may be queued on the same core. */
+    private void yieldAfterWork()
+    {
+        final long startNs = clock.nanoTime();
+        yielding.run();
+        waits.ended(true, clock.nanoTime() - startNs);
+    }
+
+    boolean isWaiting()
+    {
+        return isWaiting;
     }
 }

@@ -8,8 +8,14 @@ import io.belay.wake.Sleeper;
  */
 final class NodeNetwork implements OneThread.Network
 {
+    /** A thread that is never idle runs the whole driver once in this many duty cycles, or sooner if they are slow. */
+    private static final int CYCLES_PER_MAINTENANCE = 4;
+    private static final long MAINTENANCE_INTERVAL_NS = 2_000_000;
+
     private final NodeSleepers sleepers;
     private final LentDriver driver;
+    private int cyclesSinceMaintenance;
+    private long maintainedNs;
 
     /**
      * @param driver to be borrowed until this is closed; null where it runs by itself.
@@ -27,6 +33,18 @@ final class NodeNetwork implements OneThread.Network
     @Override
     public boolean receive()
     {
+        final boolean isDue =
+            ++cyclesSinceMaintenance >= CYCLES_PER_MAINTENANCE || System.nanoTime() - maintainedNs >= MAINTENANCE_INTERVAL_NS;
+
+        return isDue ? maintain() : null != driver && driver.receive();
+    }
+
+    @Override
+    public boolean maintain()
+    {
+        cyclesSinceMaintenance = 0;
+        maintainedNs = System.nanoTime();
+
         return null != driver && driver.run();
     }
 
@@ -44,10 +62,16 @@ final class NodeNetwork implements OneThread.Network
 
     private boolean send(final Sleeper sleeper)
     {
-        final boolean hasReceived = sleeper.hasWrittenForDriver() && receive();
+        final boolean hasMore = null != driver && sleeper.hasWrittenForDriver() &&
+            (sleeper.isWaitingForDriver() ? maintain() : driver.send());
+        if (hasMore)
+        {
+            cyclesSinceMaintenance = CYCLES_PER_MAINTENANCE; // The sender may have stopped at its limit of datagrams.
+        }
+
         sleeper.ring();
 
-        return hasReceived;
+        return hasMore;
     }
 
     @Override

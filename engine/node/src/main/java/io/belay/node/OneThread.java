@@ -36,6 +36,9 @@ final class OneThread implements Agent
         /** The same for the journal. */
         boolean sendForJournal();
 
+        /** Does the work that no message is waiting for. Returns whether something has arrived meanwhile. */
+        boolean maintain();
+
         @Override
         void close();
     }
@@ -81,7 +84,7 @@ final class OneThread implements Agent
         work += standIn.offerDuring(journal);
         work += network.sendForJournal() ? 1 : 0;
 
-        return awake.after(work);
+        return awake.after(0 == work && !awake.isWaiting() && network.maintain() ? 1 : work);
     }
 
     private int ownersTurn() throws Exception

@@ -63,6 +63,20 @@ class OneThreadTest
     }
 
     @Test
+    void shouldMaintainTheNetworkOnlyWhenIdleAndNotAgainWhileItWaitsAwake() throws Exception
+    {
+        final OneThread thread = thread(agent("owner", 1, 0, 0), agent("journal", 0, 0, 0));
+        final List<Integer> counts = new ArrayList<>();
+        for (int i = 0; i < 3; i++)
+        {
+            thread.doWork();
+            counts.add(Collections.frequency(steps, "maintain"));
+        }
+
+        assertEquals(List.of(0, 1, 1), counts);
+    }
+
+    @Test
     void shouldNotPutASyncOffForAStandbyThatIsCaughtUp() throws Exception
     {
         isCatchingUp = true;
@@ -207,6 +221,13 @@ class OneThreadTest
 
     private final class Wire implements OneThread.Network
     {
+        @Override
+        public boolean maintain()
+        {
+            steps.add("maintain");
+            return false;
+        }
+
         @Override
         public boolean receive()
         {

@@ -30,6 +30,9 @@ final class Bell implements AutoCloseable
     private final Consumer<SelectionKey> hearing = this::hear;
     private boolean hasRung;
 
+    /** A connection whose byte has woken the thread and has not been read yet. */
+    private SocketChannel unread;
+
     Bell(final Path path) throws IOException
     {
         server = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
@@ -97,15 +100,37 @@ final class Bell implements AutoCloseable
                     ringer.register(selector, SelectionKey.OP_READ, this);
                 }
             }
-            else if (((SocketChannel)key.channel()).read(rings.clear()) < 0)
+            else
             {
-                key.channel().close();
+                drain();
+                unread = (SocketChannel)key.channel();
+            }
+        }
+        catch (final IOException ignore)
+        {
+            // The thread has been woken, and the connection is accepted at the next attempt.
+        }
+    }
+
+    /**
+     * Reads the byte that last woke the thread, which is deferred so that the thread handles its messages first. Call it before
+     * the thread announces its next sleep: afterwards it could consume a new wake-up.
+     */
+    void drain()
+    {
+        try
+        {
+            if (null != unread && unread.read(rings.clear()) < 0)
+            {
+                unread.close();
             }
         }
         catch (final IOException ex)
         {
-            CloseHelper.quietClose(key.channel() == server ? null : key.channel());
+            CloseHelper.quietClose(unread);
         }
+
+        unread = null;
     }
 
     @Override

@@ -389,6 +389,12 @@ public final class Sleeper implements IdleStrategy, AutoCloseable
         return hasWritten;
     }
 
+    /** Returns whether {@link #needsDriver} or {@link #heldBack()} was called since the last {@link #ring()}. */
+    public boolean isWaitingForDriver()
+    {
+        return isDriverNeeded;
+    }
+
     /** Wakes those for whom something was written. */
     public void ring()
     {
@@ -476,6 +482,7 @@ public final class Sleeper implements IdleStrategy, AutoCloseable
         }
         else
         {
+            bell.drain();
             hasRaised = true;
             table.sleep(line, isDeaf);
         }

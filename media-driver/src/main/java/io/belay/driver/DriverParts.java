@@ -1,0 +1,82 @@
+package io.belay.driver;
+
+import io.aeron.driver.DriverConductor;
+import io.aeron.driver.MediaDriver;
+import io.aeron.driver.Receiver;
+import io.aeron.driver.Sender;
+import org.agrona.ErrorHandler;
+import org.agrona.concurrent.Agent;
+import org.agrona.concurrent.AgentInvoker;
+import org.agrona.concurrent.AgentTerminationException;
+import org.agrona.concurrent.CompositeAgent;
+
+import java.lang.reflect.Field;
+import java.nio.channels.ClosedByInterruptException;
+import java.util.function.IntSupplier;
+
+/**
+ * The three agents of a media driver that has no thread, so that a thread can run only the one that a message is waiting for.
+ * Each runs one duty cycle and returns the amount of work done.
+ */
+record DriverParts(IntSupplier sender, IntSupplier receiver, IntSupplier conductor)
+{
+    /** Aeron has no public access to its agents. If a program has brought a version without them, each part runs all three. */
+    static DriverParts of(final MediaDriver driver)
+    {
+        return new DriverParts(part(driver, Sender.class), part(driver, Receiver.class), part(driver, DriverConductor.class));
+    }
+
+    private static IntSupplier part(final MediaDriver driver, final Class<? extends Agent> type)
+    {
+        final AgentInvoker whole = driver.sharedAgentInvoker();
+        final ErrorHandler errors = driver.context().countedErrorHandler();
+        for (final Agent agent : agentsOf(whole.agent()))
+        {
+            if (type.isInstance(agent))
+            {
+                return () -> invoke(agent, whole, errors);
+            }
+        }
+
+        return whole::invoke;
+    }
+
+    private static Agent[] agentsOf(final Agent composite)
+    {
+        try
+        {
+            final Field agents = CompositeAgent.class.getDeclaredField("agents");
+            agents.setAccessible(true);
+
+            return (Agent[])agents.get(composite);
+        }
+        catch (final ReflectiveOperationException | RuntimeException ex)
+        {
+            return new Agent[0];
+        }
+    }
+
+    /** Handles exceptions as {@link AgentInvoker#invoke()} does. An {@link Error} reaches the caller. */
+    private static int invoke(final Agent agent, final AgentInvoker whole, final ErrorHandler errors)
+    {
+        try
+        {
+            return whole.isRunning() ? agent.doWork() : 0;
+        }
+        catch (final InterruptedException | ClosedByInterruptException ex)
+        {
+            whole.close();
+            Thread.currentThread().interrupt();
+        }
+        catch (final Exception ex)
+        {
+            errors.onError(ex);
+            if (ex instanceof AgentTerminationException || Thread.currentThread().isInterrupted())
+            {
+                whole.close();
+            }
+        }
+
+        return 0;
+    }
+}
