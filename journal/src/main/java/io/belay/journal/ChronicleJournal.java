@@ -606,4 +606,10 @@ public final class ChronicleJournal implements Journal
             // The disk is full, for example.
         }
     }
+
+    @Override
+    public void onIdle()
+    {
+        writer.onIdle();
+    }
 }

@@ -137,4 +137,9 @@ public interface Journal extends AutoCloseable
 
     @Override
     void close();
+
+    /** Does work that was deferred so that it would not delay an acknowledgement. Calling it is optional. */
+    default void onIdle()
+    {
+    }
 }

@@ -71,4 +71,9 @@ public interface FrameSink
      * @return whether nothing can be stored any more until the node was restarted.
      */
     boolean isFailed();
+
+    /** Does work that was deferred so that it would not delay an acknowledgement. Calling it is optional. */
+    default void onIdle()
+    {
+    }
 }

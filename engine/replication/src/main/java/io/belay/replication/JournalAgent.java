@@ -150,6 +150,11 @@ public final class JournalAgent implements Agent
             shelf.finish();
         }
 
+        if (0 == work + stored)
+        {
+            sink.onIdle();
+        }
+
         return work + stored + core.flush();
     }
 
@@ -170,16 +175,19 @@ public final class JournalAgent implements Agent
         return work;
     }
 
+    /** A poll stops at the end of an Aeron term, so one short poll does not mean that the stream is empty. */
     private int poll(final Inbound inbound)
     {
         int total = 0;
+        int shortPolls = 0;
         int count;
         do
         {
             count = inbound.stream.poll(inbound, POLL_LIMIT);
             total += count;
+            shortPolls += count < POLL_LIMIT ? 1 : 0;
         }
-        while (POLL_LIMIT == count && total < SYNC_LIMIT);
+        while (count > 0 && shortPolls < 2 && total < SYNC_LIMIT);
 
         return total;
     }

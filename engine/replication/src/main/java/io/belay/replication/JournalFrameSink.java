@@ -116,4 +116,10 @@ public final class JournalFrameSink implements FrameSink
     {
         return failed;
     }
+
+    @Override
+    public void onIdle()
+    {
+        journal.onIdle();
+    }
 }

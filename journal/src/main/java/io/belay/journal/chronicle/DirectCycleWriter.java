@@ -77,7 +77,7 @@ final class DirectCycleWriter implements CycleWriter
         // One block that was written before, one entry, and its end mark: an entry always fits into an empty stage.
         final int least = preamble.length + Envelope.alignedLength(config.entryBytesMax()) + 3 * block;
         final int length = BitUtil.align(Math.max(STAGE_BYTES_MIN, least), block);
-        stageBytes = ThroughFile.alignedBuffer(length, block);
+        stageBytes = null == cache ? ThroughFile.alignedBuffer(length, block) : ThroughFile.contiguousBuffer(length);
         stage = new UnsafeBuffer(stageBytes);
     }
 
@@ -133,10 +133,12 @@ final class DirectCycleWriter implements CycleWriter
     /** Starts a document for a message, and returns the index of its envelope in the stage. */
     private int claim(final int length) throws IOException
     {
+        retireBlocks();
         final int entryLength = Envelope.alignedLength(length);
         if (endOffset - stageOffset + WORD + entryLength + WORD > stage.capacity())
         {
             writeStage();
+            retireBlocks();
         }
 
         final int at = endOffset - stageOffset;
@@ -162,13 +164,23 @@ final class DirectCycleWriter implements CycleWriter
         }
     }
 
-    /** Writes the stage, with zeros up to a whole block, and keeps of it the last block when that is not full. */
+    /** Writes the stage, with zeros up to a whole block. */
     private void writeStage() throws IOException
     {
-        final int used = endOffset - stageOffset;
         disk.writeThrough(current, stageBytes.clear().limit(padStage()), stageOffset);
         writtenOffset = endOffset;
-        final int whole = used & -block;
+    }
+
+    @Override
+    public void onIdle()
+    {
+        retireBlocks();
+    }
+
+    /** Moves the full blocks that have been written from the stage to the cache. */
+    private void retireBlocks()
+    {
+        final int whole = (writtenOffset - stageOffset) & -block;
         if (whole > 0)
         {
             if (null != cache)
@@ -176,7 +188,7 @@ final class DirectCycleWriter implements CycleWriter
                 cache.append(stage, whole);
             }
 
-            stage.putBytes(0, stage, whole, used - whole);
+            stage.putBytes(0, stage, whole, endOffset - stageOffset - whole);
             stageOffset += whole;
         }
     }
@@ -196,10 +208,12 @@ final class DirectCycleWriter implements CycleWriter
     {
         if (null != current)
         {
+            retireBlocks();
             stage.putInt(endOffset - stageOffset, CycleCursor.END_OF_DATA, ByteOrder.LITTLE_ENDIAN);
             endOffset += WORD;
             endOffset = stageOffset + padStage(); // Completes the last block.
             writeStage();
+            retireBlocks();
             current.close();
         }
     }
