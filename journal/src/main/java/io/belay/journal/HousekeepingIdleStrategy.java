@@ -13,7 +13,7 @@ public final class HousekeepingIdleStrategy implements IdleStrategy
 {
     /** Long beside a piece, since each of these lengthens the syncs beside it. */
     static final long PAUSE_NS = 10_000_000;
-    static final long PARK_NS_MIN = 100_000;
+    static final long PARK_NS_MIN = PAUSE_NS;
     static final long PARK_NS_MAX = 20_000_000;
 
     private final LongConsumer parking;

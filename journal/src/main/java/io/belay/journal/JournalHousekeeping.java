@@ -37,7 +37,6 @@ public final class JournalHousekeeping implements Agent
     private final Refusal sealing;
     private final Refusal retiring;
     private volatile boolean isStopped;
-    private boolean wasUrgent;
 
     JournalHousekeeping(
         final CyclePreparer preparer,
@@ -80,16 +79,15 @@ public final class JournalHousekeeping implements Agent
             if (preparer.catchUp(pace) ||
                 ((sealer.isFollowing() || pace.isBehind(sealer.doneBytes())) && sealing.attempt(largeSeal)))
             {
-                wasUrgent = true;
+
                 return URGENT;
             }
 
-            // After catching up, one long pause costs fewer wake-ups than backing off from a short one.
-            final boolean shouldPause = wasUrgent;
-            wasUrgent = false;
+            // Zeros that the writer will outrun would only delay its fsyncs.
+            final boolean isBusy = pace.isWriterFaster();
 
-            return preparer.doWork(Pace.SMALL_BYTES) || sealing.attempt(smallSeal) || retiring.attempt(retirement) ||
-                shouldPause ? RELAXED : 0;
+            return (!isBusy && preparer.doWork(Pace.SMALL_BYTES)) || sealing.attempt(smallSeal) ||
+                retiring.attempt(retirement) || isBusy ? RELAXED : 0;
         }
         catch (final JournalException ex)
         {

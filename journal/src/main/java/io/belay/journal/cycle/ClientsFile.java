@@ -174,6 +174,7 @@ public final class ClientsFile
             if (length >= WRITE_BYTES)
             {
                 disk.write(temporary, channel, ByteBuffer.wrap(output.byteArray(), 0, length), offset);
+                disk.forceFile(temporary, channel); // One fsync of all of it would delay those of the appends.
                 offset += length;
                 length = 0;
             }

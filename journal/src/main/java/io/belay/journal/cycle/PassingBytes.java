@@ -30,6 +30,9 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 public final class PassingBytes implements CycleBytes
 {
+    /** About 10 microseconds with SHA instructions. */
+    private static final int DIGEST_BYTES_PER_YIELD = 16 << 10;
+
     private final Path path;
     private final int block;
     private final int length;
@@ -170,9 +173,13 @@ public final class PassingBytes implements CycleBytes
         final int gone = newBase - base;
         if (gone > 0)
         {
-            if (null != digest)
+            // On a busy machine each yield can cost a time slice, so a walk that lags yields less often.
+            final boolean isCurrent = null != cached && cached.length() - filledEnd < WriteCache.CAPACITY_MAX / 2;
+            final int step = isCurrent ? DIGEST_BYTES_PER_YIELD : gone;
+            for (int at = 0; null != digest && at < gone; at += step)
             {
-                digest.update(window.clear().limit(gone));
+                digest.update(window.clear().position(at).limit(Math.min(gone, at + step)));
+                BackgroundThread.giveWay();
             }
 
             buffer.putBytes(0, buffer, gone, filledEnd - newBase);

@@ -21,6 +21,7 @@ public final class Pace
     public static final int LARGE_BYTES = 256 << 10;
 
     private final Filled filled;
+    private long seenBytes;
 
     public Pace(final Filled filled)
     {
@@ -35,5 +36,14 @@ public final class Pace
     public boolean isBehind(final long doneBytes)
     {
         return 4 * doneBytes < 5 * filled.bytes();
+    }
+
+    /** Returns whether more than a small piece was written since the last call, so that small pieces cannot keep up. */
+    public boolean isWriterFaster()
+    {
+        final long before = seenBytes;
+        seenBytes = filled.bytes();
+
+        return seenBytes - before > SMALL_BYTES;
     }
 }
