@@ -66,6 +66,9 @@ find_java()
 #   TieredStop...   A coordinator does little for as long as it runs, and never earns back what the second compiler costs.
 #   UseDynamicN...  Off: all compiler threads exist from the start, so belay.compiler.priority reaches those of C2 and no other.
 #   GuaranteedS...  No periodic safepoints, as in later JDKs: each could wait for a compiler thread at idle priority.
+#   Per...TrapLimit C2 also compiles branches that have not run yet. Otherwise each rare event, such as a new file or a failover,
+#                   discards the compiled duty cycle, which then runs slowly for seconds.
+#   OmitStackTr...  Off: with those limits, even the first exception in compiled code would have no stack trace.
 #   UsePerfData     Off: the JVM writes it to a mapped file in the middle of whatever it does.
 # Agrona's bounds checks stay on: lengths in frames come from other machines, and the checks cost less than the noise.
 # Opens and exports are in the jar. The flag for unsafe memory has no place there, and a Java before 23 does not know it.
@@ -77,6 +80,7 @@ launch()
     [ "$(java_release "$JAVA")" -lt 23 ] || UNSAFE_MEMORY=--sun-misc-unsafe-memory-access=allow
 
     COMPILERS="-XX:-UseDynamicNumberOfCompilerThreads -XX:+UnlockDiagnosticVMOptions -XX:GuaranteedSafepointInterval=0"
+    COMPILERS="$COMPILERS -XX:PerMethodTrapLimit=0 -XX:PerBytecodeTrapLimit=0 -XX:-OmitStackTraceInFastThrow"
     HEAP=-Xms256m
     NICE=
     case ${1:-} in
@@ -86,6 +90,9 @@ launch()
 
     # The JIT compiler allocates blocks of just under 32 KiB and more. Only mapped blocks go back to the system when they are freed.
     export MALLOC_MMAP_THRESHOLD_="${MALLOC_MMAP_THRESHOLD_:-32000}"
+
+    # Asks for transparent huge pages for buffers of 2 MiB and more, such as the journal's. The user's own tunables win.
+    export GLIBC_TUNABLES="glibc.malloc.hugetlb=1${GLIBC_TUNABLES:+:$GLIBC_TUNABLES}"
 
     # Threads inherit it: a park takes 4 microseconds in place of 55.
     { echo 1 >/proc/$$/timerslack_ns; } 2>/dev/null || :
