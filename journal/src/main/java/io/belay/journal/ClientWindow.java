@@ -1,5 +1,7 @@
 package io.belay.journal;
 
+import java.util.function.Consumer;
+
 /**
  * The last frames of one client in one market, in the order of their txids.
  * <pre>
@@ -239,5 +241,13 @@ final class ClientWindow
         copy.unorderedTxid = unorderedTxid;
 
         return copy;
+    }
+
+    /** See {@link HeapLayout}. */
+    void listHotObjects(final Consumer<Object> list)
+    {
+        list.accept(this);
+        list.accept(incarnations);
+        frames.listHotObjects(list);
     }
 }

@@ -1,10 +1,11 @@
 package io.belay.journal;
 
-import java.util.Arrays;
-import java.util.Comparator;
-
 import io.belay.wire.Epoch;
 import org.agrona.collections.Long2ObjectHashMap;
+
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.function.Consumer;
 
 /**
  * What one market remembers of its clients, so that an append that is sent again is not applied again: of each client
@@ -424,5 +425,15 @@ public final class ClientWindows
         }
 
         return copy;
+    }
+
+    /** See {@link HeapLayout}. */
+    void listHotObjects(final Consumer<Object> list)
+    {
+        list.accept(this);
+        if (null != newest)
+        {
+            newest.listHotObjects(list);
+        }
     }
 }

@@ -1,5 +1,7 @@
 package io.belay.journal;
 
+import java.util.function.Consumer;
+
 /**
  * The last few frames of one client that have not been entered into a market's deduplication table yet. Not thread-safe.
  * <p>
@@ -44,5 +46,12 @@ final class DeferredFrames
             table.onFrame(clientId, firstSequence + words[2 * i], firstTxid + i, epoch, words[2 * i + 1]);
         }
         count = 0;
+    }
+
+    /** See {@link HeapLayout}. */
+    void listHotObjects(final Consumer<Object> list)
+    {
+        list.accept(this);
+        list.accept(words);
     }
 }

@@ -1,5 +1,7 @@
 package io.belay.journal;
 
+import java.util.function.Consumer;
+
 /**
  * A queue of the client sequence, txid and payload checksum of fewer than 65,536 frames, oldest first. Not thread-safe, even
  * for reads.
@@ -268,5 +270,14 @@ final class FrameRing
         head.set(source.head);
         tail.set(source.tail);
         reader.set(head);
+    }
+
+    /** See {@link HeapLayout}. */
+    void listHotObjects(final Consumer<Object> list)
+    {
+        list.accept(this);
+        list.accept(head);
+        list.accept(tail);
+
     }
 }

@@ -9,6 +9,7 @@ import io.belay.wire.FrameBatch;
 import org.agrona.DirectBuffer;
 
 import java.nio.ByteOrder;
+import java.util.function.Consumer;
 
 /**
  * What a journal holds of one market: its last numbers, its chain of epochs and its clients' windows. Of one thread.
@@ -407,5 +408,19 @@ public final class MarketHistory
     public long ceilingMs()
     {
         return ceilingMs;
+    }
+
+    /** See {@link HeapLayout}. */
+    public void listHotObjects(final Consumer<Object> list)
+    {
+        list.accept(this);
+        if (isTableShared)
+        {
+            clients.listHotObjects(list);
+        }
+        else
+        {
+            deferred.listHotObjects(list);
+        }
     }
 }

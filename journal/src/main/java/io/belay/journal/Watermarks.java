@@ -1,6 +1,7 @@
 package io.belay.journal;
 
 import java.util.concurrent.atomic.AtomicLongFieldUpdater;
+import java.util.function.Consumer;
 
 /**
  * What is committed of one market's log. Written by the threads that own and store the market, looked at by any. For the owner
@@ -128,5 +129,12 @@ public final class Watermarks
     public long committedTxid()
     {
         return committedTxid;
+    }
+
+    /** See {@link HeapLayout}. */
+    public void listHotObjects(final Consumer<Object> list)
+    {
+        list.accept(this);
+        list.accept(mirror);
     }
 }

@@ -1,6 +1,7 @@
 package io.belay.clock;
 
 import java.util.Arrays;
+import java.util.function.Consumer;
 
 /**
  * Durations counted in buckets whose bounds grow by an eighth: percentiles are never told shorter than they were, and
@@ -177,5 +178,12 @@ public final class TimeBuckets
         final int sub = (index - 1) % SUB_BUCKETS;
 
         return (1L << bit) + ((sub + 1L) << (bit - SUB_BUCKET_BITS));
+    }
+
+    /** Lists the objects that {@link #record} touches, for a caller that keeps them together in the heap. */
+    public void listHotObjects(final Consumer<Object> list)
+    {
+        list.accept(this);
+        list.accept(counts);
     }
 }

@@ -10,6 +10,7 @@ import io.belay.sbe.client.RefusalCode;
 import io.belay.wire.Crc32c;
 
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /**
  * Lets the appends of one market into its log, each once, however often it is sent; in their order, or not at all.
@@ -300,5 +301,16 @@ public final class Admission
 
         return market.isOwnRefusing() || !hasRoom.getAsBoolean() ?
             RefusalCode.JOURNAL_UNAVAILABLE : RefusalCode.NO_QUORUM;
+    }
+
+    /** See {@link io.belay.journal.HeapLayout}. */
+    void listHotObjects(final Consumer<Object> list)
+    {
+        list.accept(this);
+        list.accept(market);
+        list.accept(incarnations);
+        list.accept(held);
+        answers.listHotObjects(list);
+        log.listHotObjects(list);
     }
 }

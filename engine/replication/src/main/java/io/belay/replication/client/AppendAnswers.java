@@ -5,6 +5,8 @@ import io.belay.replication.log.MarketLog;
 import io.belay.sbe.client.OutcomeKind;
 import io.belay.sbe.client.RefusalCode;
 
+import java.util.function.Consumer;
+
 /**
  * Answers the appends of one market when their entries are committed, in their order.
  */
@@ -276,5 +278,13 @@ public final class AppendAnswers
     {
         unknownCount++;
         sessions.answer(session, OutcomeKind.UNKNOWN, code, log.marketId(), clientSequence, nowNs);
+    }
+
+    /** See {@link io.belay.journal.HeapLayout}. */
+    public void listHotObjects(final Consumer<Object> list)
+    {
+        list.accept(this);
+        list.accept(held);
+        pending.listHotObjects(list);
     }
 }

@@ -1,9 +1,10 @@
 package io.belay.replication.client;
 
-import java.util.function.BooleanSupplier;
-
 import io.belay.replication.log.MarketLog;
 import io.belay.replication.log.OwnerNode;
+
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /**
  * One market as its trading processes use it.
@@ -28,5 +29,12 @@ public final class ClientMarket
         incarnations = new ClientIncarnations(market, log, ceiling, sessions);
         answers = new AppendAnswers(market, log, pending, sessions);
         admission = new Admission(market, log, incarnations, answers, ceiling, sessions, node.payloadCrc(), hasRoom);
+    }
+
+    /** See {@link io.belay.journal.HeapLayout}. */
+    public void listHotObjects(final Consumer<Object> list)
+    {
+        list.accept(this);
+        admission.listHotObjects(list);
     }
 }

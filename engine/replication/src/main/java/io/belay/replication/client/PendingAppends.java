@@ -3,6 +3,8 @@ package io.belay.replication.client;
 import io.belay.replication.log.WrittenEntries;
 import org.agrona.BitUtil;
 
+import java.util.function.Consumer;
+
 /**
  * The entries of one market that were written but not yet answered, by position. Of one thread; grows up to its
  * limit, then allocates nothing.
@@ -297,5 +299,13 @@ public final class PendingAppends implements WrittenEntries
         mask = capacity - 1;
         sessions = new ClientSession[capacity];
         rows = new long[capacity * ROW_LENGTH];
+    }
+
+    /** See {@link io.belay.journal.HeapLayout}. */
+    void listHotObjects(final Consumer<Object> list)
+    {
+        list.accept(this);
+        list.accept(rows);
+        list.accept(sessions);
     }
 }

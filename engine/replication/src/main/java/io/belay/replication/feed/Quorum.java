@@ -6,6 +6,8 @@ import io.belay.replication.log.MarketLog;
 import io.belay.replication.log.Term;
 import io.belay.sbe.wal.ResponseCode;
 
+import java.util.function.Consumer;
+
 /**
  * Counts what the disks of one market acknowledge: what W of them hold is committed, and answered.
  */
@@ -209,6 +211,20 @@ public final class Quorum
             }
 
             answers.advance(committed, nowNs);
+        }
+    }
+
+    /** See {@link io.belay.journal.HeapLayout}. */
+    public void listHotObjects(final Consumer<Object> list)
+    {
+        list.accept(this);
+        list.accept(own);
+        marks.listHotObjects(list);
+        answers.outcomeTimes().listHotObjects(list);
+        if (null != standby)
+        {
+            list.accept(standby);
+            list.accept(standby.slot());
         }
     }
 }

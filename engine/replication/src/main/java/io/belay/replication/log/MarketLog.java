@@ -10,6 +10,8 @@ import io.belay.wire.Epoch;
 import io.belay.wire.FrameBatch;
 import org.agrona.DirectBuffer;
 
+import java.util.function.Consumer;
+
 /**
  * The log of one market as its owner writes it: the one place where an entry gets its position, txid, epoch and timestamp,
  * is written, taken into the history, and counted as written. Of the owner agent's thread.
@@ -381,5 +383,13 @@ public final class MarketLog
     private void count(final long position)
     {
         written.add(position, epoch, WrittenEntries.NO_TXID, 0, node.nanoTime());
+    }
+
+    /** See {@link io.belay.journal.HeapLayout}. */
+    public void listHotObjects(final Consumer<Object> list)
+    {
+        list.accept(this);
+        list.accept(lease);
+        history.listHotObjects(list);
     }
 }

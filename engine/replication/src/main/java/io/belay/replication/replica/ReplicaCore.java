@@ -2,6 +2,7 @@ package io.belay.replication.replica;
 
 import io.belay.journal.CommonPoint;
 import io.belay.journal.EntryOrder;
+import io.belay.journal.HeapLayout;
 import io.belay.journal.MarketHistory;
 import io.belay.journal.SnapshotHead;
 import io.belay.replication.FrameSink;
@@ -48,6 +49,7 @@ public final class ReplicaCore
     private final TailSender tailSender;
     private final Crc32c crc = new Crc32c();
     private final FrameBatch batch = new FrameBatch();
+    private final HeapLayout layout = new HeapLayout();
     private long defectCount;
 
     public ReplicaCore(
@@ -81,6 +83,7 @@ public final class ReplicaCore
         final ReplicaMarket market = new ReplicaMarket(
             marketId, name, sink.history(marketId), shelf.place(marketId), ownerNodeId);
         markets.put(marketId, market);
+        layout.add(market::listHotObjects);
         market.notes.follow(ownerNodeId, market.fenceEpoch);
         market.tellEpochs();
 

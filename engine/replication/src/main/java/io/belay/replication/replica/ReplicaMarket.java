@@ -8,6 +8,8 @@ import io.belay.sbe.wal.ResponseCode;
 import io.belay.sbe.wal.StateReason;
 import io.belay.wire.Epoch;
 
+import java.util.function.Consumer;
+
 /**
  * What a replica keeps of one market: whom it follows, what is durable, what it still owes the owner.
  */
@@ -192,5 +194,15 @@ public final class ReplicaMarket
         final long heard = ReplicaState.MATCHED == state ? heardCommittedTxid : 0;
 
         return Math.min(Math.max(heard, history.committedTxid()), history.lastTxid());
+    }
+
+    /** See {@link io.belay.journal.HeapLayout}. */
+    void listHotObjects(final Consumer<Object> list)
+    {
+        list.accept(this);
+        list.accept(notes);
+        list.accept(place);
+        place.marks().listHotObjects(list);
+        history.listHotObjects(list);
     }
 }

@@ -51,11 +51,15 @@ final class Heir
             silent.hear(place.followedNodeId());
         }
 
+        if (0 == patience)
+        {
+            return false;
+        }
+
         final int ownerNodeId = market.ownerBesides();
         final EpochChain chain = place.chain();
         final int newest = chain.newestEstablished();
-        final boolean isHeir =
-            0 != patience && node.id() != ownerNodeId && newest >= 0 && node.id() == chain.standbyNodeId(newest);
+        final boolean isHeir = node.id() != ownerNodeId && newest >= 0 && node.id() == chain.standbyNodeId(newest);
         if (!isHeir || node.disk().isStalled())
         {
             return false;

@@ -1,9 +1,6 @@
 package io.belay.replication.term;
 
-import java.util.ArrayList;
-import java.util.List;
-import java.util.function.BooleanSupplier;
-
+import io.belay.journal.HeapLayout;
 import io.belay.journal.MarketHistory;
 import io.belay.replication.MarketDefinition;
 import io.belay.replication.client.ClientSessions;
@@ -13,6 +10,10 @@ import io.belay.replication.log.MarketLog;
 import io.belay.replication.log.MarketShelf;
 import io.belay.replication.log.OwnerNode;
 import org.agrona.collections.Long2ObjectHashMap;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /**
  * The markets of a node, whoever owns them: lets time pass for each that has something to do.
@@ -34,6 +35,7 @@ public final class OwnerMarkets
     private final List<OwnerMarket> unsettled = new ArrayList<>();
     public final Departure departure;
     final LeavingNodes leaving;
+    private final HeapLayout layout = new HeapLayout();
     private int nextAsked;
 
     /**
@@ -68,6 +70,11 @@ public final class OwnerMarkets
         byId.put(definition.marketId(), market);
         all.add(market);
         market.terms.start();
+        layout.add((list) ->
+        {
+            market.clients.listHotObjects(list);
+            market.quorum.listHotObjects(list);
+        });
 
         return market;
     }
@@ -107,6 +114,7 @@ public final class OwnerMarkets
 
     public void beat(final long nowNs)
     {
+        layout.refresh();
         for (int i = all.size() - 1; i >= 0; i--)
         {
             all.get(i).beat(nowNs);

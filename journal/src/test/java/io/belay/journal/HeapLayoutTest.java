@@ -1,0 +1,50 @@
+package io.belay.journal;
+
+import org.junit.jupiter.api.Test;
+
+import java.lang.ref.WeakReference;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.IntStream;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+class HeapLayoutTest
+{
+    private final HeapLayout layout = new HeapLayout();
+
+    @Test
+    void shouldRefreshEveryMarketInTurnEvenIfOneListsTooManyObjects()
+    {
+        layout.refresh();
+        final int[] listings = new int[2 * HeapLayout.ROWS_PER_REFRESH];
+        IntStream.range(0, listings.length).forEach((market) -> layout.add((list) ->
+        {
+            listings[market]++;
+            Collections.nCopies(HeapLayout.ROW_LENGTH + 1, this).forEach(list);
+        }));
+
+        layout.refresh();
+        assertEquals(listings.length + HeapLayout.ROWS_PER_REFRESH, IntStream.of(listings).sum());
+        layout.refresh();
+        assertTrue(IntStream.of(listings).allMatch((count) -> 2 == count));
+    }
+
+    @Test
+    void shouldReleaseAnObjectThatIsNoLongerListed()
+    {
+        final List<Object> state = new ArrayList<>(List.of(new Object()));
+        final WeakReference<Object> replaced = new WeakReference<>(state.get(0));
+        layout.add(state::forEach);
+        state.clear();
+        System.gc();
+        assertFalse(replaced.refersTo(null));
+
+        layout.refresh();
+        System.gc();
+        assertTrue(replaced.refersTo(null));
+    }
+}
