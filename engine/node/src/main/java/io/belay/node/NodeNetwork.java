@@ -8,7 +8,7 @@ import io.belay.wake.Sleeper;
  */
 final class NodeNetwork implements OneThread.Network
 {
-    /** A thread that is never idle runs the whole driver once in this many duty cycles, or sooner if they are slow. */
+    /** A thread that is never idle runs the whole driver after this many duty cycles with datagrams, or after the interval. */
     private static final int CYCLES_PER_MAINTENANCE = 4;
     private static final long MAINTENANCE_INTERVAL_NS = 2_000_000;
 
@@ -34,9 +34,12 @@ final class NodeNetwork implements OneThread.Network
     public boolean receive()
     {
         final boolean isDue =
-            ++cyclesSinceMaintenance >= CYCLES_PER_MAINTENANCE || System.nanoTime() - maintainedNs >= MAINTENANCE_INTERVAL_NS;
+            cyclesSinceMaintenance >= CYCLES_PER_MAINTENANCE || System.nanoTime() - maintainedNs >= MAINTENANCE_INTERVAL_NS;
 
-        return isDue ? maintain() : null != driver && driver.receive();
+        final boolean hasReceived = isDue ? maintain() : null != driver && driver.receive();
+        cyclesSinceMaintenance += hasReceived ? 1 : 0;
+
+        return hasReceived;
     }
 
     @Override
