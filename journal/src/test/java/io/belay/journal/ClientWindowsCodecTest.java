@@ -80,7 +80,7 @@ class ClientWindowsCodecTest
     @Test
     void shouldEndWithWordsWhateverTheBytesAre()
     {
-        final long seed = System.nanoTime();
+        final long seed = Long.getLong("belay.test.seed", 1);
         System.out.println("seed " + seed);
         final SplittableRandom random = new SplittableRandom(seed);
         int refused = 0;

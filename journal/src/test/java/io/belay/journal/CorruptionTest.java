@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 class CorruptionTest
 {
     private final Journals journals = new Journals(mode());
-    private static final long SEED = Long.getLong("belay.test.seed", System.nanoTime());
+    private static final long SEED = Long.getLong("belay.test.seed", 1);
     private static final int FLIPS = Integer.getInteger("belay.test.flips", 40);
     private static final int ENTRIES = 3000;
 

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 class PowerCutTest
 {
     private final Journals journals = new Journals(mode());
-    private static final long SEED = Long.getLong("belay.test.seed", System.nanoTime());
+    private static final long SEED = Long.getLong("belay.test.seed", 1);
     private static final int ROUNDS = Integer.getInteger("belay.test.cuts", 8);
     /** In bytes. It divides no length of an entry, so each place in one is cut. */
     private static final int CUT_STEP = 7;

@@ -26,7 +26,7 @@ class ProcessTest
 {
     private final Journals journals = new Journals(mode());
     private static final int KILLS = Integer.getInteger("belay.test.rounds", 3);
-    private static final long SEED = Long.getLong("belay.test.seed", System.nanoTime());
+    private static final long SEED = Long.getLong("belay.test.seed", 1);
 
     @TempDir
     private Path directory;

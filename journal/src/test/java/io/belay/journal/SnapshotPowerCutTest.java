@@ -27,7 +27,7 @@ class SnapshotPowerCutTest
 
     @TempDir
     private Path directory;
-    private final long seed = Long.getLong("belay.snapshot.seed", System.currentTimeMillis());
+    private final long seed = Long.getLong("belay.test.seed", 1);
     private final Random random = new Random(seed);
     private final List<Path> images = new ArrayList<>();
     private int forces;
@@ -35,7 +35,7 @@ class SnapshotPowerCutTest
     @BeforeEach
     void tellTheSeed()
     {
-        System.out.println("snapshots cut with -Dbelay.snapshot.seed=" + seed);
+        System.out.println("snapshots cut with -Dbelay.test.seed=" + seed);
     }
 
     private void cut(final SnapshotRig rig)

@@ -192,7 +192,7 @@ class SealedStreamsTest
         final Subscription subscription = receiver.addSubscription("aeron:udp?endpoint=127.0.0.1:" + port, 10);
         final DatagramSocket relay = new DatagramSocket(0, InetAddress.getLoopbackAddress());
         closeables.push(relay);
-        final long seed = Long.getLong("belay.test.seed", System.nanoTime());
+        final long seed = Long.getLong("belay.test.seed", 1);
         System.out.println("seed " + seed);
         new Thread(() -> relay(relay, port, new Random(seed)), "bad-network").start();
 

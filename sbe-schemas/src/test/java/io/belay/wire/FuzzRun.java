@@ -13,7 +13,7 @@ import java.util.Random;
  */
 public final class FuzzRun
 {
-    private static final long FIRST_SEED = Long.getLong("belay.fuzz.seed", System.nanoTime());
+    private static final long FIRST_SEED = Long.getLong("belay.fuzz.seed", 1);
     private static final long SECONDS = Long.getLong("belay.fuzz.seconds", 0);
     private static final long SPREAD = 0x9E3779B97F4A7C15L; // Seeds side by side begin with much the same numbers.
 

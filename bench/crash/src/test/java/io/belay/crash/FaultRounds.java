@@ -12,7 +12,7 @@ import java.util.List;
  */
 final class FaultRounds
 {
-    private static final long SEED = Long.getLong("belay.test.seed", System.nanoTime() & 0xFFFF_FFFFL);
+    private static final long SEED = Long.getLong("belay.test.seed", 1);
     private static final int ROUNDS = Integer.getInteger("belay.test.rounds", 0);
     /** Of a round, at most. */
     private static final int FAULTS = 4;

@@ -19,7 +19,7 @@ final class FakeSystem
 {
     private static final List<String> SMALL_TOOLS = List.of(
         "sh", "sed", "awk", "find", "grep", "sort", "paste", "cat", "rm", "mv", "cp", "mkdir", "touch", "dirname", "readlink",
-        "flock", "env", "sleep");
+        "flock", "env", "sleep", "date");
 
     private final Path folder;
     private final Map<String, String> environment = new TreeMap<>();

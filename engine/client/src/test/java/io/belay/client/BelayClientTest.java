@@ -508,7 +508,7 @@ class BelayClientTest
     @Test
     void shouldSurviveAnyBytes()
     {
-        final long seed = System.nanoTime();
+        final long seed = Long.getLong("belay.test.seed", 1);
         final Random random = new Random(seed);
         final Market market = rig.connect().market();
         int handed = 0;

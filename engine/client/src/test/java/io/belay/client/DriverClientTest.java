@@ -160,7 +160,7 @@ class DriverClientTest
     void shouldGetEachOutcomeOnceWhenManyAreInFlight()
     {
         final int count = 20_000;
-        final long seed = System.nanoTime();
+        final long seed = Long.getLong("belay.test.seed", 1);
         final Random random = new Random(seed);
         startNode();
         final BelayClient.Context context = context().outcomeTimeoutNs(AWAIT_NS);

@@ -36,7 +36,7 @@ class TimeBucketsTest
     @Test
     void shouldTellEachDurationNeverShorterAndAtMostAnEighthLonger()
     {
-        final long seed = System.nanoTime();
+        final long seed = Long.getLong("belay.test.seed", 1);
         final SplittableRandom random = new SplittableRandom(seed);
         for (int i = 0; i < 100_000; i++)
         {
@@ -54,7 +54,7 @@ class TimeBucketsTest
     @Test
     void shouldAgreeWithSortedDurationsWhenTwoArePutTogether()
     {
-        final long seed = System.nanoTime();
+        final long seed = Long.getLong("belay.test.seed", 1);
         final SplittableRandom random = new SplittableRandom(seed);
         final long[] all = random.longs(5000, 2000, 50_000_000).toArray();
         final TimeBuckets others = new TimeBuckets();

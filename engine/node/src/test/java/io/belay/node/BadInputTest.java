@@ -38,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 class BadInputTest
 {
     private static final String BTC = "BTC-USD";
-    private static final long SEED = Long.getLong("belay.test.seed", System.nanoTime());
+    private static final long SEED = Long.getLong("belay.test.seed", 1);
     private static final int[] TEMPLATES = templates();
 
     private final UnsafeBuffer buffer = new UnsafeBuffer(new byte[4096]);

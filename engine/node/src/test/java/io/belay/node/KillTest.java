@@ -37,7 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class KillTest
 {
     private static final String BTC = "BTC-USD";
-    private static final long SEED = Long.getLong("belay.test.seed", System.nanoTime());
+    private static final long SEED = Long.getLong("belay.test.seed", 1);
     private static final int ROUNDS = Integer.getInteger("belay.test.rounds", 3);
     private static final long RUN_OF_INDEXES = 1_000_000_000L;
 

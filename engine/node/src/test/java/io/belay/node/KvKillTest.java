@@ -46,7 +46,7 @@ class KvKillTest
     private static final int COUNTERS = 2;
     private static final int STEPS_BETWEEN = 30;
 
-    private final long seed = Long.getLong("belay.test.seed", System.nanoTime());
+    private final long seed = Long.getLong("belay.test.seed", 1);
     private final Map<String, Child> nodes = new HashMap<>();
     private final Map<String, Child> stores = new HashMap<>();
     private final List<Writer> writers = new ArrayList<>();

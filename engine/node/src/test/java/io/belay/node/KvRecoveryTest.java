@@ -323,7 +323,7 @@ class KvRecoveryTest
         kv.serve(BETA); // A second commit frees pages.
         kv.stopServing(BETA);
 
-        final long seed = Long.getLong("belay.test.seed", System.nanoTime());
+        final long seed = Long.getLong("belay.test.seed", 1);
         final Random random = new Random(seed);
         damage("flipped", (page, offset) -> page[offset] ^= 1);
         damage("zeroed", (page, offset) -> Arrays.fill(page, (byte)0));

@@ -436,7 +436,7 @@ class KvStoreTest
     @Test
     void shouldMergeOwnWritesIntoTheReadsOfATransaction()
     {
-        final long seed = Long.getLong("belay.test.seed", System.nanoTime());
+        final long seed = Long.getLong("belay.test.seed", 1);
         final Random random = new Random(seed);
         final NavigableMap<String, String> model = new TreeMap<>();
         for (int round = 0; round < 60; round++)

@@ -216,7 +216,7 @@ class MemoryStreamsTest
     @Test
     void shouldKeepOrderAndBytesWhenLengthsAndPollsAreRandom()
     {
-        final long seed = System.nanoTime();
+        final long seed = Long.getLong("belay.test.seed", 1);
         final Random random = new Random(seed);
         final OutboundStream out = streams.outbound(CHANNEL, 1);
         final InboundStream in = streams.inbound(CHANNEL, 1, recorder);

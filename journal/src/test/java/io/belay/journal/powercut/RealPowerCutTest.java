@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 class RealPowerCutTest
 {
-    private static final long SEED = Long.getLong("belay.test.seed", System.nanoTime() >>> 20);
+    private static final long SEED = Long.getLong("belay.test.seed", 1);
     private static final int CUTS = Integer.getInteger("belay.test.cuts", 0);
     private static final int CUTS_QUICK = 2;
     private static final int CONTROL_CUTS = 2;

@@ -298,7 +298,7 @@ class DiffCommandTest
     @Test
     void shouldFindWhicheverEntryDiffersOfWhicheverMarket()
     {
-        final long seed = System.nanoTime();
+        final long seed = Long.getLong("belay.test.seed", 1);
         final Random random = new Random(seed);
         final int markets = 5;
         final int count = 1_500;

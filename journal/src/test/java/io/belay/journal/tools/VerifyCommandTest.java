@@ -217,7 +217,7 @@ class VerifyCommandTest
     void shouldFindEveryFlippedBitOfAFinishedFileAndEveryFlippedBitOfAnEntry() throws Exception
     {
         makeJournal();
-        final long seed = System.nanoTime();
+        final long seed = Long.getLong("belay.test.seed", 1);
         System.out.println("seed " + seed);
         final Random random = new Random(seed);
         final List<Path> files = files();

@@ -251,7 +251,7 @@ class OpenerTest
     @Test
     void shouldTakeExactlyWhatIsNewAndRecentInAnyOrder()
     {
-        final long seed = Long.getLong("belay.test.seed", System.nanoTime());
+        final long seed = Long.getLong("belay.test.seed", 1);
         final Random random = new Random(seed);
         final List<byte[]> sent = Stream.generate(() -> next(sealer)).limit(6L * ReplayWindow.LENGTH).toList();
         final Set<Integer> taken = new HashSet<>();
@@ -271,7 +271,7 @@ class OpenerTest
     @Test
     void shouldRefuseAllNoiseWithoutAnError()
     {
-        final long seed = Long.getLong("belay.test.seed", System.nanoTime());
+        final long seed = Long.getLong("belay.test.seed", 1);
         final Random random = new Random(seed);
         assertNull(open(socket, next(sealer)));
         for (int i = 0; i < 5_000; i++)

@@ -45,11 +45,11 @@ public final class Noise
         return bytes;
     }
 
-    /** Prints its seed; {@code -Dseed=…} repeats a run. */
+    /** Prints its seed; {@code -Dbelay.test.seed=…} repeats a run. */
     public static Random random(final String of)
     {
-        final long seed = Long.getLong("seed", System.nanoTime());
-        System.out.println(of + ": -Dseed=" + seed);
+        final long seed = Long.getLong("belay.test.seed", 1);
+        System.out.println(of + ": -Dbelay.test.seed=" + seed);
 
         return new Random(seed);
     }

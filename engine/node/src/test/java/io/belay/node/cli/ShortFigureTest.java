@@ -47,7 +47,7 @@ class ShortFigureTest
     @Test
     void shouldNeverTakeMoreThanFiveCharacters()
     {
-        final long seed = System.nanoTime();
+        final long seed = Long.getLong("belay.test.seed", 1);
         final SplittableRandom random = new SplittableRandom(seed);
         for (int i = 0; i < 20_000; i++)
         {

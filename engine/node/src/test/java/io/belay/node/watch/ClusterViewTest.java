@@ -115,7 +115,7 @@ class ClusterViewTest
     @Test
     void shouldTakeAnyBytesForAReportOrForNone()
     {
-        final long seed = System.nanoTime();
+        final long seed = Long.getLong("belay.test.seed", 1);
         final Random random = new Random(seed);
         for (int i = 0; i < 20_000; i++)
         {

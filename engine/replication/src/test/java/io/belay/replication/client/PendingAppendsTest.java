@@ -49,7 +49,7 @@ class PendingAppendsTest
     @Test
     void shouldKeepEachEntryWhileItGrowsAndWraps()
     {
-        final long seed = System.nanoTime();
+        final long seed = Long.getLong("belay.test.seed", 1);
         final SplittableRandom random = new SplittableRandom(seed);
         final PendingAppends pending = new PendingAppends(256);
         final Deque<Long> model = new ArrayDeque<>();

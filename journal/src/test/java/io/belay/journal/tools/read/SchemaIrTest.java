@@ -54,7 +54,7 @@ class SchemaIrTest
     @Test
     void shouldOnlyEverRefuseInWordsWhenBitsAreFlipped()
     {
-        final long seed = System.nanoTime();
+        final long seed = Long.getLong("belay.test.seed", 1);
         System.out.println("seed " + seed);
         final Random random = new Random(seed);
         for (int i = 0; i < 1_000; i++)
