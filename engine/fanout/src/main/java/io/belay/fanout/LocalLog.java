@@ -1,7 +1,6 @@
 package io.belay.fanout;
 
-import java.io.IOException;
-
+import io.belay.journal.CorruptJournalException;
 import io.belay.journal.Cycle;
 import io.belay.journal.CycleSummary;
 import io.belay.journal.EntryHandler;
@@ -11,6 +10,8 @@ import org.agrona.ExpandableArrayBuffer;
 import org.agrona.collections.Long2LongHashMap;
 import org.agrona.concurrent.AtomicBuffer;
 import org.agrona.concurrent.broadcast.BroadcastReceiver;
+
+import java.io.IOException;
 
 /**
  * The log of a node of this machine: read from the ring in shared memory, and, when that has gone on without this reader, from
@@ -27,6 +28,8 @@ final class LocalLog implements FollowedLog
     private JournalReader reader;
     private long nextSequence;
     private boolean hasRecord;
+    private boolean hasSeenCorruption;
+    private long pulseAtCorruption;
 
     /** @param live of the node, which this lets go when it is closed. */
     LocalLog(final LiveLog live) throws IOException
@@ -153,17 +156,43 @@ final class LocalLog implements FollowedLog
         return count;
     }
 
+    /**
+     * While a node recovers from a crash it holds the journal's lock, so the shared memory of its previous run looks current and
+     * may announce a write that was torn. A corrupt record is therefore reported only after another heartbeat. Without one the
+     * reader finds the node silent, and connects again.
+     */
     private int readFiles(final EntryHandler handler, final int limit)
     {
+        if (hasSeenCorruption && live.pulse() == pulseAtCorruption)
+        {
+            return 0;
+        }
+
         if (null == reader)
         {
             reader = files.newReader(nextSequence);
         }
 
-        final int count = reader.poll(handler, limit);
+        final long firstSequence = nextSequence;
+        try
+        {
+            reader.poll(handler, limit);
+            hasSeenCorruption = false;
+        }
+        catch (final CorruptJournalException ex)
+        {
+            if (hasSeenCorruption)
+            {
+                throw ex;
+            }
+
+            hasSeenCorruption = true;
+            pulseAtCorruption = live.pulse();
+        }
+
         nextSequence = reader.nextSequence();
 
-        return count;
+        return (int)(nextSequence - firstSequence);
     }
 
     private void closeReader()

@@ -1,21 +1,7 @@
 package io.belay.fanout;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
-import java.io.IOException;
-import java.nio.MappedByteBuffer;
-import java.nio.channels.FileChannel;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.stream.LongStream;
-import java.util.stream.Stream;
-
 import io.belay.journal.ChronicleJournal;
+import io.belay.journal.CorruptJournalException;
 import io.belay.journal.JournalConfig;
 import io.belay.journal.tools.WalEntries;
 import io.belay.wire.Entry;
@@ -24,6 +10,23 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.MappedByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class LocalLogTest
 {
@@ -132,6 +135,31 @@ class LocalLogTest
         }
 
         assertEquals(0, mappedCount());
+    }
+
+    @Test
+    void shouldReportACorruptRecordOnlyOnceItsNodeProvesToBeAlive() throws IOException
+    {
+        append(entries.frame("torn by a power cut"));
+        journal.sync();
+        log.close();
+        show(78); // Its ring is empty.
+        log = new LocalLog(new LocalNodes(directory, null, MARKETS, null).choose());
+        log.include(entries.marketId(), 1);
+        final Path file = journal.cycles().get(0).path();
+        journal.close();
+        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE))
+        {
+            channel.write(ByteBuffer.allocate(9), Files.readString(file, StandardCharsets.ISO_8859_1).indexOf("power cut"));
+        }
+
+        readAll();
+        readAll();
+        assertEquals(upTo(1), sequences);
+
+        writer.beat();
+        assertThrows(CorruptJournalException.class, this::readAll);
+        assertEquals(upTo(1), sequences);
     }
 
     @Test
