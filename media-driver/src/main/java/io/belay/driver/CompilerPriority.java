@@ -93,8 +93,9 @@ public enum CompilerPriority
             final boolean mayRaise = NicePrivilege.isHeldBy(Path.of("/proc/self"));
             if (!mayRaise)
             {
-                log.accept("belay: the JIT compiler keeps normal priority, because this process could not raise it again. For " +
-                    "lower latency after a start, give it " + NicePrivilege.REQUIREMENT + "; or set " + KEY + "=NORMAL");
+                log.accept("belay: the JIT compiler keeps normal priority, so latency is higher for some seconds after a " +
+                    "start. To avoid that, give this process " + NicePrivilege.REQUIREMENT + ". To hide this message, set " +
+                    KEY + "=NORMAL");
             }
 
             return mayRaise;

@@ -239,7 +239,8 @@ class DemoTest
         for (final String node : PairDemo.NODES)
         {
             final String log = Files.readString(directory.resolve("out/log/" + node + ".log"));
-            assertTrue(log.contains(DriverProfile.FRUGAL == DriverProfile.ofMachine() ? "links=private" : "links=shared"), log);
+            assertTrue(log.contains(DriverProfile.FRUGAL == DriverProfile.ofMachine() ? "linkDriver=private" :
+                "linkDriver=shared"), log);
         }
     }
 

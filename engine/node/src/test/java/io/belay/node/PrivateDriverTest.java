@@ -215,7 +215,7 @@ class PrivateDriverTest
         machines.start(BETA);
         final Child killed = machines.opened(Child.belay("node", machines.cluster.file(ALPHA).toString(),
             "-Daeron.dir=" + machines.driver(ALPHA), "-Dbelay.driver.private=" + wasPrivate)).awaitLine("READY");
-        assertTrue(killed.output().contains(wasPrivate ? " links=private " : " links=shared "), killed::output);
+        assertTrue(killed.output().contains(wasPrivate ? " linkDriver=private " : " linkDriver=shared "), killed::output);
         final Market market =
             machines.opened(BelayClient.connect(machines.clientOn(ALPHA).resendBufferLength(1 << 21))).market(BTC);
         final UnsafeBuffer frame = new UnsafeBuffer(new byte[8]);

@@ -222,7 +222,7 @@ class ReleasedBatchesTest
             .forEach((driver) -> driver.awaitLine("READY"));
         final Child alpha = start(current, "node", config(ALPHA));
         final Child beta = start(classPathOfBeta, "node", config(BETA)).awaitLine("READY");
-        assertTrue(alpha.awaitLine("READY").output().contains("links=private"), alpha::output);
+        assertTrue(alpha.awaitLine("READY").output().contains("linkDriver=private"), alpha::output);
         awaitHealthy();
 
         return beta;

@@ -135,7 +135,7 @@ class SchedulingTest
 
         assertAppendsAreDurableOnBothNodes();
 
-        children.subList(0, 2).forEach((node) -> assertTrue(node.output().contains("links=private"), node.output()));
+        children.subList(0, 2).forEach((node) -> assertTrue(node.output().contains("linkDriver=private"), node.output()));
         assertEquals(List.of("belay-node=" + cpus[1]), pinned(owner));
         assertEquals(1, pinned(driver).size());
         assertTrue(standby.output().contains("WARNING cannot run the JIT compiler at idle priority"), standby.output());

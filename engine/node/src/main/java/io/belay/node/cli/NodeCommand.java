@@ -184,7 +184,7 @@ public final class NodeCommand implements Callable<Integer>
         out.println("READY node=" + config.self().name() + " pid=" + ProcessHandle.current().pid() + " endpoint=" +
             config.self().endpoint() + " markets=" + config.markets().size() + " dir=" + config.directory() +
             " aeron.dir=" + node.aeronDirectory() + String.format(Locale.ROOT, " journalId=%016x", node.journalId()) +
-            " links=" + (node.hasPrivateDriver() ? "private" : "shared") +
+            " linkDriver=" + (node.hasPrivateDriver() ? "private" : "shared") +
             " idle=" + config.idle() + (null == config.coordinator() ? "" : " coordinator=" + config.coordinator().name()) +
             " threading=" + config.threading() + " driver=" + (config.driverEmbedded() ? "embedded" : "separate"));
         out.flush();
