@@ -178,6 +178,7 @@ public final class JournalAgent implements Agent
     /** A poll stops at the end of an Aeron term, so one short poll does not mean that the stream is empty. */
     private int poll(final Inbound inbound)
     {
+        final int shortPollsMax = inbound.stream.stopsAtEndOfTerm() ? 2 : 1;
         int total = 0;
         int shortPolls = 0;
         int count;
@@ -185,9 +186,9 @@ public final class JournalAgent implements Agent
         {
             count = inbound.stream.poll(inbound, POLL_LIMIT);
             total += count;
-            shortPolls += count < POLL_LIMIT ? 1 : 0;
+            shortPolls += POLL_LIMIT == count ? 0 : 1;
         }
-        while (count > 0 && shortPolls < 2 && total < SYNC_LIMIT);
+        while (count > 0 && shortPolls < shortPollsMax && total < SYNC_LIMIT);
 
         return total;
     }

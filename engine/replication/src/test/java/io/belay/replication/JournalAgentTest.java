@@ -40,6 +40,12 @@ class JournalAgentTest
             }
 
             @Override
+            public boolean stopsAtEndOfTerm()
+            {
+                return true;
+            }
+
+            @Override
             public int sourceCount()
             {
                 return 1;

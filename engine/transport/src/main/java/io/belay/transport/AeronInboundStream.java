@@ -129,6 +129,12 @@ final class AeronInboundStream implements InboundStream
         return countLimit - remaining;
     }
 
+    @Override
+    public boolean stopsAtEndOfTerm()
+    {
+        return true;
+    }
+
     /** Counts those that the listener was told of. */
     @Override
     public int sourceCount()

@@ -25,4 +25,10 @@ public interface InboundStream extends AutoCloseable
 
     @Override
     void close();
+
+    /** Returns whether a poll stops at the end of a term buffer, even if the next one already holds messages. */
+    default boolean stopsAtEndOfTerm()
+    {
+        return false;
+    }
 }
