@@ -54,10 +54,10 @@ final class Examples
         try (BufferedReader orders = trader.inputReader(StandardCharsets.UTF_8);
             BufferedReader totals = reader.inputReader(StandardCharsets.UTF_8))
         {
-            read(orders, HEARD_BEFORE_A_KILL);
-            read(totals, 2);
+            awaitLine(orders, "order " + HEARD_BEFORE_A_KILL + " is on 2 disks, .*");
+            awaitLine(totals, "[1-9][0-9]* frames, .*");
             alpha.destroyForcibly().waitFor();
-            read(orders, 2 * HEARD_BEFORE_A_KILL);
+            awaitLine(orders, "order [0-9]+ is on 1 disks, .*");
         }
         finally
         {
@@ -99,12 +99,7 @@ final class Examples
         final Process reader = start("ApplyingReader", "fanout", sums);
         try (BufferedReader totals = reader.inputReader(StandardCharsets.UTF_8))
         {
-            final StringBuilder said = new StringBuilder();
-            for (String line = totals.readLine(); !end.equals(line); line = totals.readLine())
-            {
-                assertNotNull(line, () -> "it ended before it had " + end + ": " + said);
-                said.append(line).append('\n');
-            }
+            awaitLine(totals, end);
         }
         finally
         {
@@ -121,11 +116,13 @@ final class Examples
             .map((found) -> found.group(1)).toList();
     }
 
-    private static void read(final BufferedReader output, final int lines) throws IOException
+    private static void awaitLine(final BufferedReader output, final String regex) throws IOException
     {
-        for (int i = 0; i < lines; i++)
+        final StringBuilder printed = new StringBuilder();
+        for (String line = output.readLine(); null == line || !line.matches(regex); line = output.readLine())
         {
-            assertNotNull(output.readLine());
+            assertNotNull(line, () -> "the program exited before it printed '" + regex + "':\n" + printed);
+            printed.append(line).append('\n');
         }
     }
 
