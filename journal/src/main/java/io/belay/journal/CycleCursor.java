@@ -114,7 +114,7 @@ public final class CycleCursor
     }
 
     /**
-     * Verifies batches only by their own checksum, which covers all their frames, and saves a second pass over the bytes. The
+     * Verifies batches only by their own checksum, which covers all their frames, so that the bytes are read only once. The
      * caller must not use {@link #syncedSequence()}, which is then unverified.
      */
     public void skipBatchEnvelopeChecksums()
