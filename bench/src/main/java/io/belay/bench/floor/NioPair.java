@@ -21,6 +21,7 @@ import io.belay.bench.load.Target;
 import io.belay.bench.process.ChildMain;
 import io.belay.bench.process.ChildProcess;
 import io.belay.bench.result.Goals;
+import io.belay.journal.JournalConfig;
 import org.agrona.CloseHelper;
 
 /**
@@ -34,9 +35,7 @@ final class NioPair implements Target
     static final int BATCH_BYTES = 1 << 20;
 
     private static final long FILE_BYTES = 256L << 20;
-
-    /** Large, so that few measurements include the milliseconds that growing takes. */
-    private static final long GROWTH_BYTES = 1L << 30;
+    private static final long KEPT_FILE_BYTES = JournalConfig.CYCLE_BYTES_DEFAULT;
     private static final long SELECT_NS_MIN = 1_000_000;
     private static final long READY_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(120);
 
@@ -45,7 +44,7 @@ final class NioPair implements Target
     private final AnswerListener listener;
     private final ByteBuffer batch = ByteBuffer.allocateDirect(BATCH_BYTES);
     private final ByteBuffer answer = ByteBuffer.allocateDirect(Long.BYTES);
-    private PreparedFile file;
+    private RecordStore file;
     private ChildProcess standby;
     private SocketChannel socket;
     private Selector answers;
@@ -59,11 +58,11 @@ final class NioPair implements Target
         this.listener = listener;
         recordBytes = spec.bytesUpTo(BATCH_BYTES);
         final boolean keepsData = Goals.KEEPING_PAIR.equals(spec.system());
-        final long fileBytes = spec.number("file.bytes", keepsData ? GROWTH_BYTES : FILE_BYTES);
+        final long fileBytes = spec.number("file.bytes", keepsData ? KEPT_FILE_BYTES : FILE_BYTES);
         settings.put("record", recordBytes + " bytes");
-        settings.put("files", "one a side, " + (fileBytes >> 20) +
-            (keepsData ? " MiB at a time by fallocate, never overwritten" :
-            " MiB, zero-filled in 4 KiB writes and synced before"));
+        settings.put("files", keepsData ?
+            (fileBytes >> 20) + " MiB each, allocated ahead by fallocate, never overwritten" :
+            "one a side, " + (fileBytes >> 20) + " MiB, zero-filled in 4 KiB writes and synced before");
         settings.put("sync", "FileChannel.force(false) once a batch, both sides at the same time");
         settings.put("batch", "what has gathered, " + (BATCH_BYTES >> 10) + " KiB at most");
         settings.put("network", "SocketChannel on loopback, TCP_NODELAY, direct buffers");
@@ -81,7 +80,7 @@ final class NioPair implements Target
                 Long.toString(fileBytes),
                 Integer.toString(recordBytes),
                 Boolean.toString(keepsData)));
-            file = PreparedFile.create(directory.resolve("pair-owner.dat"), fileBytes, keepsData);
+            file = RecordStore.create(directory.resolve("pair-owner.dat"), fileBytes, keepsData);
             final int port = Integer.parseInt(standby.await(ChildMain.READY, READY_TIMEOUT_NS));
             socket = SocketChannel.open(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
             socket.setOption(StandardSocketOptions.TCP_NODELAY, true);

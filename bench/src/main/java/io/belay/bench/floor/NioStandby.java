@@ -21,13 +21,13 @@ import io.belay.bench.process.ChildMain;
 public final class NioStandby
 {
     private final SocketChannel socket;
-    private final PreparedFile file;
+    private final RecordStore file;
     private final int recordBytes;
     private final ByteBuffer arrived = ByteBuffer.allocateDirect(NioPair.BATCH_BYTES);
     private final ByteBuffer answer = ByteBuffer.allocateDirect(Long.BYTES);
     private long durable;
 
-    private NioStandby(final SocketChannel socket, final PreparedFile file, final int recordBytes)
+    private NioStandby(final SocketChannel socket, final RecordStore file, final int recordBytes)
     {
         this.socket = socket;
         this.file = file;
@@ -44,7 +44,7 @@ public final class NioStandby
 
     private static void listen(final String[] args) throws IOException
     {
-        try (PreparedFile file = PreparedFile.create(Path.of(args[0]), Long.parseLong(args[1]), Boolean.parseBoolean(args[3]));
+        try (RecordStore file = RecordStore.create(Path.of(args[0]), Long.parseLong(args[1]), Boolean.parseBoolean(args[3]));
             ServerSocketChannel server = ServerSocketChannel.open())
         {
             server.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));

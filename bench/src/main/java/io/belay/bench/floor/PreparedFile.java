@@ -18,10 +18,8 @@ import io.belay.bench.process.ChildProcess;
  * <p>
  * It is filled in writes of 4 KiB: after larger ones the file system writes back far more at each sync than was
  * written since the last.
- * <p>
- * A file that keeps its data never overwrites a record. It grows by {@code fallocate} instead, and is not filled.
  */
-final class PreparedFile implements AutoCloseable
+final class PreparedFile implements RecordStore
 {
     private static final int PAGE_BYTES = 4096;
     /** What a file system needs beside the data to stay out of trouble. */
@@ -30,13 +28,10 @@ final class PreparedFile implements AutoCloseable
     private final Path path;
     private final FileChannel channel;
     private final long lengthBytes;
-    private final boolean keepsData;
-    private long allocatedBytes;
     private long position;
 
-    private PreparedFile(final Path path, final FileChannel channel, final long lengthBytes, final boolean keepsData)
+    private PreparedFile(final Path path, final FileChannel channel, final long lengthBytes)
     {
-        this.keepsData = keepsData;
         this.path = path;
         this.channel = channel;
         this.lengthBytes = lengthBytes;
@@ -52,11 +47,16 @@ final class PreparedFile implements AutoCloseable
      */
     static PreparedFile create(final Path path, final long lengthBytes)
     {
+        return create(path, lengthBytes, true);
+    }
+
+    /** Like {@link #create(Path, long)}, but reserves the blocks with {@code fallocate} and does not write them. */
+    static PreparedFile allocate(final Path path, final long lengthBytes)
+    {
         return create(path, lengthBytes, false);
     }
 
-    /** Creates a file that, if it keeps its data, grows by its initial length whenever it is full. */
-    static PreparedFile create(final Path path, final long lengthBytes, final boolean keepsData)
+    private static PreparedFile create(final Path path, final long lengthBytes, final boolean writesZeros)
     {
         if (lengthBytes < PAGE_BYTES || 0 != lengthBytes % PAGE_BYTES)
         {
@@ -70,8 +70,8 @@ final class PreparedFile implements AutoCloseable
             final FileChannel channel = FileChannel.open(
                 path, StandardOpenOption.CREATE_NEW, StandardOpenOption.READ, StandardOpenOption.WRITE);
             path.toFile().deleteOnExit(); // Also when this process is told to end in the middle of it all.
-            final PreparedFile file = new PreparedFile(path, channel, lengthBytes, keepsData);
-            file.fill(directory);
+            final PreparedFile file = new PreparedFile(path, channel, lengthBytes);
+            file.fill(directory, writesZeros);
 
             return file;
         }
@@ -81,19 +81,17 @@ final class PreparedFile implements AutoCloseable
         }
     }
 
-    private void fill(final Path directory) throws IOException
+    private void fill(final Path directory, final boolean writesZeros) throws IOException
     {
         try (FileChannel parent = FileChannel.open(directory, StandardOpenOption.READ))
         {
-            final ByteBuffer zeros = ByteBuffer.allocateDirect(PAGE_BYTES);
-            if (keepsData)
+            if (writesZeros)
             {
-                grow();
+                writeZeros();
             }
-
-            for (; allocatedBytes < lengthBytes; allocatedBytes += PAGE_BYTES)
+            else
             {
-                write(zeros.clear(), allocatedBytes);
+                reserveBlocks();
             }
 
             channel.force(true);
@@ -106,19 +104,17 @@ final class PreparedFile implements AutoCloseable
         }
     }
 
-    /**
-     * Writes a record, or several in a row, after the last one; not yet durable.
-     *
-     * @param records with what is to be written between position and limit, no longer than the file.
-     */
-    void append(final ByteBuffer records)
+    /** Returns whether that many bytes can be appended without overwriting a record. */
+    boolean hasRoomFor(final int length)
+    {
+        return position + length <= lengthBytes;
+    }
+
+    @Override
+    public void append(final ByteBuffer records)
     {
         final int length = records.remaining();
-        if (keepsData && position + length > allocatedBytes)
-        {
-            grow();
-        }
-        else if (position + length > allocatedBytes)
+        if (!hasRoomFor(length))
         {
             position = 0;
         }
@@ -127,20 +123,26 @@ final class PreparedFile implements AutoCloseable
         position += length;
     }
 
-    private void grow()
+    private void writeZeros()
+    {
+        final ByteBuffer zeros = ByteBuffer.allocateDirect(PAGE_BYTES);
+        for (long offset = 0; offset < lengthBytes; offset += PAGE_BYTES)
+        {
+            write(zeros.clear(), offset);
+        }
+    }
+
+    private void reserveBlocks()
     {
         try (ChildProcess fallocate = ChildProcess.talk("fallocate of " + path, List.of(
-            "sh", "-c", "fallocate -o $1 -l $2 -- \"$0\" && echo allocated",
-            path.toString(), Long.toString(allocatedBytes), Long.toString(lengthBytes))))
+            "sh", "-c", "fallocate -l $1 -- \"$0\" && echo allocated", path.toString(), Long.toString(lengthBytes))))
         {
             fallocate.await("allocated", TimeUnit.MINUTES.toNanos(1));
         }
-
-        allocatedBytes += lengthBytes;
     }
 
-    /** Returns when all that was written is durable: one {@code fdatasync}. */
-    void sync()
+    @Override
+    public void sync()
     {
         try
         {

@@ -5,7 +5,6 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.List;
 
 import io.belay.bench.load.LoadException;
 import org.junit.jupiter.api.Test;
@@ -101,19 +100,5 @@ class PreparedFileTest
             assertThrows(LoadException.class, () -> PreparedFile.create(path, length).close()).getMessage();
 
         assertTrue(message.contains(words), message);
-    }
-
-    @Test
-    void shouldGrowAndOverwriteNothingWhenItKeepsItsData() throws IOException
-    {
-        final Path path = directory.resolve("kept file");
-        try (PreparedFile file = PreparedFile.create(path, 4096, true))
-        {
-            file.append(ByteBuffer.allocate(3000).put(0, (byte)1));
-            file.append(ByteBuffer.allocate(3000).put(0, (byte)2));
-
-            final byte[] bytes = Files.readAllBytes(path);
-            assertEquals(List.of(8192, 1, 2), List.of(bytes.length, (int)bytes[0], (int)bytes[3000]));
-        }
     }
 }
