@@ -48,7 +48,7 @@ class WriteOnceTest
             allocations++;
             zeroBytesBeforeAllocation = Math.min(zeroBytesBeforeAllocation, zeroBytes);
 
-            return canAllocate;
+            return canAllocate && new KernelDisk().allocate(file, length);
         }
 
         @Override

@@ -42,11 +42,6 @@ final class AwakeWait
         }
 
         hasWorked = work > 0;
-        if (hasWorked && waits.isPaying())
-        {
-            yieldAfterWork();
-        }
-
         if (isWaiting)
         {
             yielding.run();
@@ -54,14 +49,6 @@ final class AwakeWait
         }
 
         return isWaiting ? 1 : work;
-    }
-
-    /** A thread that the work has woken may be queued on the same core. */
-    private void yieldAfterWork()
-    {
-        final long startNs = clock.nanoTime();
-        yielding.run();
-        waits.ended(true, clock.nanoTime() - startNs);
     }
 
     boolean isWaiting()

@@ -36,10 +36,4 @@ final class VainWaits
         skips = hasPaid && !isLate ? 0 : (int)Math.min(Math.max(2L * skips + 1, isLate ? tookNs / SKIP_NS : 0), SKIPS_MAX);
         skipsLeft = skips;
     }
-
-    /** Returns whether the last wait was worth its time. */
-    boolean isPaying()
-    {
-        return 0 == skips;
-    }
 }

@@ -35,7 +35,7 @@ class AwakeWaitTest
         }
 
         assertEquals(List.of(0, 2, 6, 14, 30), waitedAfter);
-        assertEquals(5 * AwakeWait.WAIT_NS + YIELD_NS, nowNs, "five waits, and a yield after the first work");
+        assertEquals(5 * AwakeWait.WAIT_NS, nowNs);
     }
 
     @Test
@@ -66,20 +66,6 @@ class AwakeWaitTest
         }
 
         assertEquals(6 * yieldNs, nowNs, "though work had come after each");
-    }
-
-    @Test
-    void shouldYieldAfterWorkUntilThatCostsATimeSlice()
-    {
-        awake.after(1);
-        awake.after(1);
-        yieldNs = 3_000_000;
-        for (int i = 0; i < 100; i++)
-        {
-            awake.after(1);
-        }
-
-        assertEquals(2 * YIELD_NS + yieldNs, nowNs);
     }
 
     private int yieldsAfterWork()

@@ -36,6 +36,8 @@ final class DirectCycleWriter implements CycleWriter
 {
     private static final int WORD = Integer.BYTES;
     private static final int STAGE_BYTES_MIN = 1 << 20;
+    /** Copying these is faster than setMemory, which on JDK 17 leaves compiled code and may fill a byte at a time. */
+    private static final byte[] ZEROS = new byte[ThroughFile.BLOCK_MAX];
 
     private final Path directory;
     private final Disk disk;
@@ -198,7 +200,7 @@ final class DirectCycleWriter implements CycleWriter
     {
         final int used = endOffset - stageOffset;
         final int length = BitUtil.align(used, block);
-        stage.setMemory(used, length - used, (byte)0);
+        stage.putBytes(used, ZEROS, 0, length - used);
 
         return length;
     }

@@ -50,11 +50,16 @@ class WriteCacheTest
         cache.startFile(1);
         final WriteCache.CachedFile file = cache.find(1);
         final CompletableFuture<Void> writer = CompletableFuture.runAsync(() -> append(400_000));
-        while (!writer.isDone())
+        boolean hasRead = false;
+        while (!writer.isDone() || !hasRead)
         {
+            final boolean isFinal = writer.isDone();
             final int oldest = file.length() / BLOCK - 3;
-            if (oldest >= 0 && file.read(oldest * BLOCK, target, 0, BLOCK))
+            final boolean isHit = oldest >= 0 && file.read(oldest * BLOCK, target, 0, BLOCK);
+            assertTrue(isHit || !isFinal, "nothing overwrites the block once the writer has ended");
+            if (isHit)
             {
+                hasRead = true;
                 assertEquals((byte)oldest, target.getByte(0));
                 assertEquals((byte)oldest, target.getByte(BLOCK - 1));
             }
