@@ -15,12 +15,14 @@ import java.util.function.Consumer;
  * If the steps do not fit, both fields are 0 and the steps follow in two more words.
  * <p>
  * Reading frames in ascending order takes constant time per frame; reading an earlier frame decodes from the oldest one. The
- * arrays grow eightfold, so a ring allocates only a few times before it reaches its final size.
+ * arrays grow in large steps: a ring allocates only a few times, and leaves little garbage, before it reaches its final size.
  */
 final class FrameRing
 {
-    private static final int CAPACITY_MIN = 8;
-    private static final int GROWTH = 8;
+    private static final int CRCS_MIN = 16;
+    private static final int CRCS_GROWTH = 16;
+    private static final int CHANGES_MIN = 8;
+    private static final int CHANGES_GROWTH = 8;
     private static final int NUMBER_BITS = Character.SIZE;
     private static final int TXID_BITS = 20;
     private static final int SEQUENCE_BITS = Long.SIZE - TXID_BITS - NUMBER_BITS;
@@ -31,8 +33,8 @@ final class FrameRing
     private final Cursor tail = new Cursor();
     /** At the last frame that was read. */
     private final Cursor reader = new Cursor();
-    private int[] crcs = new int[CAPACITY_MIN];
-    private long[] changes = new long[CAPACITY_MIN];
+    private int[] crcs = new int[CRCS_MIN];
+    private long[] changes = new long[CHANGES_MIN];
 
     /** The decoder's state after a frame. */
     private static final class Cursor
@@ -67,7 +69,7 @@ final class FrameRing
     {
         if (size() == crcs.length)
         {
-            resizeCrcs(GROWTH * crcs.length);
+            resizeCrcs(CRCS_GROWTH * crcs.length);
         }
 
         if (sequence - tail.sequence != tail.sequenceStep || txid - tail.txid != tail.txidStep)
@@ -104,7 +106,7 @@ final class FrameRing
         if (tail.nextChange - head.nextChange == changes.length)
         {
             // Only the rare three-word changes need more words than there are frames.
-            resizeChanges(changes.length * (changes.length < crcs.length ? GROWTH : 2));
+            resizeChanges(changes.length * (changes.length < crcs.length ? CHANGES_GROWTH : 2));
         }
 
         changes[tail.nextChange++ & (changes.length - 1)] = word;
@@ -196,16 +198,16 @@ final class FrameRing
     /** Releases memory if most of it is unused. */
     void trim()
     {
-        while (crcs.length > CAPACITY_MIN && size() <= crcs.length / (2 * GROWTH))
+        while (crcs.length > CRCS_MIN && size() <= crcs.length / (2 * CRCS_GROWTH))
         {
-            resizeCrcs(crcs.length / GROWTH);
-            int words = Math.min(changes.length, crcs.length);
+            resizeCrcs(crcs.length / CRCS_GROWTH);
+            int words = CHANGES_MIN;
             while (words < tail.nextChange - head.nextChange)
             {
-                words *= 2;
+                words *= CHANGES_GROWTH;
             }
 
-            resizeChanges(words);
+            resizeChanges(Math.min(words, changes.length));
         }
     }
 

@@ -39,7 +39,7 @@ final class NodeStreams implements ReplicationStreams, AutoCloseable
     private static final int SNAPSHOT_TERM_BYTES = 1 << 20;
     private static final int PEER_TERM_BYTES = 1 << 16;
     /** Unlike the acknowledgements of a standby, this stream never carries an entry. */
-    private static final int OWN_ACK_TERM_BYTES = 1 << 20;
+    private static final int OWN_ACK_TERM_BYTES = 512 << 10;
     private static final int SOLO_WAL_STREAM_BASE = 0x10_0000;
     private static final int OWN_ACK_STREAM_BASE = 0x20_0000;
     static final int APPEND_STREAM_BASE = 0x30_0000;

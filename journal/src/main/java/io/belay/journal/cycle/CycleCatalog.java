@@ -2,6 +2,7 @@ package io.belay.journal.cycle;
 
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.IntStream;
 
 import io.belay.journal.Cycle;
 import io.belay.journal.CycleSummary;
@@ -30,6 +31,7 @@ public final class CycleCatalog
             if (next[i].cycle() == summary.cycle())
             {
                 next[i] = next[i].sealed(summary);
+                shareWithPrevious(next, i);
             }
         }
 
@@ -45,7 +47,39 @@ public final class CycleCatalog
 
     public synchronized void replaceAll(final List<Cycle> all)
     {
-        publish(all.toArray(new Cycle[0]));
+        final Cycle[] next = all.toArray(new Cycle[0]);
+        for (int i = 0; i < next.length; i++)
+        {
+            shareWithPrevious(next, i);
+        }
+
+        publish(next);
+    }
+
+    /** Every summary lists all markets and epochs, and most of them are the same as in the previous file. */
+    private static void shareWithPrevious(final Cycle[] cycles, final int index)
+    {
+        final CycleSummary own = cycles[index].summary();
+        final CycleSummary previous = 0 == index ? null : cycles[index - 1].summary();
+        if (null != own && null != previous)
+        {
+            cycles[index] = cycles[index].sealed(new CycleSummary(
+                own.journalId(), own.cycle(), own.firstSequence(), own.lastSequence(), own.bytesLength(), own.sealedMs(),
+                own.sha256(), shared(own.markets(), previous.markets()), shared(own.epochs(), previous.epochs())));
+        }
+    }
+
+    /** Returns a list equal to {@code own} that uses the objects of {@code previous} wherever they are equal. */
+    private static <T> List<T> shared(final List<T> own, final List<T> previous)
+    {
+        if (own.equals(previous))
+        {
+            return previous;
+        }
+
+        return IntStream.range(0, own.size())
+            .mapToObj((i) -> i < previous.size() && previous.get(i).equals(own.get(i)) ? previous.get(i) : own.get(i))
+            .toList();
     }
 
     private void publish(final Cycle[] next)

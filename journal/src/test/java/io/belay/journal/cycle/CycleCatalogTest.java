@@ -1,12 +1,14 @@
 package io.belay.journal.cycle;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertSame;
 
 import java.nio.file.Path;
 import java.util.List;
 
 import io.belay.journal.Cycle;
 import io.belay.journal.CycleSummary;
+import io.belay.sbe.wal.Alone;
 import org.junit.jupiter.api.Test;
 
 class CycleCatalogTest
@@ -64,6 +66,32 @@ class CycleCatalogTest
         assertEquals(4, catalog.firstPosition(MARKET), "positions 1 to 3 began the market's first epoch");
         assertEquals(1, catalog.firstPosition(OTHER));
         assertEquals(1, catalog.firstPosition(OTHER + 1), "a market that no summary names is younger");
+    }
+
+    @Test
+    void shouldKeepOneCopyOfIdleMarketsAndUnchangedEpochs()
+    {
+        catalog.replaceAll(List.of(
+            new Cycle(Path.of("1"), 1, 1, withIdleMarket(1)),
+            new Cycle(Path.of("2"), 2, 2, withIdleMarket(2)),
+            new Cycle(Path.of("3"), 3, 3, null)));
+        catalog.seal(withIdleMarket(3));
+
+        final CycleSummary first = catalog.all().get(0).summary();
+        for (final Cycle cycle : catalog.all())
+        {
+            assertEquals(withIdleMarket(cycle.cycle()), cycle.summary());
+            assertSame(first.market(OTHER), cycle.summary().market(OTHER));
+            assertSame(first.epochs(), cycle.summary().epochs());
+        }
+    }
+
+    private static CycleSummary withIdleMarket(final int cycle)
+    {
+        return new CycleSummary(
+            101, cycle, cycle, cycle, 100, 1, null,
+            List.of(market(cycle, cycle, 1), new CycleSummary.Market(OTHER, 0, 10, 0, 9, 1, 1, 0, 1, 0, 0, 0, 0)),
+            List.of(new CycleSummary.LiveEpoch(MARKET, 1, 1, 1, true, 101, 102, 1, 2, 2, Alone.NONE)));
     }
 
     private static CycleSummary.Market market(
