@@ -151,6 +151,20 @@ public final class ColdHistory
         }
     }
 
+    /** Returns whether an object is known to end in another history. One that ends in a gap of this history is not. */
+    boolean excludes(final ObjectName name) throws IOException
+    {
+        for (final Run run : runs)
+        {
+            if (name.last() <= run.last())
+            {
+                return name.last() >= run.first() && !has(run.from(name.last()).pieces.get(0).name, name.last(), name.epoch());
+            }
+        }
+
+        return true;
+    }
+
     /** The oldest first, with a gap between each two. */
     public List<Run> runs()
     {
