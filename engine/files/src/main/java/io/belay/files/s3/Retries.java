@@ -3,6 +3,8 @@ package io.belay.files.s3;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 
+import io.belay.files.store.StoreUnavailableException;
+
 /** The patience of one piece of work. */
 final class Retries
 {
@@ -47,7 +49,7 @@ final class Retries
     {
         if (COUNT_MAX == count)
         {
-            throw new IOException(what + " in " + (COUNT_MAX + 1) + " attempts: " + failure.getMessage() +
+            throw new StoreUnavailableException(what + " in " + (COUNT_MAX + 1) + " attempts: " + failure.getMessage() +
                 "; look at the server, the network and " + S3Config.ENDPOINT_SETTING);
         }
 

@@ -7,6 +7,8 @@ import java.net.http.HttpRequest;
 import java.time.Clock;
 import java.util.function.Predicate;
 
+import io.belay.files.store.AccessRefusedException;
+
 /** Gets the answer to a request from the server of one bucket, or says in words why not. */
 final class S3Client
 {
@@ -78,7 +80,7 @@ final class S3Client
 
             if (isRenewed || !refusal.mayBeOfTheKeys() || !renew(refusal))
             {
-                throw failure(request, refusal.words());
+                throw new AccessRefusedException(failed(request) + ": " + refusal.words());
             }
         }
     }

@@ -1,6 +1,5 @@
 package io.belay.files.s3;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -104,7 +103,7 @@ abstract class FaultRig
     {
         final IOException failure = assertThrows(IOException.class, call);
 
-        assertEquals(IOException.class, failure.getClass());
+        assertFalse(failure instanceof RetryableException);
         assertTrue(failure.getMessage().contains(words), failure.getMessage());
         assertFalse(failure.getMessage().contains(S3Proxy.ID) || failure.getMessage().contains(S3Proxy.SECRET));
     }

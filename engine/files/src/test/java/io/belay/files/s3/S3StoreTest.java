@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
+import io.belay.files.store.AccessRefusedException;
 import io.belay.files.store.SegmentStore;
 import io.belay.files.store.StoreContract;
 import io.belay.files.store.StoredObject;
@@ -57,7 +58,7 @@ class S3StoreTest extends StoreContract
             store::init, () -> write("a", "x"), () -> read("a", 0, 1), () -> store.list("", ""), store::init))
         {
             final IOException failure = assertThrows(IOException.class, call);
-            assertEquals(IOException.class, failure.getClass());
+            assertEquals(AccessRefusedException.class, failure.getClass());
             assertTrue(failure.getMessage().contains("there is no bucket missing: make it"), failure.getMessage());
         }
     }

@@ -137,7 +137,8 @@ public abstract class StoreContract
         }
 
         assertEquals(List.of("a/1.seg", "a/2.rest", "a/3.seg", "ab/1.seg", "b/2.seg"), names("", ""));
-        assertEquals(List.of(new StoredObject("a/2.rest", 8), new StoredObject("a/3.seg", 7)), store.list("a/", "a/1.seg"));
+        assertEquals(List.of("a/2.rest", "a/3.seg"), names("a/", "a/1.seg"));
+        assertEquals(List.of(8L, 7L), store.list("a/", "a/1.seg").stream().map(StoredObject::length).toList());
         assertEquals(List.of("a/2.rest", "a/3.seg"), names("a/", "a/2"));
         assertEquals(List.of(), names("c/", ""));
     }
