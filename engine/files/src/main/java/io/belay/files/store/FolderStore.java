@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
@@ -67,6 +69,7 @@ public final class FolderStore implements SegmentStore
         return found;
     }
 
+    /** Whatever has a valid name and cannot be read is an error: leaving it out would hide objects from a rebuild. */
     private static void collect(final Path place, final String prefix, final String after, final List<StoredObject> found)
         throws IOException
     {
@@ -77,13 +80,22 @@ public final class FolderStore implements SegmentStore
                 final String name = prefix + file.getFileName();
                 final boolean isPassed = name.compareTo(after) <= 0 && !after.startsWith(name + '/');
                 final BasicFileAttributes attributes = isPassed || !SegmentStore.isName(name) ? null : attributesOf(file);
-                if (null != attributes && attributes.isDirectory() && Files.isReadable(file))
+                if (null == attributes)
+                {
+                    continue;
+                }
+
+                if (attributes.isDirectory())
                 {
                     collect(file, name + '/', after, found);
                 }
-                else if (null != attributes && attributes.isRegularFile())
+                else if (attributes.isRegularFile())
                 {
-                    found.add(new StoredObject(name, attributes.size()));
+                    found.add(new StoredObject(name, attributes.size(), attributes.lastModifiedTime().toMillis()));
+                }
+                else
+                {
+                    throw notAnObject(file.toString());
                 }
             }
         }
@@ -91,6 +103,26 @@ public final class FolderStore implements SegmentStore
         {
             // Nothing was ever written there.
         }
+        catch (final AccessDeniedException ex)
+        {
+            throw unreadable(ex);
+        }
+        catch (final DirectoryIteratorException ex)
+        {
+            throw new IOException(place + " cannot be listed: " + ex.getCause().getMessage(), ex);
+        }
+    }
+
+    private static AccessRefusedException unreadable(final AccessDeniedException cause)
+    {
+        return new AccessRefusedException(cause.getFile() + " cannot be read: permission denied for user " +
+            System.getProperty("user.name") + ". Grant read access, or run as the user that wrote it", cause);
+    }
+
+    private static AccessRefusedException notAnObject(final String file)
+    {
+        return new AccessRefusedException(file + " is a symbolic link or a special file, which a cold tier must not contain. " +
+            "Replace it with the real file or directory, or remove it");
     }
 
     /** Null when it was deleted meanwhile. */
@@ -116,8 +148,14 @@ public final class FolderStore implements SegmentStore
     public FileChannel channel(final String name) throws IOException
     {
         init();
-
-        return FileChannel.open(file(name), StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS);
+        try
+        {
+            return FileChannel.open(file(name), StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS);
+        }
+        catch (final AccessDeniedException ex)
+        {
+            throw unreadable(ex);
+        }
     }
 
     @Override
@@ -205,7 +243,14 @@ public final class FolderStore implements SegmentStore
             throw new NoSuchFileException(name, null, "is no name of an object");
         }
 
-        return Folders.below(folder, name);
+        try
+        {
+            return Folders.below(folder, name);
+        }
+        catch (final NoSuchFileException ex)
+        {
+            throw notAnObject(ex.getFile()); // The object may exist behind the link, so it is not reported as absent.
+        }
     }
 
     @Override

@@ -56,9 +56,14 @@ class PeerStoreTest
         Files.createSymbolicLink(folder.resolve("cold/link"), secret);
         Files.createSymbolicLink(folder.resolve("cold/up"), folder);
 
-        for (final String name : List.of("a/3", "../secret", "a/../../secret", secret.toString(), "link", "up/secret", "a\0", ""))
+        for (final String name : List.of("a/3", "../secret", "a/../../secret", secret.toString(), "a\0", ""))
         {
             assertThrows(NoSuchFileException.class, () -> read(name, 0, 4), name);
+        }
+
+        for (final String link : List.of("link", "up/secret"))
+        {
+            assertEquals(IOException.class, assertThrows(IOException.class, () -> read(link, 0, 4)).getClass(), "not absent");
         }
 
         assertThrows(IOException.class, () -> store.list("../", ""));
