@@ -43,7 +43,7 @@ public record Branch(ObjectName end, List<ObjectName> names, ColdHistory history
             {
                 final List<ObjectName> own = names.stream()
                     .filter((name) -> ObjectName.Kind.ORIGIN == name.kind() || name.epoch() <= end.epoch()).toList();
-                branches.add(new Branch(end, own, new ColdHistory(store, own), isAbandonedByAny(branches, end)));
+                branches.add(new Branch(end, own, new ColdHistory(store, names, end.epoch()), isAbandonedByAny(branches, end)));
             }
         }
 
@@ -54,7 +54,7 @@ public record Branch(ObjectName end, List<ObjectName> names, ColdHistory history
     {
         for (final Branch branch : branches)
         {
-            if (!branch.history.excludes(end))
+            if (!branch.history.excludes(end) && !branch.hasGapOlderThan(end))
             {
                 return true;
             }
@@ -76,22 +76,20 @@ public record Branch(ObjectName end, List<ObjectName> names, ColdHistory history
         return false;
     }
 
-    /** Looks at the first entry of this history that has a higher epoch than the other history's end. */
+    /** Whether an object ends in a gap of this history, but was written after the entries that follow the gap. */
+    private boolean hasGapOlderThan(final ObjectName other) throws IOException
+    {
+        final ColdHistory.Run next = history.runs().stream().filter((run) -> run.first() > other.last()).findFirst().orElse(null);
+
+        return null != next && history.head(other).lastHlc() > history.head(next.pieces().get(0).name()).firstHlc();
+    }
+
+    /** Any forced epoch after the other history's end counts: a later one is how an operator settles a conflict. */
     private boolean abandons(final ObjectName otherEnd) throws IOException
     {
-        final ColdHistory.Piece piece = history.runs().stream().flatMap((run) -> run.pieces().stream())
-            .filter((each) -> each.name().epoch() > otherEnd.epoch()).findFirst().orElseThrow();
         final long otherHlc = history.head(otherEnd).lastHlc();
-        try (RunReader reader = history.read(new ColdHistory.Run(List.of(piece)), 0))
-        {
-            DirectBuffer entry = reader.next();
-            while (null != entry && Entry.epoch(entry, 0) <= otherEnd.epoch())
-            {
-                entry = reader.next();
-            }
 
-            return null != entry && isLossAccepted(entry) && Entry.hlc(entry, 0) > otherHlc;
-        }
+        return Fork.above(otherEnd.epoch(), history).stream().anyMatch((fork) -> fork.hlc() > otherHlc);
     }
 
     /** Returns whether an entry starts an epoch with {@code --accept-loss}. */

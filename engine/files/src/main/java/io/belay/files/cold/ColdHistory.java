@@ -76,11 +76,17 @@ public final class ColdHistory
      */
     public ColdHistory(final SegmentStore store, final List<ObjectName> names) throws IOException
     {
+        this(store, names, Long.MAX_VALUE);
+    }
+
+    /** The history that ends in the highest epoch up to a limit. Objects of later ones may hold the beginning that they share. */
+    ColdHistory(final SegmentStore store, final List<ObjectName> names, final long epochMax) throws IOException
+    {
         this.store = store;
         this.names = names;
         names.stream().filter(ObjectName::hasEntries)
             .forEach((name) -> byLast.computeIfAbsent(name.last(), (last) -> new ArrayList<>()).add(name));
-        ObjectName end = latest(Long.MAX_VALUE, Long.MAX_VALUE);
+        ObjectName end = latest(Long.MAX_VALUE, epochMax);
         while (null != end)
         {
             final Run run = runUpTo(end);

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 import io.belay.files.segment.ObjectName;
 import io.belay.files.segment.PackedSegment;
@@ -28,18 +29,27 @@ public final class Story
     static final long MARKET_ID = MarketId.of(MARKET);
 
     final MemorySnapshots snapshots = new MemorySnapshots();
-    final MarketHistory history = new MarketHistory(MARKET_ID);
+    final MarketHistory history;
     private final List<DirectBuffer> entries = new ArrayList<>();
-    private final WalEntries maker = new WalEntries(MARKET);
+    private final String market;
+    private final WalEntries maker;
 
-    private Story()
+    private Story(final String market)
     {
+        this.market = market;
+        history = new MarketHistory(MarketId.of(market));
+        maker = new WalEntries(market).ceiling(WalEntries.START_MS + TimeUnit.DAYS.toMillis(1));
     }
 
     /** With frames up to a position. */
     public static Story of(final long lastPosition)
     {
-        return new Story().handOver(1).to(lastPosition);
+        return of(MARKET, lastPosition);
+    }
+
+    public static Story of(final String market, final long lastPosition)
+    {
+        return new Story(market).handOver(1).to(lastPosition);
     }
 
     public Story to(final long lastPosition)
@@ -57,6 +67,14 @@ public final class Story
         return add(maker.tick(1_000).frame(bytes));
     }
 
+    /** Lets time pass without an entry. */
+    public Story pause(final long ms)
+    {
+        maker.tick(ms);
+
+        return this;
+    }
+
     /** Two entries. */
     public Story handOver(final int nodeId)
     {
@@ -66,7 +84,7 @@ public final class Story
     /** A new node's history, that is the same up to a position. */
     public Story upTo(final long position)
     {
-        final Story other = new Story();
+        final Story other = new Story(market);
         entries(1, position).forEach(other::add);
         final DirectBuffer end = entry(position);
         other.maker.at(position, Entry.lastTxid(end, 0), Entry.epoch(end, 0), Entry.hlc(end, 0));
@@ -75,7 +93,7 @@ public final class Story
     }
 
     /** Two entries of an epoch far ahead, with which an operator accepts the loss of what other nodes have. */
-    Story force()
+    public Story force()
     {
         final long previous = maker.epoch();
         maker.at(last(), history.lastTxid(), Epoch.after(previous, 1_000, 2), maker.hlc()).epochStart(2);

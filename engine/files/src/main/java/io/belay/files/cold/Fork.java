@@ -1,0 +1,65 @@
+package io.belay.files.cold;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+import io.belay.journal.tools.base.HlcText;
+import io.belay.sbe.wal.EpochStartDecoder;
+import io.belay.wire.Entry;
+import org.agrona.DirectBuffer;
+
+/**
+ * The start of an epoch that an operator forced with {@code --accept-loss}. Only there can a history leave another one.
+ *
+ * @param epoch         that starts.
+ * @param previousEpoch of the entry before it.
+ * @param journalId     of the epoch's owner.
+ * @param hlc           of the start.
+ */
+record Fork(long epoch, long previousEpoch, long journalId, long hlc)
+{
+    /** Earlier releases forced each market as it was finished, so the forks of one rebuild may be hours apart. */
+    private static final long SAME_OPERATION_MS = TimeUnit.DAYS.toMillis(1);
+
+    /** Returns the forks of a history above an epoch, oldest first. Reads the objects in which the epoch changes. */
+    static List<Fork> above(final long lowEpoch, final ColdHistory history) throws IOException
+    {
+        final List<Fork> forks = new ArrayList<>();
+        long epoch = lowEpoch;
+        for (final ColdHistory.Piece piece : history.runs().stream().flatMap((run) -> run.pieces().stream()).toList())
+        {
+            if (piece.name().epoch() > epoch)
+            {
+                try (RunReader reader = history.read(new ColdHistory.Run(List.of(piece)), 0))
+                {
+                    for (DirectBuffer entry = reader.next(); null != entry; entry = reader.next())
+                    {
+                        if (Entry.epoch(entry, 0) > epoch && Branch.isLossAccepted(entry))
+                        {
+                            forks.add(of(entry));
+                        }
+
+                        epoch = Math.max(epoch, Entry.epoch(entry, 0));
+                    }
+                }
+            }
+        }
+
+        return forks;
+    }
+
+    private static Fork of(final DirectBuffer entry)
+    {
+        final EpochStartDecoder start = new EpochStartDecoder().wrap(entry, Entry.HEADER_LENGTH, Entry.blockLength(entry, 0), 0);
+
+        return new Fork(start.epoch(), start.previousEpoch(), start.ownerJournalId(), start.hlc());
+    }
+
+    /** Whether the fork of another market was made by the same rebuild or promotion. */
+    boolean isOfSameOperation(final Fork other)
+    {
+        return journalId == other.journalId && (Math.abs(hlc - other.hlc) >>> HlcText.LOGICAL_BITS) <= SAME_OPERATION_MS;
+    }
+}
