@@ -3,6 +3,7 @@ package io.belay.journal;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongUnaryOperator;
 
 import io.belay.journal.chronicle.ClientsFileSchedule;
 import io.belay.journal.chronicle.CyclePreparer;
@@ -149,8 +150,31 @@ public final class ChronicleJournal implements Journal
     static ChronicleJournal open(
         final JournalConfig config, final MachineClock clock, final JournalListener listener, final Disk disk)
     {
+        return open(config, clock, listener, disk, LongUnaryOperator.identity());
+    }
+
+    private static ChronicleJournal open(
+        final JournalConfig config,
+        final MachineClock clock,
+        final JournalListener listener,
+        final Disk disk,
+        final LongUnaryOperator newId)
+    {
         return JournalOpening.open(
-            config, clock, listener, disk, (opening) -> new ChronicleJournal(config, clock, listener, disk, opening));
+            config, clock, listener, disk, newId, (opening) -> new ChronicleJournal(config, clock, listener, disk, opening));
+    }
+
+    /**
+     * As {@link #open(JournalConfig, EpochClock)}, with control over the id of a new journal. An existing one keeps its id.
+     *
+     * @param config where it is and how large it may become.
+     * @param clock  wall clock.
+     * @param newId  turns a random number into the id, which must be unique and not 0.
+     * @return the open journal.
+     */
+    public static ChronicleJournal openWithId(final JournalConfig config, final EpochClock clock, final LongUnaryOperator newId)
+    {
+        return open(config, MachineClock.of(clock), JournalListener.NONE, new KernelDisk(), newId);
     }
 
     @Override

@@ -17,6 +17,7 @@ import io.aeron.ErrorCode;
 import io.aeron.exceptions.RegistrationException;
 import io.belay.driver.DriverRefusedException;
 import io.belay.fanout.ReaderDirectory;
+import io.belay.files.cold.RebuildDirectory;
 import io.belay.journal.ChronicleJournal;
 import io.belay.journal.JournalException;
 import io.belay.journal.WriteMode;
@@ -202,6 +203,13 @@ public final class Node implements AutoCloseable
         {
             throw new NodeRefusedException(
                 NodeFailure.Kind.JOURNAL_FAILED, NodeFailures.journalFailed(config.directory()), null);
+        }
+
+        final RebuildDirectory rebuild = new RebuildDirectory(config.directory());
+        if (rebuild.isUnfinished()) // An empty journal beside it would begin every market again at txid 1.
+        {
+            throw new NodeRefusedException(NodeFailure.Kind.NOT_USABLE, rebuild + " holds an unfinished rebuild: run 'belay " +
+                "rebuild' again to finish it, or delete " + rebuild.work() + " to start empty", null);
         }
 
         config.scheduling().requireUsable();

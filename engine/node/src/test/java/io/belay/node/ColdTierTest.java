@@ -98,7 +98,7 @@ class ColdTierTest
     }
 
     @Test
-    void shouldRefuseARebuildThatCannotBeAndLeaveNothing() throws IOException
+    void shouldRefuseARebuildThatCannotBeAndLeaveNoJournal() throws IOException
     {
         expect(6, "has no market", belay("rebuild", copy, "--from", cold));
         site.startNodes();
@@ -107,7 +107,6 @@ class ColdTierTest
         assertEquals(143, process.terminate());
 
         expect(6, "is there and not empty", belay("rebuild", site.alpha.directory(), "--from", cold));
-        expect(2, "is for reading", belay("rebuild", copy, "--from", cold, "--after-gap", "--accept-loss"));
         expect(2, "--to wants txid:N", belay("rebuild", copy, "--from", cold, "--to", "17"));
         expect(6, "lies behind the last one there, 1000", belay("rebuild", copy, "--from", cold, "--to", "txid:1001"));
         expect(6, "lies before its first entry", belay("rebuild", copy, "--from", cold, "--to", "2020-01-01", "--market", BTC));
@@ -116,7 +115,7 @@ class ColdTierTest
         final byte[] good = Files.readAllBytes(rest);
         Files.write(rest, Arrays.copyOf(good, good.length - 1));
         expect(3, rest.getFileName().toString(), belay("rebuild", copy, "--from", cold));
-        assertArrayEquals(new String[0], copy.toFile().list());
+        assertArrayEquals(new String[]{ ".rebuilding" }, copy.toFile().list());
 
         Files.write(rest, good);
         expect(0, "lastTxid=500 ", belay("rebuild", copy, "--from", cold, "--to", "txid:500"));

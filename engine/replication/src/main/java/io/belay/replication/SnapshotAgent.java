@@ -6,6 +6,7 @@ import java.util.Queue;
 import java.util.function.LongConsumer;
 
 import io.belay.journal.Journal;
+import io.belay.journal.PlaceholderSnapshot;
 import io.belay.journal.SnapshotStore;
 import io.belay.journal.StoredSnapshot;
 import io.belay.replication.log.MarketShelf;
@@ -135,7 +136,7 @@ public final class SnapshotAgent implements Agent
     private void showNewest(final long marketId)
     {
         final StoredSnapshot newest = store.newest(marketId, FIRST_TXID);
-        if (null == newest)
+        if (null == newest || PlaceholderSnapshot.is(newest.sha256())) // No application replays from a placeholder.
         {
             needed.onNone(marketId);
         }

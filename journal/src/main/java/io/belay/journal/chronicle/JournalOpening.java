@@ -8,6 +8,7 @@ import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.LongUnaryOperator;
 
 import io.belay.journal.Cycle;
 import io.belay.journal.CycleFile;
@@ -38,6 +39,7 @@ public final class JournalOpening
     private final JournalConfig config;
     private final MachineClock clock;
     private final Disk disk;
+    private final LongUnaryOperator newId;
     private final JournalPaths paths;
     private final CycleCatalog catalog = new CycleCatalog();
     private JournalLock lock;
@@ -47,8 +49,9 @@ public final class JournalOpening
     private WriteCache cache;
     private long journalId;
 
-    private JournalOpening(final JournalConfig config, final MachineClock clock, final Disk disk)
+    private JournalOpening(final JournalConfig config, final MachineClock clock, final Disk disk, final LongUnaryOperator newId)
     {
+        this.newId = newId;
         this.config = config;
         this.clock = clock;
         this.disk = disk;
@@ -62,6 +65,7 @@ public final class JournalOpening
      * @param clock    of this machine.
      * @param listener to tell what was lost.
      * @param disk     that holds it.
+     * @param newId    turns a random number into the id of a new journal.
      * @param maker    makes the journal of what was opened; when that throws, all is closed again.
      * @param <T>      type of the journal.
      * @return the journal.
@@ -71,9 +75,10 @@ public final class JournalOpening
         final MachineClock clock,
         final JournalListener listener,
         final Disk disk,
+        final LongUnaryOperator newId,
         final Function<JournalOpening, T> maker)
     {
-        final JournalOpening opening = new JournalOpening(config, clock, disk);
+        final JournalOpening opening = new JournalOpening(config, clock, disk, newId);
         try
         {
             opening.makeDirectory();
@@ -148,7 +153,7 @@ public final class JournalOpening
         final MarkFile identity = MarkFile.read(paths.identity());
         scan = JournalScan.of(paths, config.checkedBytes());
         final List<Cycle> sealed = new JournalRecovery(paths.queue(), paths.cycles(), disk).run(scan);
-        journalId = scan.isEmpty() ? newJournalId() : scan.journalId();
+        journalId = scan.isEmpty() ? newId.applyAsLong(newJournalId()) : scan.journalId();
 
         Files.deleteIfExists(paths.cleanStop());
         disk.forceDirectory(paths.directory());

@@ -17,7 +17,8 @@ import io.belay.wire.MarketNames;
  */
 public final class KeptNames
 {
-    private static final String FILE = "market-names";
+    /** Name of the file in a node's directory. */
+    public static final String FILE = "market-names";
 
     private KeptNames()
     {

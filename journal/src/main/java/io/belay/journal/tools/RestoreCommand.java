@@ -7,6 +7,7 @@ import java.nio.file.Path;
 
 import io.belay.journal.JournalFiles;
 import io.belay.journal.OutputFile;
+import io.belay.journal.PlaceholderSnapshot;
 import io.belay.journal.SnapshotException;
 import io.belay.journal.SnapshotFiles;
 import io.belay.journal.StoredSnapshot;
@@ -52,6 +53,14 @@ public final class RestoreCommand extends JournalCommand
             if (null == snapshot)
             {
                 return tellNone(journal, marketId, notes);
+            }
+
+            if (PlaceholderSnapshot.is(snapshot.sha256()))
+            {
+                note(notes, "there is no snapshot of market " + market + ", and its frames up to txid " + snapshot.txid() +
+                    " were lost before 'belay rebuild --after-gap': replay from txid:" + (snapshot.txid() + 1));
+
+                return ExitCode.NEGATIVE;
             }
 
             files.copy(snapshot, target);

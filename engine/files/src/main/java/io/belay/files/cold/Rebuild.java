@@ -1,74 +1,85 @@
 package io.belay.files.cold;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.LongUnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-import io.belay.fanout.Archive;
-import io.belay.fanout.ReadPosition;
 import io.belay.files.segment.DamagedObjectException;
-import io.belay.files.segment.ObjectName;
-import io.belay.files.store.Folders;
-import io.belay.files.store.SegmentStore;
+import io.belay.files.segment.SegmentHead;
 import io.belay.journal.ChronicleJournal;
+import io.belay.journal.CorruptJournalException;
+import io.belay.journal.EpochChain;
 import io.belay.journal.FileSnapshotStore;
 import io.belay.journal.Journal;
 import io.belay.journal.JournalConfig;
-import io.belay.journal.JournalFiles;
 import io.belay.journal.MarketHistory;
+import io.belay.journal.PlaceholderSnapshot;
 import io.belay.journal.SnapshotConfig;
 import io.belay.journal.SnapshotFiles;
+import io.belay.journal.SnapshotHead;
 import io.belay.journal.SnapshotStore;
+import io.belay.journal.StoredSnapshot;
 import io.belay.journal.WriteMode;
 import io.belay.journal.tools.KeptNames;
-import io.belay.wire.Entry;
+import io.belay.sbe.wal.Alone;
+import io.belay.wire.Epoch;
 import io.belay.wire.MarketId;
-import org.agrona.DirectBuffer;
-import org.agrona.IoUtil;
-import org.agrona.LangUtil;
+import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.AgentRunner;
 import org.agrona.concurrent.SleepingIdleStrategy;
 import org.agrona.concurrent.SystemEpochClock;
 
-/** Makes a node's directory of what a cold tier has. The journal is a new one, and is shown only when it is whole. */
+/**
+ * Carries out a {@link RebuildPlan}: writes a new journal and its snapshots into a node's directory.
+ * <p>
+ * An interrupted rebuild leaves its work. The next one keeps no record of the earlier options: it compares that journal with its
+ * own plan, and continues it if it is a prefix of the result.
+ */
 public final class Rebuild
 {
     /** The folder of a node's journal. */
     public static final String JOURNAL = "journal";
 
-    private static final String UNFINISHED = ".rebuilding";
     /** The longest frame that any node takes, in its entry. */
     private static final int ENTRY_BYTES_MAX = (1 << 20) + (64 << 10);
     private static final int SYNCED_AT_ONCE = 1 << 16;
+    private static final int ATTEMPTS_WITHOUT_PROGRESS_MAX = 3;
     private static final long HOUSEKEEPING_IDLE_NS = TimeUnit.MILLISECONDS.toNanos(1);
 
-    private final SegmentStore store;
-    private final Function<String, RebuildGoal> goals;
-    private final SortedMap<String, MarketPlan> plans = new TreeMap<>();
+    private final RebuildPlan plan;
+    private final RebuildDirectory directory;
+    private final Takeover takeover;
+    private final Consumer<String> log;
+    private final LongConsumer progress;
+    /** The plans that the journal is known to be a prefix of. */
+    private final Set<MarketPlan> verified = new HashSet<>();
+    private ChronicleJournal journal;
+    private SnapshotStore snapshots;
 
-    /** What is done to a market behind its last entry. */
-    @FunctionalInterface
-    public interface Ending
+    /** Makes a node the owner of the rebuilt markets. */
+    public interface Takeover
     {
-        /** @param highestEpoch of the market in any history that the cold tier has. */
-        void append(Journal journal, long marketId, long highestEpoch);
+        /** Whether the journal is marked as a {@link Rehearsal}. */
+        boolean isRehearsal();
+
+        /** Returns the configured node that keeps a market together with the given one; 0 if there is none. */
+        int partnerOf(String market, int nodeId);
+
+        /** Appends an epoch that is above the given one, with a timestamp that is not before the given Unix time. */
+        void append(Journal journal, long marketId, long highestEpoch, long earliestMs);
     }
 
     /**
@@ -77,183 +88,118 @@ public final class Rebuild
      * @param lastTxid     of its frames.
      * @param lastHlc      of its entries.
      * @param snapshotTxid of its newest snapshot; 0 for none.
+     * @param hasStandby   whether its last epoch names a second node.
      */
-    public record Rebuilt(long lastTxid, long lastHlc, long snapshotTxid)
+    public record Rebuilt(long lastTxid, long lastHlc, long snapshotTxid, boolean hasStandby)
     {
+    }
+
+    private interface Step
+    {
+        boolean run() throws IOException;
     }
 
     /**
-     * Makes the plans, and changes nothing.
-     *
-     * @param store   that is read.
-     * @param markets names of those that are wanted; empty for all.
-     * @param goals   of each, by its name.
-     */
-    public Rebuild(final SegmentStore store, final List<String> markets, final Function<String, RebuildGoal> goals)
-        throws IOException
-    {
-        this.store = store;
-        this.goals = goals;
-        for (final String market : markets.isEmpty() ? allMarkets() : markets)
-        {
-            final MarketPlan plan = plan(market);
-            if (!markets.isEmpty() || !plan.isBegunLater())
-            {
-                plans.put(market, plan);
-            }
-        }
-    }
-
-    /** Once more when a rest was merged meanwhile. */
-    private MarketPlan plan(final String market) throws IOException
-    {
-        final long marketId = MarketId.of(market);
-        final RebuildGoal goal = goals.apply(market);
-        try
-        {
-            return new MarketPlan(store, marketId, ObjectName.list(store, marketId, 0), goal);
-        }
-        catch (final NoSuchFileException ex)
-        {
-            return new MarketPlan(store, marketId, ObjectName.list(store, marketId, 0), goal);
-        }
-    }
-
-    /** Of which the store has entries. */
-    public List<String> allMarkets() throws IOException
-    {
-        final Map<Long, List<ObjectName>> byMarket = ObjectName.of(store.list("", "")).stream()
-            .collect(Collectors.groupingBy(ObjectName::marketId));
-        final List<String> markets = new ArrayList<>();
-        for (final List<ObjectName> names : byMarket.values())
-        {
-            if (names.stream().anyMatch(ObjectName::hasEntries))
-            {
-                markets.add(nameIn(names.get(0)));
-            }
-        }
-
-        return markets;
-    }
-
-    /** An origin sorts first. */
-    private String nameIn(final ObjectName origin) throws IOException
-    {
-        if (ObjectName.Kind.ORIGIN != origin.kind())
-        {
-            throw new IOException(store + " has lost the name of market " + MarketId.toHex(origin.marketId()) +
-                ": name the markets with --market");
-        }
-
-        try (InputStream in = store.open(origin.toString(), 0, MarketId.NAME_LENGTH_MAX))
-        {
-            final String name = new String(in.readAllBytes(), UTF_8);
-            if (MarketId.of(name) == origin.marketId())
-            {
-                return name;
-            }
-        }
-        catch (final IllegalArgumentException ignore)
-        {
-            // No name at all.
-        }
-
-        throw new DamagedObjectException(store, origin, "does not have the name of its market");
-    }
-
-    /** By the name of the market. */
-    public SortedMap<String, MarketPlan> plans()
-    {
-        return Collections.unmodifiableSortedMap(plans);
-    }
-
-    /**
-     * @param directory that is to be a node's.
-     * @throws IOException when anything is there.
-     */
-    public static void requireEmpty(final Path directory) throws IOException
-    {
-        if (Files.notExists(directory))
-        {
-            return;
-        }
-
-        try (Stream<Path> files = Files.isDirectory(directory) ? Files.list(directory) : Stream.of(directory))
-        {
-            if (files.anyMatch((file) -> !file.endsWith("lost+found") && !file.endsWith(UNFINISHED)))
-            {
-                throw new IOException(directory + " is there and not empty, and was left as it is: name a new directory");
-            }
-        }
-
-        final Path journal = directory.resolve(UNFINISHED).resolve(JOURNAL);
-        if (Files.isDirectory(journal) && JournalFiles.writerPid(journal) >= 0)
-        {
-            throw new IOException("another rebuild works in " + directory + ": wait for it, or name a new directory");
-        }
-    }
-
-    /**
-     * Carries out the plans, of which none may have a refusal. What fails leaves nothing behind.
-     *
-     * @param directory that is empty, or not there.
-     * @param ending    of each market.
+     * @param plan      in which no market is refused.
+     * @param directory that is empty, not there, or left by an interrupted rebuild.
+     * @param takeover  null for a journal that is only read.
+     * @param log       receives messages for the operator.
      * @param progress  told now and then how many entries were written.
-     * @return by the name of the market.
      */
-    public Map<String, Rebuilt> into(final Path directory, final Ending ending, final LongConsumer progress) throws IOException
+    public Rebuild(
+        final RebuildPlan plan,
+        final RebuildDirectory directory,
+        final Takeover takeover,
+        final Consumer<String> log,
+        final LongConsumer progress)
     {
-        requireEmpty(directory);
-        final Path unfinished = directory.resolve(UNFINISHED);
-        IoUtil.delete(unfinished.toFile(), false);
-        Folders.make(unfinished);
-        try
-        {
-            final Map<String, Rebuilt> rebuilt = write(unfinished, ending, progress);
-            KeptNames.keep(unfinished, plans.keySet());
-            try (Stream<Path> files = Files.list(unfinished))
-            {
-                for (final Path file : files.sorted(Comparator.comparing((each) -> each.endsWith(JOURNAL))).toList())
-                {
-                    Files.move(file, directory.resolve(file.getFileName()), StandardCopyOption.ATOMIC_MOVE);
-                    Folders.force(directory);
-                }
-            }
-
-            return rebuilt;
-        }
-        finally
-        {
-            IoUtil.delete(unfinished.toFile(), true);
-        }
+        this.plan = plan;
+        this.directory = directory;
+        this.takeover = takeover;
+        this.log = log;
+        this.progress = progress;
     }
 
-    @SuppressWarnings("try") // The runner only has to run.
-    private Map<String, Rebuilt> write(final Path directory, final Ending ending, final LongConsumer progress) throws IOException
+    /** Returns the result by market. The journal appears in the directory only when it is complete. */
+    public Map<String, Rebuilt> run() throws IOException
     {
-        final Map<String, Rebuilt> rebuilt = new TreeMap<>();
-        final SnapshotStore snapshots = FileSnapshotStore.open(new SnapshotConfig(
-            directory.resolve(SnapshotFiles.FOLDER), SnapshotConfig.KEPT_COUNT_DEFAULT, 0), LangUtil::rethrowUnchecked);
-        try (ChronicleJournal journal = ChronicleJournal.open(JournalConfig.of(directory.resolve(JOURNAL))
-            .withEntryBytesMax(ENTRY_BYTES_MAX).withWriteMode(WriteMode.DIRECT), SystemEpochClock.INSTANCE);
-            AgentRunner housekeeping = keepHouse(journal))
+        directory.prepare();
+        Map<String, Rebuilt> rebuilt = directory.isUnfinished() ? resume() : null;
+        if (null == rebuilt)
         {
-            for (final String market : plans.keySet())
-            {
-                final MarketPlan plan = append(market, journal, () -> onEntry(journal, progress));
-                final MarketHistory history = journal.markets().get(plan.marketId());
-                rebuilt.put(market, new Rebuilt(
-                    history.lastTxid(), history.lastHlc(), plan.copySnapshots(snapshots, history.lastPosition())));
-                ending.append(journal, plan.marketId(), plan.highestEpoch());
-            }
-
-            journal.sync();
+            directory.clear();
+            rebuilt = write(false);
         }
+
+        KeptNames.keep(directory.work(), rebuilt.keySet());
+        directory.publish();
 
         return rebuilt;
     }
 
-    /** The journal fails by itself for what that meets. */
+    /** Returns null if the unfinished work is of no use. */
+    private Map<String, Rebuilt> resume() throws IOException
+    {
+        try
+        {
+            return write(true);
+        }
+        catch (final CorruptJournalException ex)
+        {
+            log.accept("starting over: the unfinished journal in " + directory + " is corrupt");
+
+            return null;
+        }
+    }
+
+    @SuppressWarnings("try") // The runner only has to run.
+    private Map<String, Rebuilt> write(final boolean isResumed) throws IOException
+    {
+        final JournalConfig config = JournalConfig.of(directory.work().resolve(JOURNAL))
+            .withEntryBytesMax(ENTRY_BYTES_MAX).withWriteMode(WriteMode.DIRECT);
+        try (ChronicleJournal opened = ChronicleJournal.openWithId(
+            config, SystemEpochClock.INSTANCE, isRehearsal() ? Rehearsal::journalId : LongUnaryOperator.identity());
+            AgentRunner housekeeping = keepHouse(opened))
+        {
+            journal = opened;
+            snapshots = FileSnapshotStore.open(new SnapshotConfig(snapshotsDirectory(), SnapshotConfig.KEPT_COUNT_DEFAULT, 0),
+                (error) -> log.accept(error.getMessage()));
+            if (isResumed && !isPrefixOfPlan())
+            {
+                log.accept("starting over: the unfinished rebuild in " + directory + " does not match this plan");
+
+                return null;
+            }
+
+            if (isResumed)
+            {
+                log.accept("resuming the rebuild in " + directory + " after " + journal.appendedSequence() + " entries");
+            }
+
+            for (final PlannedMarket market : plan.markets().values())
+            {
+                replanning(market, () -> writeMarket(market));
+            }
+
+            final Map<String, Rebuilt> rebuilt = new TreeMap<>();
+            plan.markets().forEach((name, market) -> rebuilt.put(name, finish(market)));
+            journal.sync();
+
+            return rebuilt;
+        }
+    }
+
+    private boolean isRehearsal()
+    {
+        return null != takeover && takeover.isRehearsal();
+    }
+
+    private Path snapshotsDirectory()
+    {
+        return directory.work().resolve(SnapshotFiles.FOLDER);
+    }
+
+    /** A housekeeping error also fails the journal, so the next append reports it. */
     private static AgentRunner keepHouse(final ChronicleJournal journal)
     {
         final AgentRunner runner =
@@ -263,7 +209,153 @@ public final class Rebuild
         return runner;
     }
 
-    private static void onEntry(final Journal journal, final LongConsumer progress)
+    private boolean isPrefixOfPlan() throws IOException
+    {
+        final Set<String> ids =
+            plan.markets().keySet().stream().map((name) -> MarketId.toHex(MarketId.of(name))).collect(Collectors.toSet());
+        final List<String> present = new ArrayList<>();
+        journal.markets().all().forEach((history) -> present.add(MarketId.toHex(history.marketId())));
+        try (Stream<Path> folders = Files.list(snapshotsDirectory()))
+        {
+            folders.forEach((folder) -> present.add(folder.getFileName().toString()));
+        }
+
+        boolean isPrefix = isRehearsal() == Rehearsal.isMarked(journal.journalId()) && ids.containsAll(present);
+        for (final PlannedMarket market : plan.markets().values())
+        {
+            isPrefix = isPrefix && replanning(market, () -> isPrefixOf(market.plan()));
+        }
+
+        return isPrefix;
+    }
+
+    private boolean isPrefixOf(final MarketPlan market) throws IOException
+    {
+        final MarketHistory present = journal.markets().get(market.marketId());
+        for (final StoredSnapshot snapshot : snapshots.list(market.marketId()))
+        {
+            final boolean isObsolete = market.beginsWithSnapshot() && snapshot.position() < market.from() - 1;
+            if (!isObsolete && (null == present || snapshot.position() > present.lastPosition()) && !market.includes(snapshot))
+            {
+                return false;
+            }
+        }
+
+        if (null == present)
+        {
+            return true;
+        }
+
+        final boolean hasBeginning = !present.chain().isEmpty() && 1 == present.chain().position(0);
+        final boolean needsBeginning = null != takeover || !market.lacksBeginning();
+        if ((hasBeginning || (!needsBeginning && journal.firstPosition(market.marketId()) <= market.from())) &&
+            market.continues(present))
+        {
+            verified.add(market);
+        }
+
+        return verified.contains(market);
+    }
+
+    /**
+     * Repeats a step with a new plan while objects turn out to be corrupt, or are deleted by a writer that still runs. The new
+     * plan must reach as far as the first one.
+     */
+    private boolean replanning(final PlannedMarket market, final Step step) throws IOException
+    {
+        final long lastPosition = market.plan().last().position();
+        final long firstPosition = market.plan().from();
+        final boolean lackedBeginning = market.plan().lacksBeginning();
+        int attempts = 0;
+        while (true)
+        {
+            final long sequence = journal.appendedSequence();
+            final IOException failure;
+            try
+            {
+                return step.run();
+            }
+            catch (final DamagedObjectException ex)
+            {
+                attempts = market.noteCorrupt(ex) ? 0 : attempts + 1;
+                failure = ex;
+            }
+            catch (final NoSuchFileException ex)
+            {
+                attempts = sequence == journal.appendedSequence() ? attempts + 1 : 0;
+                failure = new IOException(ex.getFile() + " was deleted from " + plan + " while it was needed", ex);
+            }
+
+            market.update();
+            if (attempts > ATTEMPTS_WITHOUT_PROGRESS_MAX || null != market.refusal() ||
+                market.plan().last().position() < lastPosition ||
+                (market.plan().lacksBeginning() && (!lackedBeginning || market.plan().from() > firstPosition)))
+            {
+                throw failure;
+            }
+        }
+    }
+
+    /** Snapshots come first: whether one is intact decides where the entries begin. */
+    private boolean writeMarket(final PlannedMarket market) throws IOException
+    {
+        final MarketPlan current = market.plan();
+        final MarketHistory present = journal.markets().get(current.marketId());
+        if (!verified.contains(current) && !isPrefixOf(current))
+        {
+            throw new IOException("the history of market '" + market.name() + "' in " + plan + " changed during the rebuild");
+        }
+
+        final List<DamagedObjectException> corrupt = new ArrayList<>();
+        final long snapshotTxid = current.copySnapshots(snapshots, current.last().position(), corrupt::add);
+        final boolean lacksSnapshot = 0 == snapshotTxid && current.beginsWithSnapshot() && !corrupt.isEmpty();
+        corrupt.forEach(market::noteCorrupt);
+        if (lacksSnapshot)
+        {
+            throw corrupt.get(0);
+        }
+
+        if (null != takeover && current.lacksBeginning() && (null == present || present.lastPosition() < current.from()))
+        {
+            writePlaceholder(market, null == present);
+        }
+
+        current.appendTo(journal, this::onEntry, ReadAhead::new);
+
+        return true;
+    }
+
+    /**
+     * Begins the market after its lost entries. Their epochs are unknown, so the chain has a single one: the last lost entry's,
+     * with the market's origin, by which the cold tier recognises the market.
+     */
+    private void writePlaceholder(final PlannedMarket market, final boolean lacksBase)
+    {
+        final SegmentHead start = market.plan().start();
+        final long epoch = start.previousEpoch();
+        final long txid = start.txidBefore();
+        final EpochChain chain = new EpochChain();
+        chain.add(epoch, 1, 1, market.origin(journal.journalId()), 0);
+        chain.keptBy(Epoch.nodeId(epoch), takeover.partnerOf(market.name(), Epoch.nodeId(epoch)), 1, Alone.OWNER);
+        chain.establish(epoch);
+        final SnapshotHead head = PlaceholderSnapshot.head(new SnapshotHead.Numbers(
+            start.marketId(), txid, start.firstPosition() - 1, epoch, epoch, txid, start.firstHlc() - 1, 0,
+            journal.journalId(), System.currentTimeMillis()), chain);
+        if (lacksBase)
+        {
+            final ExpandableArrayBuffer entry = new ExpandableArrayBuffer();
+            journal.append(entry, 0, head.encodeBase(entry, journal.entryLengthMax()));
+            journal.sync();
+        }
+
+        // With txid 0 only control entries are lost, and a standby needs no snapshot.
+        if (txid > 0 && null == snapshots.newest(start.marketId(), txid))
+        {
+            PlaceholderSnapshot.store(snapshots, head);
+        }
+    }
+
+    private void onEntry()
     {
         if (0 == journal.appendedSequence() % SYNCED_AT_ONCE)
         {
@@ -272,60 +364,22 @@ public final class Rebuild
         }
     }
 
-    /** The market's writer may still run, and put a longer object in the place of a rest. */
-    private MarketPlan append(final String market, final Journal journal, final Runnable onEntry) throws IOException
+    /** The new epoch is later than every history, which marks all the others as abandoned. */
+    private Rebuilt finish(final PlannedMarket market)
     {
-        MarketPlan plan = plans.get(market);
-        for (long before = -1; true;)
+        final long marketId = market.plan().marketId();
+        final MarketHistory history = journal.markets().get(marketId);
+        final long lastTxid = history.lastTxid();
+        final long lastHlc = history.lastHlc();
+        if (null != takeover)
         {
-            final MarketHistory history = journal.markets().get(plan.marketId());
-            try
-            {
-                if (null == history)
-                {
-                    plan.appendTo(journal, onEntry, ReadAhead::new);
-                }
-                else
-                {
-                    goOn(market, history, plan.end().lastPosition(), journal, onEntry);
-                }
-
-                return plan;
-            }
-            catch (final NoSuchFileException ex)
-            {
-                plan = null == journal.markets().get(plan.marketId()) ? plan(market) : plan;
-                if (before == journal.appendedSequence() || null != plan.refusal())
-                {
-                    throw new IOException(ex.getFile() + " was deleted from " + store + " while it was needed: try again", ex);
-                }
-
-                before = journal.appendedSequence();
-            }
+            takeover.append(journal, marketId, market.highestEpoch(), market.newestMs() + 1);
         }
-    }
 
-    private void goOn(
-        final String market, final MarketHistory history, final long last, final Journal journal, final Runnable onEntry)
-        throws IOException
-    {
-        final RebuildGoal goal = goals.apply(market);
-        final ReadPosition from = new ReadPosition(history.lastEpoch(), history.lastPosition(), history.lastTxid());
-        try (Archive.Entries entries = new ColdArchive(store).open(market, from))
-        {
-            DirectBuffer entry = entries.next();
-            final boolean isSame =
-                null != entry && from.position() == Entry.position(entry, 0) && from.epoch() == Entry.epoch(entry, 0);
-            while (isSame && history.lastPosition() < last && null != (entry = entries.next()) && goal.isWanted(entry))
-            {
-                journal.append(entry, 0, entry.capacity());
-                onEntry.run();
-            }
+        final StoredSnapshot newest = snapshots.newest(marketId, 0);
+        final EpochChain chain = history.chain();
 
-            if (!isSame || null == entry)
-            {
-                throw new NoSuchFileException("what follows txid " + history.lastTxid() + " of market '" + market + "'");
-            }
-        }
+        return new Rebuilt(lastTxid, lastHlc, null == newest || PlaceholderSnapshot.is(newest.sha256()) ? 0 : newest.txid(),
+            !chain.isEmpty() && 0 != chain.standbyNodeId(chain.size() - 1));
     }
 }

@@ -57,14 +57,19 @@ final class StoredState
         }
     }
 
+    /** Identifies the snapshot in any store. */
+    Sha256 headSha256()
+    {
+        return Sha256.digest(ByteBuffer.wrap(headBytes));
+    }
+
     /** As a node takes the snapshot of another one: compared, then durable. */
     void copyInto(final SnapshotStore snapshots) throws IOException
     {
         final long length = headBytes.length + head.bytesLength();
         final UnsafeBuffer chunk = new UnsafeBuffer(new byte[CHUNK_LENGTH]);
         try (InputStream in = store.open(name.toString(), 0, length);
-            SnapshotReceipt receipt =
-                snapshots.receive(name.marketId(), Sha256.digest(ByteBuffer.wrap(headBytes)), headBytes.length, length))
+            SnapshotReceipt receipt = snapshots.receive(name.marketId(), headSha256(), headBytes.length, length))
         {
             for (int count = in.read(chunk.byteArray()); count >= 0; count = in.read(chunk.byteArray()))
             {
@@ -73,6 +78,7 @@ final class StoredState
 
             if (receipt.length() < length)
             {
+                receipt.drop();
                 throw new DamagedObjectException(store, name, "ends too early");
             }
 

@@ -9,6 +9,8 @@ public final class DamagedObjectException extends IOException
 {
     private static final long serialVersionUID = 1L;
 
+    private final transient ObjectName name;
+
     /**
      * @param store that holds it.
      * @param name  of the object.
@@ -17,5 +19,11 @@ public final class DamagedObjectException extends IOException
     public DamagedObjectException(final SegmentStore store, final ObjectName name, final String why)
     {
         super(name + " in " + store + " " + why + ". Put a good copy in its place, or move it away and see what is left");
+        this.name = name;
+    }
+
+    public ObjectName name()
+    {
+        return name;
     }
 }

@@ -9,27 +9,33 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.Callable;
-import java.util.function.Predicate;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 
 import io.belay.driver.BelayDriver;
-import io.belay.files.cold.MarketPlan;
+import io.belay.files.cold.HistoryChoice;
+import io.belay.files.cold.PlannedMarket;
 import io.belay.files.cold.Rebuild;
+import io.belay.files.cold.RebuildDirectory;
 import io.belay.files.cold.RebuildGoal;
+import io.belay.files.cold.RebuildPlan;
 import io.belay.files.peer.Peer;
 import io.belay.files.peer.PeerStore;
 import io.belay.files.peer.PeerStreams;
+import io.belay.files.segment.DamagedObjectException;
+import io.belay.files.store.RetryingStore;
 import io.belay.files.store.SegmentStore;
-import io.belay.journal.Journal;
 import io.belay.journal.tools.base.Bound;
 import io.belay.journal.tools.base.Format;
-import io.belay.journal.tools.base.HlcText;
-import io.belay.journal.tools.base.Line;
 import io.belay.journal.tools.base.Progress;
 import io.belay.node.FilesSettings;
-import io.belay.replication.log.ForcedEpoch;
+import io.belay.node.Settings;
 import io.belay.transport.DriverNodes;
 import io.belay.wire.Epoch;
+import io.belay.wire.MarketId;
 import org.agrona.concurrent.SystemNanoClock;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -42,21 +48,27 @@ import picocli.CommandLine.Spec;
 /** Brings markets back from a cold tier. */
 @Command(
     name = "rebuild",
-    header = "Makes a new journal of what a cold tier has.",
+    header = "Restores a node's directory from a cold tier.",
     hidden = true, // The list of commands fills a screen: its last line names this one.
     description = {
-        "Prints a plan that names each gap, then writes the markets and their snapshots into a new directory of a node. " +
-            "'belay verify', 'diff' and 'replay' read that.",
-        "A node takes appends on it only with --accept-loss: what was acknowledged and had not reached the cold tier is given " +
-            "up then. It begins on one disk, and takes its standby in when that is started on an empty directory."},
+        "Prints a plan, then writes the markets and their snapshots into a new directory. It refuses to omit a market that is " +
+            "stored or in belay.markets. If it is interrupted, run it again: it resumes.",
+        "Without --accept-loss or --rehearsal the result is for 'belay verify', 'diff' and 'replay'. With either, a node " +
+            "accepts appends on it at W=1, and fills its standby when that starts on an empty directory."},
     footerHeading = "%nExit codes:%n",
     footer = {
-        "  0 rebuilt, 2 wrong command line or configuration, 3 an object is damaged,",
-        "  4 the peer does not answer, 6 not possible: DIR is not empty, the cold tier",
-        "  cannot be read, or lacks what is asked for."},
+        "  0 rebuilt, 2 wrong command line or configuration, 3 a needed object is",
+        "  corrupt, 4 the peer does not answer, 6 not possible: DIR is not empty, the",
+        "  cold tier cannot be read or lacks what is asked for, or histories compete."},
     mixinStandardHelpOptions = true)
 public final class RebuildCommand implements Callable<Integer>
 {
+    private static final String MARKETS = "belay.markets";
+    /** In maps by market: all markets that have no entry of their own. */
+    private static final String OTHERS = "";
+    private static final long FIRST_RETRY_NS_DEFAULT = TimeUnit.SECONDS.toNanos(10);
+    private static final long RETRY_NS_DEFAULT = TimeUnit.MINUTES.toNanos(15);
+
     @Parameters(paramLabel = "NEW-DIR", description = "Empty, or not there: the belay.dir of the node that is to run on it.")
     private Path directory;
 
@@ -64,26 +76,48 @@ public final class RebuildCommand implements Callable<Integer>
         description = "s3://bucket/prefix, a folder, or HOST:PORT of a 'belay files run' whose cold tier is a folder.")
     private String from;
 
-    @Option(names = "--market", split = ",", paramLabel = "NAME", description = "May be repeated (default: all).")
+    @Option(names = "--market", split = ",", paramLabel = "NAME",
+        description = "Rebuilds only these; may be repeated (default: all that are stored or configured).")
     private List<String> markets = new ArrayList<>();
+
+    @Option(names = "--exclude-market", split = ",", paramLabel = "NAME", description = "Leaves these out; may be repeated.")
+    private List<String> excluded = new ArrayList<>();
 
     @Option(names = "--to", paramLabel = "[MARKET=]txid:N|TIME",
         description = "The last frame that is wanted: a txid, or a time as 2026-11-21T09:30:00Z or -1h. With a market's name " +
             "it cuts that one alone, and may be repeated.")
     private List<String> ends = new ArrayList<>();
 
-    @Option(names = "--dry-run", description = "Prints the plan and what would be given up, and writes nothing.")
+    @Option(names = "--history", paramLabel = "[MARKET=]WHICH",
+        description = "Chooses among histories: 'highest' has the highest epoch, 'outranked' is the one that competes with it. " +
+            "With a market's name also the epoch of any listed history. May be repeated.")
+    private List<String> histories = new ArrayList<>();
+
+    @Option(names = "--newest-snapshot",
+        description = "Starts each market at its newest snapshot, and omits the frames before it.")
+    private boolean isFromNewestSnapshot;
+
+    @Option(names = "--after-gap", description = "Starts a market after its last gap even if no snapshot covers the gap. The " +
+        "frames before it are omitted.")
+    private boolean mayLackStart;
+
+    @Option(names = "--dry-run", description = "Prints the plan and what would be lost, and writes nothing.")
     private boolean isDry;
 
-    @Option(names = "--accept-loss", description = "Ends each market with an epoch of this journal, so that it takes appends.")
+    @Option(names = "--accept-loss", description = "Makes a node that accepts appends and replaces the cluster that wrote " +
+        "PLACE. What had not reached PLACE is lost.")
     private boolean acceptsLoss;
 
-    @Option(names = "--node-id", paramLabel = "ID",
-        description = "With --accept-loss: id of the node that is to own them (default: the last owner of the first market).")
+    @Option(names = "--rehearsal", description = "As --accept-loss, but the new cluster cannot write to PLACE.")
+    private boolean isRehearsal;
+
+    @Option(names = "--node-id", paramLabel = "ID", description = "With --accept-loss or --rehearsal: id of the node that " +
+        "is to own the markets (default: the last owner of the first market).")
     private Integer nodeId;
 
-    @Option(names = "--after-gap", description = "Begins behind the last gap, though no snapshot stands for what is missing.")
-    private boolean mayLackStart;
+    @Option(names = "--retry-timeout", paramLabel = "DURATION",
+        description = "How long one outage or throttling of S3 may last (default: 15m, but 10s for the first request).")
+    private String retryTimeout;
 
     @Option(names = "--format", defaultValue = "text", description = "text or json (default: ${DEFAULT-VALUE}).")
     private Format format;
@@ -93,59 +127,108 @@ public final class RebuildCommand implements Callable<Integer>
 
     @Spec
     private CommandSpec spec;
-    private Line line;
-    /** What --to says, by the name of the market; the empty name stands for all others. */
-    private final Map<String, String> toByMarket = new TreeMap<>();
+    private Settings settings;
+    private List<String> configured;
+    private RebuildReport report;
+    private Map<String, String> toByMarket;
     private final Map<String, RebuildGoal> goals = new TreeMap<>();
+    private final Map<String, HistoryChoice> choices = new TreeMap<>();
 
     @Override
     public Integer call() throws IOException
     {
-        markets.forEach((market) -> ChangeOptions.checkMarketName(spec, market));
+        acceptsLoss |= isRehearsal;
+        Stream.concat(markets.stream(), excluded.stream()).forEach((market) -> ChangeOptions.checkMarketName(spec, market));
         if (null != nodeId && (!acceptsLoss || nodeId < 1 || nodeId > Epoch.NODE_ID_MAX))
         {
-            throw new ParameterException(
-                spec.commandLine(), "--node-id goes with --accept-loss, and is 1 to " + Epoch.NODE_ID_MAX);
+            throw usage("--node-id goes with --accept-loss or --rehearsal, and is 1 to " + Epoch.NODE_ID_MAX);
         }
 
-        if (acceptsLoss && mayLackStart)
-        {
-            throw new ParameterException(spec.commandLine(), "what --after-gap takes is for reading: no standby could be " +
-                "filled from it. For --accept-loss end before the gap, with --to");
-        }
-
-        readGoals();
-        final FilesSettings settings = new FilesSettings(options.settings());
-        line = format.newLine();
+        toByMarket = byMarket("--to", ends, "end");
+        goals.put(OTHERS, goal(null));
+        toByMarket.forEach((market, to) -> goals.put(market, goal(to)));
+        choices.put(OTHERS, HistoryChoice.NONE);
+        byMarket("--history", histories, "choice").forEach((market, which) -> choices.put(market, choice(market, which)));
+        final long retryNs =
+            null == retryTimeout ? RETRY_NS_DEFAULT : ChangeOptions.durationNs(spec, "--retry-timeout", retryTimeout);
+        settings = options.settings();
+        final FilesSettings files = new FilesSettings(settings);
+        configured = configuredMarkets();
+        report = new RebuildReport(spec.commandLine(), format.newLine(), (market) -> of(toByMarket, market));
         if (!isDry)
         {
-            Rebuild.requireEmpty(directory);
+            new RebuildDirectory(directory).requireEmpty();
         }
 
         if (from.matches("[^/]+:\\d{1,5}") && !Files.isDirectory(Path.of(from)))
         {
-            return fromPeer(settings);
+            return fromPeer(files);
         }
 
-        try (SegmentStore store = settings.coldTier(from).open())
+        try (SegmentStore store = new RetryingStore(files.coldTier(from).open(),
+            null == retryTimeout ? FIRST_RETRY_NS_DEFAULT : retryNs, retryNs, SystemNanoClock.INSTANCE, LockSupport::parkNanos,
+            report::warn))
         {
             return rebuild(store);
         }
     }
 
-    private void readGoals()
+    private ParameterException usage(final String message)
     {
-        for (final String end : ends)
+        return new ParameterException(spec.commandLine(), message);
+    }
+
+    private static <T> T of(final Map<String, T> byMarket, final String market)
+    {
+        return byMarket.getOrDefault(market, byMarket.get(OTHERS));
+    }
+
+    /** Splits the values of an option of the form {@code [MARKET=]VALUE}. */
+    private Map<String, String> byMarket(final String option, final List<String> values, final String noun)
+    {
+        final Map<String, String> byMarket = new TreeMap<>();
+        for (final String value : values)
         {
-            final int sign = end.indexOf('=');
-            if (null != toByMarket.put(end.substring(0, Math.max(0, sign)), end.substring(sign + 1)))
+            final int sign = value.indexOf('=');
+            if (null != byMarket.put(value.substring(0, Math.max(0, sign)), value.substring(sign + 1)))
             {
-                throw new ParameterException(spec.commandLine(), "--to " + end + " is the second end of the same market");
+                throw usage(option + " " + value + " is the second " + noun + " of the same market");
             }
         }
 
-        goals.put("", goal(null));
-        toByMarket.forEach((market, to) -> goals.put(market, goal(to)));
+        return byMarket;
+    }
+
+    private List<String> configuredMarkets()
+    {
+        final String text = settings.text(MARKETS, "");
+        final List<String> names = Stream.of(text.split(",", -1)).map(String::strip).filter((name) -> !name.isEmpty()).toList();
+        try
+        {
+            names.forEach(MarketId::of);
+
+            return names;
+        }
+        catch (final IllegalArgumentException ex)
+        {
+            throw settings.wrong(MARKETS, text, "cannot be: " + ex.getMessage());
+        }
+    }
+
+    private HistoryChoice choice(final String market, final String which)
+    {
+        if ("highest".equals(which) || "outranked".equals(which))
+        {
+            return "highest".equals(which) ? HistoryChoice.HIGHEST : HistoryChoice.OUTRANKED;
+        }
+
+        if (OTHERS.equals(market) || !which.matches("\\d+(\\.\\d+)?"))
+        {
+            throw usage("--history wants highest, outranked, or MARKET=EPOCH with an epoch that --dry-run lists, not '" +
+                which + "'");
+        }
+
+        return new HistoryChoice(HistoryChoice.Kind.EPOCH, which);
     }
 
     private RebuildGoal goal(final String to)
@@ -155,12 +238,12 @@ public final class RebuildCommand implements Callable<Integer>
             final Bound bound = null == to ? new Bound(Bound.Unit.HLC, 0, RebuildGoal.ALL) : Bound.parse(to);
             if (Bound.Unit.HLC == bound.unit())
             {
-                return new RebuildGoal(RebuildGoal.ALL, bound.high(), mayLackStart);
+                return new RebuildGoal(RebuildGoal.ALL, bound.high(), RebuildGoal.ALL, mayLackStart, isFromNewestSnapshot);
             }
 
             if (Bound.Unit.TXID == bound.unit() && bound.high() > 0)
             {
-                return new RebuildGoal(bound.high(), RebuildGoal.ALL, mayLackStart);
+                return new RebuildGoal(bound.high(), RebuildGoal.ALL, RebuildGoal.ALL, mayLackStart, isFromNewestSnapshot);
             }
         }
         catch (final IllegalArgumentException ignore)
@@ -168,17 +251,17 @@ public final class RebuildCommand implements Callable<Integer>
             // Its words name forms that mean nothing here.
         }
 
-        throw new ParameterException(spec.commandLine(), "--to wants txid:N from 1 on, or a time as 2026-11-21T09:30:00Z, " +
+        throw usage("--to wants txid:N from 1 on, or a time as 2026-11-21T09:30:00Z, " +
             "'2026-11-21 09:30' (UTC) or -1h, not '" + to + "'");
     }
 
-    private int fromPeer(final FilesSettings settings) throws IOException
+    private int fromPeer(final FilesSettings files) throws IOException
     {
-        final String named = settings.runningDriver();
-        try (BelayDriver driver = BelayDriver.launchWhereNoneRuns(named, settings.link());
+        final String named = files.runningDriver();
+        try (BelayDriver driver = BelayDriver.launchWhereNoneRuns(named, files.link());
             PeerStreams streams = new PeerStreams(
                 null == driver ? DriverNodes.driverDirectory(named) : driver.aeronDirectoryName(),
-                (error) -> FilesAction.warn(spec.commandLine().getErr(), error.getMessage()));
+                (error) -> report.warn(error.getMessage()));
             Peer peer = streams.connect(from, from);
             PeerStore store = new PeerStore(peer, streams::awaitAnswer))
         {
@@ -193,151 +276,108 @@ public final class RebuildCommand implements Callable<Integer>
     private int rebuild(final SegmentStore store) throws IOException
     {
         store.init();
-        final Rebuild rebuild = new Rebuild(store, markets, (market) -> goals.getOrDefault(market, goals.get("")));
-        final String to = toByMarket.get("");
-        if (rebuild.plans().isEmpty())
+        final RebuildPlan plan = new RebuildPlan(store, new RebuildPlan.Request(
+            markets, excluded, configured, (market) -> of(goals, market), (market) -> of(choices, market)), acceptsLoss);
+        checkOptions(plan);
+        report.plan(plan, configured, acceptsLoss);
+        if (!plan.refused().isEmpty())
         {
-            throw new IOException(store + " has no market" + (null == to ? "" : " that was begun by " + to) +
-                ": name the place that belay.files.cold names");
+            report.refused(plan);
+
+            return plan.failures().values().stream().anyMatch(DamagedObjectException.class::isInstance) ?
+                ExitCodes.CORRUPTION : ExitCodes.PRECONDITION;
         }
 
-        checkChoice(rebuild);
-        rebuild.plans().forEach(this::printPlan);
-        if (rebuild.plans().values().stream().anyMatch((plan) -> null != plan.refusal()))
+        checkComplete(plan);
+        if (acceptsLoss && !isRehearsal)
         {
-            return ExitCodes.PRECONDITION;
+            report.recentWrite(plan, System.currentTimeMillis());
         }
 
         if (isDry)
         {
-            rebuild.plans().forEach(this::tellLoss);
-            tellWhetherEmpty();
+            report.dryRun(plan, acceptsLoss, new RebuildDirectory(directory));
         }
         else
         {
-            final long total =
-                rebuild.plans().values().stream().mapToLong((plan) -> plan.end().lastTxid() - plan.txidBefore()).sum();
-            final Progress progress = Progress.isTerminal() ?
-                new Progress(spec.commandLine().getErr(), SystemNanoClock.INSTANCE, total, "entries") : Progress.none();
-            final Map<String, Rebuild.Rebuilt> rebuilt =
-                rebuild.into(directory, this::end, (count) -> progress.update(Math.min(count, total), count));
-            progress.end();
-            rebuilt.forEach(this::printRebuilt);
-            FilesAction.warn(spec.commandLine().getErr(), acceptsLoss ? "start the node with id " + nodeId + " and belay.dir=" +
-                directory + ", and its standby on an empty directory" : directory + " is for reading. A node takes appends " +
-                "only on what was rebuilt with --accept-loss");
+            write(plan);
         }
 
         return ExitCodes.OK;
     }
 
-    private void tellLoss(final String market, final MarketPlan plan)
+    private void checkOptions(final RebuildPlan plan)
     {
-        final String to = toByMarket.getOrDefault(market, toByMarket.get(""));
-        FilesAction.warn(spec.commandLine().getErr(), "market '" + market + "' would " + (acceptsLoss ? "give up" : "lack") +
-            (null == to ? "" : " all behind " + to + ", and") + " what was acknowledged after txid " + plan.end().lastTxid() +
-            "; how much that is, the cold tier cannot say");
+        final Set<String> chosen = new TreeSet<>(plan.markets().keySet());
+        chosen.addAll(plan.failures().keySet());
+        if (RebuildGoal.ALL != goals.get(OTHERS).txid() && chosen.size() > 1)
+        {
+            throw usage("each market counts its own txids: say --to " + chosen.iterator().next() + "=" + toByMarket.get(OTHERS) +
+                ", which leaves the others whole");
+        }
+
+        chosen.addAll(plan.begunLater());
+        requireAmong("--to", goals.keySet(), chosen);
+        requireAmong("--history", choices.keySet(), chosen);
     }
 
-    /** No refusal: the plan is also looked at beside a node that runs. */
-    private void tellWhetherEmpty()
+    private void requireAmong(final String option, final Set<String> named, final Set<String> chosen)
     {
-        try
+        for (final String market : named)
         {
-            Rebuild.requireEmpty(directory);
-        }
-        catch (final IOException ex)
-        {
-            FilesAction.warn(spec.commandLine().getErr(), "without --dry-run it would be refused (6): " + ex.getMessage());
-        }
-    }
-
-    private void checkChoice(final Rebuild rebuild) throws IOException
-    {
-        final Set<String> chosen = rebuild.plans().keySet();
-        if (RebuildGoal.ALL != goals.get("").txid() && chosen.size() > 1)
-        {
-            throw new ParameterException(spec.commandLine(), "each market counts its own txids: say --to " +
-                chosen.iterator().next() + "=" + toByMarket.get("") + ", which leaves the others whole");
-        }
-
-        for (final String market : toByMarket.keySet())
-        {
-            if (!market.isEmpty() && !chosen.contains(market))
+            if (!OTHERS.equals(market) && !chosen.isEmpty() && !chosen.contains(market))
             {
-                throw new ParameterException(spec.commandLine(), "--to names '" + market + "', which is none of " + chosen);
+                throw usage(option + " names '" + market + "', which is none of " + chosen);
             }
         }
+    }
 
-        final List<String> others =
-            !acceptsLoss ? List.of() : rebuild.allMarkets().stream().filter(Predicate.not(chosen::contains)).sorted().toList();
-        if (!others.isEmpty())
+    private void checkComplete(final RebuildPlan plan) throws IOException
+    {
+        if (null != plan.listingFailure() && markets.isEmpty() && excluded.isEmpty())
         {
-            FilesAction.warn(spec.commandLine().getErr(), "WARNING " + String.join(", ", others) + " of this cold tier " +
-                "would be left out. Take them out of belay.markets: else they begin anew with txid 1, and 'belay files run' " +
-                "refuses this cold tier");
+            throw new IOException(plan + " may have further markets. To rebuild the planned ones, name them with --market");
+        }
+
+        if (plan.markets().isEmpty())
+        {
+            final String to = toByMarket.get(OTHERS);
+            throw new IOException(plan + " has no market" + (null == to ? "" : " that was begun by " + to) +
+                (plan.leftOut().isEmpty() ? ": name the place that belay.files.cold names" : " that is not left out"));
+        }
+
+        if (choices.containsValue(HistoryChoice.OUTRANKED) && !plan.hasConflict())
+        {
+            throw new IOException("none of these markets has an outranked history: leave out --history, or choose an abandoned " +
+                "history with --history MARKET=EPOCH");
         }
     }
 
-    private void end(final Journal journal, final long marketId, final long highestEpoch)
+    private void write(final RebuildPlan plan) throws IOException
     {
-        if (acceptsLoss)
+        long frames = 0;
+        for (final PlannedMarket market : plan.markets().values())
         {
-            nodeId = null != nodeId ? nodeId : Integer.valueOf(Epoch.nodeId(journal.markets().get(marketId).lastEpoch()));
-            ForcedEpoch.append(journal, marketId, nodeId, highestEpoch, System.currentTimeMillis());
-        }
-    }
-
-    private void printPlan(final String market, final MarketPlan plan)
-    {
-        for (final String gap : plan.gaps())
-        {
-            begin("gap", market);
-            line.text("what", gap);
-            printLine();
+            frames += market.plan().last().txid() - market.plan().txidBefore();
         }
 
-        if (null != plan.refusal())
+        final long total = frames;
+        final Progress progress = Progress.isTerminal() ?
+            new Progress(spec.commandLine().getErr(), SystemNanoClock.INSTANCE, total, "entries") : Progress.none();
+        final RebuildDirectory target = new RebuildDirectory(directory);
+        final ForcedTakeover takeover = acceptsLoss ? new ForcedTakeover(settings, nodeId, isRehearsal) : null;
+        final Map<String, Rebuild.Rebuilt> rebuilt;
+        try
         {
-            final String to = toByMarket.getOrDefault(market, toByMarket.get(""));
-            FilesAction.warn(spec.commandLine().getErr(), "market '" + market + "' cannot be rebuilt" +
-                (null == to ? "" : " up to " + to) + ": " + plan.refusal());
-
-            return;
+            rebuilt = new Rebuild(plan, target, takeover, report::warn, (count) -> progress.update(Math.min(count, total), count))
+                .run();
+        }
+        finally
+        {
+            progress.end();
+            report.unfinished(target);
         }
 
-        begin("plan", market);
-        line.number("firstTxid", plan.txidBefore() + 1);
-        line.number("storedTxid", plan.end().lastTxid());
-        line.word("storedTime", HlcText.instant(plan.end().lastHlc()));
-        line.flag("fromSnapshot", plan.beginsWithSnapshot());
-        line.number("objects", plan.objectCount());
-        printLine();
-    }
-
-    private void printRebuilt(final String market, final Rebuild.Rebuilt rebuilt)
-    {
-        begin("rebuilt", market);
-        line.number("lastTxid", rebuilt.lastTxid());
-        line.word("lastTime", HlcText.instant(rebuilt.lastHlc()));
-        line.number("snapshotTxid", rebuilt.snapshotTxid());
-        if (acceptsLoss)
-        {
-            line.number("nodeId", nodeId);
-        }
-
-        printLine();
-    }
-
-    private void begin(final String kind, final String market)
-    {
-        line.lead("kind", kind);
-        line.lead("market", market);
-    }
-
-    private void printLine()
-    {
-        spec.commandLine().getOut().println(line.take());
-        spec.commandLine().getOut().flush();
+        report.rebuilt(plan, rebuilt, takeover, target);
     }
 }

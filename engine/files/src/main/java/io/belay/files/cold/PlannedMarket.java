@@ -1,0 +1,324 @@
+package io.belay.files.cold;
+
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+
+import io.belay.files.segment.DamagedObjectException;
+import io.belay.files.segment.ObjectName;
+import io.belay.files.segment.SegmentHead;
+import io.belay.files.store.SegmentStore;
+import io.belay.journal.tools.base.HlcText;
+import io.belay.wire.Epoch;
+import io.belay.wire.MarketId;
+
+/**
+ * One market of a rebuild: chooses among its histories, and keeps a {@link MarketPlan} that needs no corrupt or deleted object.
+ * A plan without a corrupt object is accepted only if it loses nothing that the object held.
+ */
+public final class PlannedMarket
+{
+    private static final int LISTINGS_MAX = 4;
+
+    private final SegmentStore store;
+    private final String name;
+    private final RebuildGoal goal;
+    private final HistoryChoice choice;
+    private final Map<ObjectName, DamagedObjectException> corrupt = new LinkedHashMap<>();
+    private List<ObjectName> objects = List.of();
+    private List<Branch> branches = List.of();
+    private List<History> histories = List.of();
+    private List<Fork> rejectedForks = List.of();
+    private Branch chosen;
+    private Fork cut;
+    private MarketPlan plan;
+    private String refusal;
+
+    /**
+     * A history, for the operator.
+     *
+     * @param end         head of its last object.
+     * @param isAbandoned see {@link Branch}.
+     * @param isChosen    whether the rebuild takes it.
+     */
+    public record History(SegmentHead end, boolean isAbandoned, boolean isChosen)
+    {
+    }
+
+    PlannedMarket(final SegmentStore store, final String name, final RebuildGoal goal, final HistoryChoice choice)
+    {
+        this.store = store;
+        this.name = name;
+        this.goal = goal;
+        this.choice = choice;
+    }
+
+    /** Lists the market's objects, and plans with them. */
+    void update() throws IOException
+    {
+        update(ObjectName.list(store, MarketId.of(name), 0));
+    }
+
+    /**
+     * @param listed all objects of the market.
+     * @throws DamagedObjectException if a corrupt object is needed.
+     */
+    void update(final List<ObjectName> listed) throws IOException
+    {
+        objects = listed;
+        int listings = 1;
+        while (true)
+        {
+            try
+            {
+                makePlan();
+
+                return;
+            }
+            catch (final DamagedObjectException ex)
+            {
+                if (!noteCorrupt(ex))
+                {
+                    throw ex;
+                }
+            }
+            catch (final NoSuchFileException ex)
+            {
+                if (++listings > LISTINGS_MAX)
+                {
+                    throw ex;
+                }
+
+                objects = ObjectName.list(store, MarketId.of(name), 0); // A running writer has merged or pruned it.
+            }
+        }
+    }
+
+    /** The next update plans without the object. Returns false if it was known to be corrupt. */
+    boolean noteCorrupt(final DamagedObjectException damage)
+    {
+        return null == corrupt.putIfAbsent(damage.name(), damage);
+    }
+
+    /** Returns the forks at which the competing histories leave the chosen one. */
+    List<Fork> competingForks() throws IOException
+    {
+        final List<Fork> forks = new ArrayList<>();
+        for (final Branch other : active())
+        {
+            if (null != chosen && other.end().epoch() > chosen.end().epoch())
+            {
+                Fork.above(chosen.end().epoch(), other.history()).stream().findFirst().ifPresent(forks::add);
+            }
+        }
+
+        return forks;
+    }
+
+    /**
+     * Plans without the history of the cluster that made these forks in other markets. A market shows no conflict if the
+     * outranked cluster has not written to it since, but its only history is the other cluster's all the same.
+     */
+    void reject(final List<Fork> forks) throws IOException
+    {
+        if (HistoryChoice.Kind.OUTRANKED == choice.kind() && 1 == active().size())
+        {
+            rejectedForks = forks;
+            update(objects);
+        }
+    }
+
+    private void makePlan() throws IOException
+    {
+        branches = Branch.all(store, objects.stream().filter(Predicate.not(corrupt::containsKey)).toList());
+        plan = null;
+        cut = null;
+        chosen = choose();
+        histories = new ArrayList<>();
+        for (final Branch branch : branches.size() > 1 ? branches : List.<Branch>of())
+        {
+            histories.add(new History(SegmentHead.of(store, branch.end()), branch.isAbandoned(), branch.equals(chosen)));
+        }
+
+        if (null != chosen)
+        {
+            plan = new MarketPlan(
+                store, MarketId.of(name), chosen.history(), null == cut ? goal : goal.upToEpoch(cut.epoch() - 1));
+        }
+
+        refusal = null == plan ? whyNoHistory() : plan.refusal();
+        if (null == refusal)
+        {
+            plan.last();
+        }
+
+        for (final DamagedObjectException damage : corrupt.values())
+        {
+            if (objects.contains(damage.name()) && isNeeded(damage.name()))
+            {
+                throw damage;
+            }
+        }
+    }
+
+    private List<Branch> active()
+    {
+        return branches.stream().filter(Predicate.not(Branch::isAbandoned)).toList();
+    }
+
+    /** Returns null if the choice does not name exactly one history. */
+    private Branch choose() throws IOException
+    {
+        final List<Branch> active = active();
+        if (active.isEmpty())
+        {
+            return null;
+        }
+
+        return switch (choice.kind())
+        {
+            case NONE -> 1 == active.size() ? active.get(0) : null;
+            case HIGHEST -> active.get(0);
+            case OUTRANKED -> 1 == active.size() ? beforeRejectedFork(active.get(0)) : 2 == active.size() ? active.get(1) : null;
+            case EPOCH -> branches.stream().filter((branch) -> choice.names(branch.end().epoch())).findFirst().orElse(null);
+        };
+    }
+
+    private Branch beforeRejectedFork(final Branch highest) throws IOException
+    {
+        for (final Fork fork : rejectedForks.isEmpty() ? List.<Fork>of() : Fork.above(Epoch.NONE, highest.history()))
+        {
+            if (rejectedForks.stream().anyMatch(fork::isOfSameOperation))
+            {
+                cut = fork;
+
+                return branches.stream()
+                    .filter((branch) -> branch.end().epoch() >= fork.previousEpoch() && branch.end().epoch() < fork.epoch())
+                    .findFirst().orElse(highest);
+            }
+        }
+
+        return highest;
+    }
+
+    private String whyNoHistory()
+    {
+        if (branches.isEmpty())
+        {
+            return "there is no entry of it in " + store;
+        }
+
+        if (HistoryChoice.Kind.EPOCH == choice.kind())
+        {
+            return "none of its histories ends in epoch " + choice.epoch() + "; they end in " +
+                branches.stream().map((branch) -> Epoch.toString(branch.end().epoch())).toList();
+        }
+
+        return active().size() + " clusters have written competing histories of it. Choose one with " +
+            (2 == active().size() ? "--history highest, --history outranked or " : "--history highest or ") +
+            "--history " + name + "=EPOCH";
+    }
+
+    /** Whether the present plan may lack something because it was made without this object. */
+    private boolean isNeeded(final ObjectName object) throws IOException
+    {
+        if (null != refusal)
+        {
+            return branches.isEmpty() || (null != plan && !plan.isBegunLater());
+        }
+
+        final long lastPosition = plan.last().position();
+        if (!object.hasEntries())
+        {
+            return plan.lacksBeginning() && object.last() <= lastPosition;
+        }
+
+        if (plan.lacksBeginning() && object.first() < plan.from())
+        {
+            return true;
+        }
+
+        final boolean isNamed = HistoryChoice.Kind.HIGHEST == choice.kind() || HistoryChoice.Kind.EPOCH == choice.kind();
+        if ((plan.reachesGoal() && lastPosition < object.first()) || (isNamed && object.epoch() < chosen.end().epoch()))
+        {
+            return false;
+        }
+
+        for (final Branch branch : branches)
+        {
+            if (!branch.history().excludes(object))
+            {
+                return false;
+            }
+        }
+
+        return true; // It is the end of the chosen history, or of one that may compete with it.
+    }
+
+    public String name()
+    {
+        return name;
+    }
+
+    /** Why it cannot be rebuilt, as the end of a sentence about the market; null if it can. */
+    public String refusal()
+    {
+        return refusal;
+    }
+
+    /** Null if no history was chosen. */
+    public MarketPlan plan()
+    {
+        return plan;
+    }
+
+    /** Highest epoch first; empty if there is only one. */
+    public List<History> histories()
+    {
+        return histories;
+    }
+
+    /** Whether more than one history is not abandoned. */
+    boolean hasConflict()
+    {
+        return active().size() > 1;
+    }
+
+    /** Whether it ends before the fork of a cluster that was rejected in other markets. */
+    public boolean endsBeforeFork()
+    {
+        return null != cut;
+    }
+
+    /** The objects that were found corrupt, and are not used. */
+    public Collection<DamagedObjectException> corruptObjects()
+    {
+        return corrupt.values();
+    }
+
+    /** Of all histories, including their corrupt objects. */
+    long highestEpoch()
+    {
+        return objects.stream().filter((object) -> ObjectName.Kind.ORIGIN != object.kind())
+            .mapToLong(ObjectName::epoch).max().orElse(Epoch.NONE);
+    }
+
+    /** Unix time of the newest entry of all histories. */
+    long newestMs()
+    {
+        return histories.stream().mapToLong((history) -> history.end().lastHlc()).max().orElse(plan.end().lastHlc()) >>>
+            HlcText.LOGICAL_BITS;
+    }
+
+    /** Id of the journal in which the market was begun. */
+    long origin(final long ifUnknown)
+    {
+        return objects.stream().filter((object) -> ObjectName.Kind.ORIGIN == object.kind())
+            .mapToLong(ObjectName::epoch).findFirst().orElse(ifUnknown);
+    }
+}

@@ -1,0 +1,117 @@
+package io.belay.files.cold;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+
+import io.belay.files.store.Folders;
+import io.belay.journal.JournalFiles;
+import io.belay.journal.SnapshotFiles;
+import io.belay.journal.tools.KeptNames;
+import org.agrona.IoUtil;
+
+/** The directory of a rebuilt node. A rebuild works in a hidden subdirectory, and moves the journal out of it last. */
+public final class RebuildDirectory
+{
+    private static final String WORK = ".rebuilding";
+    /** What a rebuild moves before the journal. */
+    private static final List<String> MOVED_FIRST = List.of(SnapshotFiles.FOLDER, KeptNames.FILE);
+
+    private final Path directory;
+    private final Path work;
+
+    /**
+     * @param directory that is to be a node's.
+     */
+    public RebuildDirectory(final Path directory)
+    {
+        this.directory = directory;
+        work = directory.resolve(WORK);
+    }
+
+    /** Where the unfinished rebuild is. */
+    public Path work()
+    {
+        return work;
+    }
+
+    /** Whether a rebuild has begun here, and has not finished. */
+    public boolean isUnfinished()
+    {
+        return Files.isDirectory(work.resolve(Rebuild.JOURNAL)) && Files.notExists(directory.resolve(Rebuild.JOURNAL));
+    }
+
+    /** Fails if the directory has anything but the files of an interrupted rebuild. */
+    public void requireEmpty() throws IOException
+    {
+        if (Files.notExists(directory))
+        {
+            return;
+        }
+
+        try (Stream<Path> files = Files.isDirectory(directory) ? Files.list(directory) : Stream.of(directory))
+        {
+            if (files.anyMatch((file) -> !file.endsWith("lost+found") && !file.endsWith(WORK) && !wasMoved(file)))
+            {
+                throw new IOException(directory + " is there and not empty, and was left as it is: name a new directory");
+            }
+        }
+
+        if (isUnfinished() && JournalFiles.writerPid(work.resolve(Rebuild.JOURNAL)) >= 0)
+        {
+            throw new IOException("another rebuild works in " + directory + ": wait for it, or name a new directory");
+        }
+    }
+
+    private boolean wasMoved(final Path file)
+    {
+        return isUnfinished() && MOVED_FIRST.contains(String.valueOf(file.getFileName())) &&
+            Files.notExists(work.resolve(file.getFileName()));
+    }
+
+    /** Creates the work directory, or takes back into it what an interrupted {@link #publish} has moved. */
+    void prepare() throws IOException
+    {
+        requireEmpty();
+        Folders.make(work);
+        for (final String name : MOVED_FIRST)
+        {
+            if (Files.exists(directory.resolve(name)))
+            {
+                Files.move(directory.resolve(name), work.resolve(name), StandardCopyOption.ATOMIC_MOVE);
+            }
+        }
+    }
+
+    /** Deletes the unfinished rebuild. */
+    void clear() throws IOException
+    {
+        requireEmpty();
+        IoUtil.delete(work.toFile(), false);
+        Folders.make(work);
+    }
+
+    void publish() throws IOException
+    {
+        try (Stream<Path> files = Files.list(work))
+        {
+            for (final Path file : files.sorted(Comparator.comparing((each) -> each.endsWith(Rebuild.JOURNAL))).toList())
+            {
+                Files.move(file, directory.resolve(file.getFileName()), StandardCopyOption.ATOMIC_MOVE);
+                Folders.force(directory);
+            }
+        }
+
+        Files.delete(work);
+    }
+
+    @Override
+    public String toString()
+    {
+        return directory.toString();
+    }
+}

@@ -1,0 +1,288 @@
+package io.belay.files.cold;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InterruptedIOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+import io.belay.files.segment.DamagedObjectException;
+import io.belay.files.segment.ObjectName;
+import io.belay.files.store.SegmentStore;
+import io.belay.files.store.StoreUnavailableException;
+import io.belay.files.store.StoredObject;
+import io.belay.wire.MarketId;
+
+/**
+ * What a rebuild would do with each market that is stored, configured or named. Every such market is planned, failed, begun later
+ * or left out on request. Making it changes nothing.
+ */
+public final class RebuildPlan
+{
+    private final SegmentStore store;
+    private final Request request;
+    private final Map<Long, List<ObjectName>> listing = new HashMap<>();
+    private final SortedMap<String, PlannedMarket> markets = new TreeMap<>();
+    private final SortedMap<String, IOException> failures = new TreeMap<>();
+    private final SortedSet<String> begunLater = new TreeSet<>();
+    private final SortedSet<String> leftOut = new TreeSet<>();
+    private boolean isListed;
+    private IOException listingFailure;
+    private long lastWriteMs;
+
+    /**
+     * What the operator asks for.
+     *
+     * @param only       the markets to rebuild; empty for all that are stored or configured.
+     * @param excluded   markets to leave out, by name or by id.
+     * @param configured the markets of the configuration; empty if it is unknown.
+     * @param goals      by market.
+     * @param choices    by market.
+     */
+    public record Request(
+        List<String> only,
+        List<String> excluded,
+        List<String> configured,
+        Function<String, RebuildGoal> goals,
+        Function<String, HistoryChoice> choices)
+    {
+    }
+
+    private interface Step
+    {
+        void run() throws IOException;
+    }
+
+    /**
+     * @param findsLeftOut whether to list the whole store even if the request names its markets.
+     * @throws IOException if the store is unavailable, or no market is known and it cannot be listed.
+     */
+    public RebuildPlan(final SegmentStore store, final Request request, final boolean findsLeftOut) throws IOException
+    {
+        this.store = store;
+        this.request = request;
+        if (request.only.isEmpty() || findsLeftOut)
+        {
+            list();
+        }
+
+        for (final String name : marketNames())
+        {
+            if (isWanted(name))
+            {
+                plan(name);
+            }
+            else
+            {
+                leftOut.add(name);
+            }
+        }
+
+        rejectCompetingClusters();
+        for (final PlannedMarket market : List.copyOf(markets.values()))
+        {
+            if (request.only.isEmpty() && null != market.plan() && market.plan().isBegunLater())
+            {
+                markets.remove(market.name());
+                begunLater.add(market.name());
+            }
+            else if (null == market.refusal())
+            {
+                lastWriteMs = Math.max(lastWriteMs, market.newestMs());
+            }
+        }
+    }
+
+    private void list() throws IOException
+    {
+        try
+        {
+            for (final StoredObject object : store.list("", ""))
+            {
+                final ObjectName name = ObjectName.parse(object.name());
+                if (null != name)
+                {
+                    listing.computeIfAbsent(name.marketId(), (id) -> new ArrayList<>()).add(name);
+                    lastWriteMs = Math.max(lastWriteMs, object.modifiedMs());
+                }
+            }
+
+            isListed = true;
+        }
+        catch (final StoreUnavailableException | InterruptedIOException ex)
+        {
+            throw ex;
+        }
+        catch (final IOException ex)
+        {
+            if (request.only.isEmpty() && request.configured.isEmpty())
+            {
+                throw new IOException(ex.getMessage() + ". To rebuild the readable markets, name them with --market", ex);
+            }
+
+            listingFailure = ex; // Listing the known markets one by one tells which of them is affected.
+        }
+    }
+
+    private SortedSet<String> marketNames() throws IOException
+    {
+        final Map<Long, String> names = new HashMap<>();
+        Stream.of(request.only, request.configured).flatMap(List::stream).forEach((name) -> names.put(MarketId.of(name), name));
+        request.excluded.stream().filter((name) -> listing.containsKey(MarketId.of(name)))
+            .forEach((name) -> names.put(MarketId.of(name), name));
+        for (final Map.Entry<Long, List<ObjectName>> stored : listing.entrySet())
+        {
+            final long marketId = stored.getKey();
+            final String id = MarketId.toHex(marketId);
+            if (!names.containsKey(marketId))
+            {
+                attempt(id, () -> names.put(marketId, nameIn(stored.getValue().get(0))));
+                if (!isWanted(id) && null != failures.remove(id))
+                {
+                    leftOut.add(id);
+                }
+            }
+        }
+
+        return new TreeSet<>(names.values());
+    }
+
+    private boolean isWanted(final String name)
+    {
+        return (request.only.isEmpty() || request.only.contains(name)) && !request.excluded.contains(name) &&
+            !request.excluded.contains(MarketId.toHex(MarketId.of(name)));
+    }
+
+    /** An origin sorts first. */
+    private String nameIn(final ObjectName origin) throws IOException
+    {
+        if (ObjectName.Kind.ORIGIN != origin.kind())
+        {
+            throw new IOException(store + " has lost its name: add the name to belay.markets");
+        }
+
+        try (InputStream in = store.open(origin.toString(), 0, MarketId.NAME_LENGTH_MAX))
+        {
+            final String name = new String(in.readAllBytes(), UTF_8);
+            if (MarketId.of(name) == origin.marketId())
+            {
+                return name;
+            }
+        }
+        catch (final IllegalArgumentException ignore)
+        {
+            // No name at all.
+        }
+
+        throw new DamagedObjectException(store, origin, "does not have the name of its market, nor does belay.markets");
+    }
+
+    private void plan(final String name) throws IOException
+    {
+        final PlannedMarket market = new PlannedMarket(store, name, request.goals.apply(name), request.choices.apply(name));
+        markets.put(name, market);
+        attempt(name, isListed ? () -> market.update(listing.getOrDefault(MarketId.of(name), List.of())) : market::update);
+    }
+
+    private void rejectCompetingClusters() throws IOException
+    {
+        final List<Fork> forks = new ArrayList<>();
+        for (final PlannedMarket market : List.copyOf(markets.values()))
+        {
+            if (HistoryChoice.OUTRANKED.equals(request.choices.apply(market.name())))
+            {
+                attempt(market.name(), () -> forks.addAll(market.competingForks()));
+            }
+        }
+
+        for (final PlannedMarket market : forks.isEmpty() ? List.<PlannedMarket>of() : List.copyOf(markets.values()))
+        {
+            attempt(market.name(), () -> market.reject(forks));
+        }
+    }
+
+    /** The failure of one market does not keep the others from being planned. */
+    private void attempt(final String market, final Step step) throws IOException
+    {
+        try
+        {
+            step.run();
+        }
+        catch (final StoreUnavailableException | InterruptedIOException ex)
+        {
+            throw ex;
+        }
+        catch (final IOException ex)
+        {
+            markets.remove(market);
+            failures.put(market, ex);
+        }
+    }
+
+    /** The markets that could be read, by name. Some may have a refusal. */
+    public SortedMap<String, PlannedMarket> markets()
+    {
+        return markets;
+    }
+
+    /** The markets that could not be read, by name, or by id if the name is unknown. */
+    public SortedMap<String, IOException> failures()
+    {
+        return failures;
+    }
+
+    /** The markets that failed or have a refusal. */
+    public SortedSet<String> refused()
+    {
+        final SortedSet<String> refused = new TreeSet<>(failures.keySet());
+        markets.values().stream().filter((market) -> null != market.refusal()).forEach((market) -> refused.add(market.name()));
+
+        return refused;
+    }
+
+    /** The markets that did not yet exist at the time that is wanted. */
+    public SortedSet<String> begunLater()
+    {
+        return begunLater;
+    }
+
+    /** The stored or configured markets that the request leaves out. */
+    public SortedSet<String> leftOut()
+    {
+        return leftOut;
+    }
+
+    /** Why the store could not be listed as a whole, so that it may have further markets; otherwise null. */
+    public IOException listingFailure()
+    {
+        return listingFailure;
+    }
+
+    /** Whether any market has competing histories. */
+    public boolean hasConflict()
+    {
+        return markets.values().stream().anyMatch(PlannedMarket::hasConflict);
+    }
+
+    /** Unix time of the newest object or entry that was seen. */
+    public long lastWriteMs()
+    {
+        return lastWriteMs;
+    }
+
+    @Override
+    public String toString()
+    {
+        return store.toString();
+    }
+}

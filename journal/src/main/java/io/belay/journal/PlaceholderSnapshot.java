@@ -1,0 +1,61 @@
+package io.belay.journal;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import java.nio.ByteBuffer;
+
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * A snapshot without application state, for a market whose first frames are lost. An empty standby can only be filled from the
+ * first frame or from a snapshot, so such a market needs one.
+ * <p>
+ * Its content is a fixed text, which identifies it and which no application mistakes for an empty state. Stored snapshots depend
+ * on that text: never change it.
+ */
+public final class PlaceholderSnapshot
+{
+    private static final byte[] CONTENT =
+        "Belay placeholder, not application state: the frames up to this txid were lost.\n".getBytes(US_ASCII);
+    private static final Sha256 SHA256 = Sha256.digest(ByteBuffer.wrap(CONTENT));
+
+    private PlaceholderSnapshot()
+    {
+    }
+
+    /**
+     * @param sha256 of a snapshot's content.
+     * @return whether the snapshot is a placeholder.
+     */
+    public static boolean is(final Sha256 sha256)
+    {
+        return SHA256.equals(sha256);
+    }
+
+    /**
+     * Makes the head of a placeholder. It remembers no clients, so retries of their earlier appends are refused.
+     *
+     * @param numbers of the last lost entry.
+     * @param chain   of the epochs up to that entry, as far as they are known.
+     * @return the head.
+     */
+    public static SnapshotHead head(final SnapshotHead.Numbers numbers, final EpochChain chain)
+    {
+        return new SnapshotHead(numbers, chain, chain.size(), new byte[0], CONTENT.length, SHA256);
+    }
+
+    /**
+     * Stores a placeholder durably.
+     *
+     * @param store of the node.
+     * @param head  from {@link #head}.
+     */
+    public static void store(final SnapshotStore store, final SnapshotHead head)
+    {
+        try (SnapshotWriter writer = store.begin(head, CONTENT.length))
+        {
+            writer.write(new UnsafeBuffer(CONTENT), 0, CONTENT.length);
+            writer.commit(SHA256);
+        }
+    }
+}
