@@ -1,8 +1,10 @@
 package io.belay.files.cold;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.StringReader;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -13,6 +15,7 @@ import java.util.TreeMap;
 
 /**
  * The recovery points that {@code belay files run} publishes in a file in its node's directory, about every two seconds.
+ * Nodes forward the file to {@code belay cluster status}, so other versions read it: add keys, and do not change existing ones.
  *
  * @param writtenMs  Unix time at which the file was written. An old file means that the process has stopped or is stuck.
  * @param intervalMs the process's {@code belay.files.cold.interval}.
@@ -27,6 +30,10 @@ public record ColdTierStatus(
     public static final String FILE = "cold-tier.status";
 
     private static final String MARKET = "market.";
+    /** The file is not fsynced, so a power failure can truncate it. */
+    private static final String END = "\n#end\n";
+    /** A server's error message may be long, and may be repeated for every market. */
+    private static final int REASON_LENGTH_MAX = 600;
 
     /**
      * @return null if there is no such file.
@@ -35,32 +42,77 @@ public record ColdTierStatus(
     public static ColdTierStatus read(final Path nodeDirectory) throws IOException
     {
         final Path file = nodeDirectory.resolve(FILE);
-        try (InputStream in = Files.newInputStream(file))
+        try
         {
-            final Properties lines = new Properties();
-            lines.load(in);
-            final Map<String, RecoveryPoint> markets = new TreeMap<>();
-            for (final String key : lines.stringPropertyNames())
-            {
-                if (key.startsWith(MARKET))
-                {
-                    final String[] parts = lines.getProperty(key).split(" ", 5);
-                    markets.put(key.substring(MARKET.length()), new RecoveryPoint(RecoveryPoint.State.valueOf(parts[0]),
-                        Long.parseLong(parts[1]), Long.parseLong(parts[2]), Long.parseLong(parts[3]), parts[4]));
-                }
-            }
-
-            return new ColdTierStatus(Long.parseLong(lines.getProperty("written")), Long.parseLong(lines.getProperty("interval")),
-                Boolean.parseBoolean(lines.getProperty("running")), lines.getProperty("problem", ""), markets);
+            return parse(Files.readString(file, StandardCharsets.ISO_8859_1));
         }
         catch (final NoSuchFileException ex)
         {
             return null;
         }
-        catch (final IllegalArgumentException | IndexOutOfBoundsException ex)
+        catch (final IllegalArgumentException ex)
         {
             throw new IOException(file + " is corrupt; a running 'belay files run' replaces it within seconds", ex);
         }
+    }
+
+    /**
+     * Ignores unknown keys. A market whose line is invalid, or has a state of a later version, is {@code UNKNOWN}.
+     *
+     * @param text the contents of the file.
+     * @throws IllegalArgumentException if the text is corrupt or truncated.
+     */
+    public static ColdTierStatus parse(final String text)
+    {
+        if (!text.endsWith(END))
+        {
+            throw new IllegalArgumentException("the last line is missing");
+        }
+
+        final Properties lines = new Properties();
+        try
+        {
+            lines.load(new StringReader(text));
+        }
+        catch (final IOException ex)
+        {
+            throw new UncheckedIOException(ex);
+        }
+
+        final Map<String, RecoveryPoint> markets = new TreeMap<>();
+        for (final String key : lines.stringPropertyNames())
+        {
+            if (key.startsWith(MARKET))
+            {
+                markets.put(key.substring(MARKET.length()), parsePoint(lines.getProperty(key)));
+            }
+        }
+
+        return new ColdTierStatus(Long.parseLong(lines.getProperty("written")), Long.parseLong(lines.getProperty("interval")),
+            Boolean.parseBoolean(lines.getProperty("running")), lines.getProperty("problem", ""), markets);
+    }
+
+    private static RecoveryPoint parsePoint(final String line)
+    {
+        final String[] parts = line.split(" ", 5);
+        try
+        {
+            return new RecoveryPoint(RecoveryPoint.State.valueOf(parts[0]),
+                Long.parseLong(parts[1]), Long.parseLong(parts[2]), Long.parseLong(parts[3]), parts[4]);
+        }
+        catch (final IllegalArgumentException | IndexOutOfBoundsException ex)
+        {
+            return RecoveryPoint.unknown(FILE + " has a line that this version does not understand: " + shortened(line));
+        }
+    }
+
+    /** Keeps both ends of a long reason, since the remedy comes last. */
+    private static String shortened(final String reason)
+    {
+        final int half = REASON_LENGTH_MAX / 2;
+
+        return reason.length() <= REASON_LENGTH_MAX ? reason :
+            reason.substring(0, half) + " ... " + reason.substring(reason.length() - half);
     }
 
     /** Replaces the file atomically, without an fsync. */
@@ -70,14 +122,15 @@ public record ColdTierStatus(
         lines.setProperty("written", Long.toString(writtenMs));
         lines.setProperty("interval", Long.toString(intervalMs));
         lines.setProperty("running", Boolean.toString(isRunning));
-        lines.setProperty("problem", problem);
-        markets.forEach((name, point) -> lines.setProperty(MARKET + name,
-            point.state() + " " + point.txid() + " " + point.timeMs() + " " + point.pendingSinceMs() + " " + point.reason()));
+        lines.setProperty("problem", shortened(problem));
+        markets.forEach((name, point) -> lines.setProperty(MARKET + name, point.state() + " " + point.txid() + " " +
+            point.timeMs() + " " + point.pendingSinceMs() + " " + shortened(point.reason())));
 
         final Path next = nodeDirectory.resolve(FILE + ".new");
         try (OutputStream out = Files.newOutputStream(next))
         {
             lines.store(out, null);
+            out.write(END.getBytes(StandardCharsets.ISO_8859_1));
         }
 
         Files.move(next, nodeDirectory.resolve(FILE), StandardCopyOption.ATOMIC_MOVE);
