@@ -63,8 +63,50 @@ groups:
         annotations:
           summary: "No coordinator leads: no market survives the loss of a node."
           runbook: "/usr/share/doc/belay/MONITORING.md, Alerts: BelayCoordinatorsSilent"
+      # Either node's report counts. The range keeps the alert firing while a restarted process reports UNKNOWN.
+      - alert: BelayBackupBroken
+        expr: |-
+          count by (job) (max by (job, market) (max_over_time(belay_market_backup_info{state="BROKEN"}[5m])
+          unless ignoring (state) belay_market_backup_info{state!~"BROKEN|UNKNOWN"}))
+        for: 1m
+        labels:
+          severity: page
+        annotations:
+          summary: "Markets that cannot be rebuilt from the cold tier: {{ $value }}."
+          runbook: "/usr/share/doc/belay/MONITORING.md, Alerts: BelayBackupBroken"
+      - alert: BelayBackupConflict
+        expr: |-
+          count by (job) (max by (job, market) (max_over_time(belay_market_backup_info{state="CONFLICT"}[5m])
+          unless ignoring (state) belay_market_backup_info{state!~"CONFLICT|UNKNOWN"}))
+        for: 1m
+        labels:
+          severity: page
+        annotations:
+          summary: "Markets with two histories in the cold tier: {{ $value }}."
+          runbook: "/usr/share/doc/belay/MONITORING.md, Alerts: BelayBackupConflict"
   - name: belay-ticket
     rules:
+      # One healthy process suffices for a market. The range keeps restarts of a failing process from resetting the delay.
+      - alert: BelayBackupOld
+        expr: |-
+          count by (job) (max by (job, market) (max_over_time(belay_market_backup_info{state=~"FAILING|OLD"}[3m]))
+          unless on (job, market) belay_market_backup_info{state="OK"})
+        for: 5m
+        labels:
+          severity: ticket
+        annotations:
+          summary: "Markets whose uploads to the cold tier fail or are late: {{ $value }}."
+          runbook: "/usr/share/doc/belay/MONITORING.md, Alerts: BelayBackupOld"
+      - alert: BelayBackupUnknown
+        expr: |-
+          count by (job) (max by (job, market) (belay_market_backup_info{state="UNKNOWN"})
+          unless on (job, market) belay_market_backup_info{state!="UNKNOWN"})
+        for: 5m
+        labels:
+          severity: ticket
+        annotations:
+          summary: "Markets whose recovery point no node knows: {{ $value }}."
+          runbook: "/usr/share/doc/belay/MONITORING.md, Alerts: BelayBackupUnknown"
       - alert: BelayFailover
         expr: increase(belay_failovers_total[15m]) > 0
         for: 0s

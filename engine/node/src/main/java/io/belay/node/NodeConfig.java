@@ -59,6 +59,7 @@ import org.agrona.SystemUtil;
  * @param link                how datagrams are protected; a driver inside and a coordinator inside seal by it.
  * @param group               that decides which node goes on alone, null where there is none.
  * @param coordinator         of that group which this node runs itself, null when it runs none.
+ * @param hasColdTier         whether {@code belay.files.cold} is set, so that monitoring expects a backup.
  */
 public record NodeConfig(
     NodeAddress self,
@@ -92,7 +93,8 @@ public record NodeConfig(
     int loopbackMtuBytes,
     LinkConfig link,
     GroupMembers group,
-    CoordinatorConfig coordinator)
+    CoordinatorConfig coordinator,
+    boolean hasColdTier)
 {
     /** In place of a standby's name. */
     private static final String NOBODY = "none";
@@ -266,7 +268,8 @@ public record NodeConfig(
                 settings.has("belay.wal.mtu") ? Integer.toString(walMtuBytes(settings)) : "65440", 1408, 65504),
             LinkSettings.from(settings),
             CoordinatorConfig.membersIn(settings),
-            CoordinatorConfig.inside(settings, settings.path("belay.dir")));
+            CoordinatorConfig.inside(settings, settings.path("belay.dir")),
+            !settings.text(FilesSettings.COLD, "").isEmpty());
         config.check(settings);
         config.scheduling.check(settings, config.threading);
         FilesSettings.check(settings);

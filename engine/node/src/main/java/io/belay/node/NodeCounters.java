@@ -75,6 +75,8 @@ public final class NodeCounters
         LINK_NETWORK(34, "link-network"),
         /** The code of a {@link BatchStorage}. */
         BATCH_STORAGE(36, "batch-storage"),
+        /** 1 if the node's configuration names a cold tier. */
+        COLD_TIER(37, "cold-tier"),
         /** 1 once each market of the node has its row in the table, and its values have been set. */
         STARTED(7, "started"),
         /** Number of the coordinator that leads, from 1 on; -1 when none answers, 0 when neither is known. */

@@ -47,6 +47,12 @@ final class NodeGauges implements AutoCloseable
         nodeTotals = totals;
     }
 
+    /** Before the agents start. */
+    void coldTier(final boolean isConfigured)
+    {
+        set(NodeField.COLD_TIER, isConfigured ? 1 : 0);
+    }
+
     /** When the driver was asked for the first of them: the later of two nodes has the higher number. */
     long registrationId()
     {

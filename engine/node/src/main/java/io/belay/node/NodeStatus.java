@@ -42,6 +42,7 @@ import org.agrona.concurrent.errors.ErrorLogReader;
  * @param errors                 distinct ones.
  * @param coordinators           that the node asks who goes on alone.
  * @param readers                that follow it on its machine, or did, under a name; those elsewhere by way of a server.
+ * @param backups                of its markets in the cold tier.
  */
 public record NodeStatus(
     String nodeName,
@@ -63,7 +64,8 @@ public record NodeStatus(
     List<Market> markets,
     List<ObservedError> errors,
     SeenCoordinators coordinators,
-    List<Reader> readers)
+    List<Reader> readers,
+    NodeBackups backups)
 {
     private static final int OWNER = 1;
     private static final int NEITHER = 3;
@@ -577,11 +579,13 @@ public record NodeStatus(
             final MarketTable.Contents table = counters.isEmpty() ?
                 MarketTable.Contents.NOTHING : MarketTable.read(mark.aeronDirectory(), mark.nodeId(), mark.instance());
             final boolean isStored = mayReadJournal && !isProcessAlive && table.markets().isEmpty();
+            final boolean isAlive = isMarked && !counters.isEmpty();
+            final List<Market> markets = isStored ? StoredMarkets.read(directory, mark.nodeId()) : table.markets();
 
             return new NodeStatus(
                 mark.nodeName(),
                 livePid > 0 ? livePid : mark.pid(),
-                isMarked && !counters.isEmpty(),
+                isAlive,
                 isProcessAlive && (!isMarked || isStarting(mark, counters)),
                 isMarked ? Math.max(1, mark.silentMs()) : 0,
                 mark.startMs(),
@@ -595,11 +599,13 @@ public record NodeStatus(
                 counters.value(NodeField.ERRORS),
                 mark.instance(),
                 counters.node(),
-                isStored ? StoredMarkets.read(directory, mark.nodeId()) : table.markets(),
+                markets,
                 List.copyOf(errors.values()),
                 SeenCoordinators.of(
                     table.names(), counters.value(NodeField.COORDINATOR), counters.value(NodeField.COORDINATORS_AWAY)),
-                SeenReaders.of(mark.aeronDirectory(), mark.nodeId(), mark.instance(), table.markets()));
+                SeenReaders.of(mark.aeronDirectory(), mark.nodeId(), mark.instance(), table.markets()),
+                NodeBackups.of(ColdTierFile.read(directory), 0 != counters.value(NodeField.COLD_TIER),
+                    isAlive, markets, System.currentTimeMillis()));
         }
     }
 

@@ -206,6 +206,7 @@ final class NodeWiring implements AutoCloseable
             new NodeTotals(aeronStreams.aeron().context().aeronDirectoryName(), config.self().id(), instance);
         totals.set(NodeTotals.FIRST_SEQUENCE, journal.appendedSequence());
         gauges.addTo(totals);
+        gauges.coldTier(config.hasColdTier());
         final MarketEvents events = new MarketEvents(history, totals, others(), nanoClock);
         replication.owner().events(events);
         final MarketTable table = wireMarkets(events);
@@ -234,8 +235,10 @@ final class NodeWiring implements AutoCloseable
         });
         wireStoredBatches(gauges);
         live.open(journal.appendedSequence());
+        final ColdTierFileCache coldTier = new ColdTierFileCache(() -> ColdTierFile.read(config.directory()), nanoClock);
+        closeables.push(coldTier);
         startAll(new ReportDesk(config.self().name(), aeronStreams, streams.reportRequests(),
-            (target) -> NodeReport.encode(target, mark, gauges, table), history));
+            (target) -> NodeReport.encode(target, mark, gauges, table, coldTier.get()), history));
         showOthers();
         closeables.push(NodeCounter.publish(
             aeronStreams.aeron(), config.self().id(), streams.appendStreamId(), config.self().name()));

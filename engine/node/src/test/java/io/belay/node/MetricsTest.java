@@ -21,6 +21,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -31,6 +32,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonParser;
 import io.belay.client.Market;
 import io.belay.fanout.BelayReader;
+import io.belay.files.cold.RecoveryPoint;
 import io.belay.transport.Await;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -43,6 +45,7 @@ class MetricsTest
 {
     private static final String BTC = "BTC-USD";
     private static final String READER = "<img src=x onerror=\"document.title='run'\">\\</script>";
+    private static final long STORED_MS = 1_700_000_000_000L;
     private static final Path MONITORING = Path.of("../../scripts/package/monitoring");
 
     @TempDir
@@ -51,6 +54,7 @@ class MetricsTest
     private final HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private Cluster cluster;
     private RunningNode alpha;
+    private BackupReporter backups;
 
     @AfterEach
     void end()
@@ -58,7 +62,7 @@ class MetricsTest
         CloseHelper.closeAll(closeables);
     }
 
-    /** With ten appends, and a reader that has taken none. */
+    /** With ten appends, a backup of them, and a reader that has taken none. */
     private void startPair()
     {
         cluster = Cluster.withDriver(directory).with("belay.market.failover.after", "300ms");
@@ -70,6 +74,9 @@ class MetricsTest
             BelayReader.connect(new BelayReader.Context().aeronDirectoryName(cluster.aeronDirectory()).node(ALPHA).name(READER)));
         final Market market = cluster.connect(ALPHA).market(BTC);
         IntStream.range(0, 10).forEach((i) -> assertTrue(market.appendAndAwait(new UnsafeBuffer(new byte[8]), 0, 8).isDurable()));
+        backups = new BackupReporter(alpha.directory());
+        closeables.push(backups);
+        backups.report(Map.of(BTC, new RecoveryPoint(RecoveryPoint.State.OK, 10, STORED_MS, 0, "")));
     }
 
     private URI serve(final String command, final String... more)
@@ -137,6 +144,7 @@ class MetricsTest
     void shouldServeAllThatRulesAndPanelsNameAndTellOfADeath() throws IOException, InterruptedException
     {
         startPair();
+        backups.report(Map.of(BTC, new RecoveryPoint(RecoveryPoint.State.OK, 9, STORED_MS, STORED_MS, READER + "\n403")));
         final URI uri = serve("metrics", "--aeron-dir", cluster.aeronDirectory());
         final String reader = "{node=\"alpha\",reader=\"" + READER.replace("\\", "\\\\").replace("\"", "\\\"") + "\"} ";
         final String text = awaitLines(uri, "belay_node_up{node=\"beta\"} 1", "belay_acks_total{node=\"alpha\"} 10",
@@ -144,7 +152,8 @@ class MetricsTest
             "belay_market_committed_txid{node=\"beta\",market=\"BTC-USD\"} 10", "belay_reader_lag_entries" + reader + "10");
         assertTrue(text.contains("belay_ack_duration_seconds_bucket{node=\"alpha\",le=\"0.000032768\"} 0\n"), text);
         assertFalse(text.contains("belay_sync_duration_seconds_sum{node=\"alpha\"} 0\n"), text);
-        assertEquals(200, get(uri.resolve("/readyz"), "*/*").statusCode());
+        assertTrue(text.contains("belay_market_backup_info{node=\"alpha\",market=\"BTC-USD\",state=\"OLD\"} 1\n"), text);
+        assertEquals(200, get(uri.resolve("/readyz"), "*/*").statusCode(), "a backup takes no node out of service");
 
         final HttpResponse<String> open = get(uri, "application/openmetrics-text;version=1.0.0,text/plain;q=0.5");
         assertTrue(open.headers().firstValue("Content-Type").orElseThrow().startsWith("application/openmetrics-text"));
@@ -163,6 +172,7 @@ class MetricsTest
         assertEquals(503, get(uri.resolve("/healthz"), "*/*").statusCode());
 
         assumeTrue(isInstalled("promtool"), "no promtool here");
+        run(text, "promtool", "check", "metrics");
         run(after, "promtool", "check", "metrics");
     }
 
@@ -217,11 +227,12 @@ class MetricsTest
 
         final String live = shownBy(serve("dashboard", "--config", cluster.file(ALPHA).toString()));
         for (final String part : List.of("<title>Belay: WELL</title>", ">LIVE, W=2<", ">stops if beta<", ">beta<", asText,
-            "BTC-USD: owned here"))
+            "BTC-USD: owned here", ">OK<", ">2023-11-14 22:13:20<"))
         {
             assertTrue(live.contains(part), () -> part + " in\n" + live);
         }
 
+        backups.report(Map.of(BTC, new RecoveryPoint(RecoveryPoint.State.BROKEN, 0, 0, 0, "lost " + READER)));
         final Path status = Files.writeString(directory.resolve("status.json"),
             CommandRun.of("status", alpha.directory().toString(), "--format", "json").out(), StandardCharsets.UTF_16);
         end();
@@ -230,6 +241,11 @@ class MetricsTest
         assertEquals(0, CommandRun.of("dashboard", "--from", status.toString(), "--out", page.toString()).code());
         final String saved = shownBy(page.toUri());
         assertTrue(saved.contains(">LIVE, W=2<") && saved.contains(asText), saved);
+        for (final String part : List.of("Belay: AT RISK<", "<section id=\"backups\">", ">BROKEN<", "lost " + asText))
+        {
+            assertTrue(saved.contains(part), () -> part + " in\n" + saved);
+        }
+
         assertFalse((live + saved).contains("<img"));
     }
 }

@@ -25,9 +25,11 @@ import picocli.CommandLine.Spec;
         "Asks each node and coordinator of a configuration, and shows them and the markets. Who does not answer is a row, too. " +
             "It needs no coordinators, and runs on any machine that reaches the nodes' endpoints.",
         "LAG is in entries that the standby lacks. ONE MORE LOSS says what the death of another node would do: the market goes " +
-            "on, stops, stops if it is that node, may stop with a coordinator, or loses data with its only disk."},
-    footer = {"Exit codes: 0 well, 1 at risk: all markets take appends, but something is away,",
-        "2 wrong command line or configuration, 4 down: a market takes no appends, or no", "coordinator leads."},
+            "on, stops, stops if it is that node, may stop with a coordinator, or loses data with its only disk.",
+        "With a cold tier, a table shows the txid and time that a rebuild of each market would reach."},
+    footer = {"Exit codes: 0 well, 1 at risk: all markets take appends, but something is away",
+        "or a backup is not OK, 2 wrong command line or configuration, 4 down: a market",
+        "takes no appends, or no coordinator leads."},
     sortOptions = false,
     mixinStandardHelpOptions = true)
 final class ClusterStatusCommand implements Callable<Integer>

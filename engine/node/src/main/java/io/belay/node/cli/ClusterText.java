@@ -63,6 +63,7 @@ final class ClusterText
         }
 
         markets();
+        backups();
         keepers();
 
         // A script of before may read the coordinators' lines, which stand alone where no node is configured.
@@ -137,6 +138,16 @@ final class ClusterText
             like.get(0).loss().isEmpty() ? "-" : like.get(0).loss());
         out.print(rows.isEmpty() ? "" : System.lineSeparator());
         table.print(out);
+    }
+
+    private void backups()
+    {
+        if (!view.backups().isEmpty())
+        {
+            out.println();
+            BackupTable.print(view.backups(), !isAll && view.backups().size() > ROWS_MAX,
+                (name) -> cut(name, BackupTable.MARKET_LENGTH_MAX), out);
+        }
     }
 
     private static String wOf(final MarketView market)

@@ -26,7 +26,7 @@ import picocli.CommandLine.Spec;
         "Reads shared memory when it is asked, so no node notices it. It goes on while nodes and driver come and go.",
         "  /metrics  as Prometheus' text, or OpenMetrics where that is accepted",
         "  /healthz  200 while each node runs, else 503",
-        "  /readyz   200 while each is well as for 'belay status', else 503"},
+        "  /readyz   200 while 'belay status' is healthy, backups aside, else 503"},
     footer = {"Exit codes: 0 with --once, 2 wrong command line or configuration, 6 cannot", "listen there, 143 terminated."},
     mixinStandardHelpOptions = true)
 final class MetricsCommand implements Callable<Integer>
@@ -65,7 +65,7 @@ final class MetricsCommand implements Callable<Integer>
         final WebServer server = new WebServer(spec, listen)
             .with("/metrics", (accepted) -> metrics(nodes.look(), accepted.contains(OPEN_METRICS)))
             .with("/healthz", (accepted) -> probe(nodes, (status) -> status.alive() && !status.isStalled()))
-            .with("/readyz", (accepted) -> probe(nodes, (status) -> ExitCodes.OK == StatusCommand.codeOf(status,
+            .with("/readyz", (accepted) -> probe(nodes, (status) -> ExitCodes.OK == StatusCommand.codeWithoutBackups(status,
                 status.markets().stream().filter((market) -> !market.isSpare()).toList())));
         try (Stop stop = new Stop())
         {

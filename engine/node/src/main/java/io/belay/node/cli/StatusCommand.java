@@ -12,6 +12,7 @@ import io.belay.journal.Permission;
 import io.belay.journal.tools.base.Format;
 import io.belay.node.ConfigException;
 import io.belay.node.Durations;
+import io.belay.node.MarketBackup;
 import io.belay.node.NodeConfig;
 import io.belay.node.NodeStatus;
 import io.belay.node.Settings;
@@ -36,11 +37,11 @@ import picocli.CommandLine.Spec;
     footerHeading = "%nExit codes:%n",
     footer = {
         "  0 all is well, 1 a market is not live, follows no owner or is on fewer disks",
-        "  than configured, the disk is full, a coordinator is away, or the node is",
-        "  starting or stalled, 2 wrong command line or configuration, 4 it or its driver",
-        "  does not run, or none has run there, 6 it keeps no such market, or this user",
-        "  may not look, 70 a defect, 74 standard output cannot be written, as on a full",
-        "  disk, 130 interrupted, 141 it was closed.",
+        "  than configured, a backup is not OK, the disk is full, a coordinator is away,",
+        "  or the node is starting or stalled, 2 wrong command line or configuration,",
+        "  4 it or its driver does not run, or none has run there, 6 it keeps no such",
+        "  market, or this user may not look, 70 a defect, 74 standard output cannot be",
+        "  written, as on a full disk, 130 interrupted, 141 it was closed.",
         "  With --watch and --count: as it was at the last look.",
         "",
         "States of a market that this node owns:",
@@ -63,6 +64,12 @@ import picocli.CommandLine.Spec;
         "  BROKEN         something was lost or not stored; it is asked for again",
         "  DIVERGED       holds entries that the owner lacks; see the errors at the",
         "                 owner",
+        "",
+        "With a cold tier, a table shows the txid and time that a rebuild of each market",
+        "would reach, and the age of the oldest entry that is still PENDING. BACKUP is",
+        "OK, FAILING (uploads fail), OLD, UNKNOWN, BROKEN (a rebuild would fail) or",
+        "CONFLICT (two histories). It affects the exit code once 'belay files run' has",
+        "reported in this node's directory.",
         "",
         "When the owner is silent, HEIR goes on AFTER that time by itself, by this node's",
         "own file (failover.after); '-': not without 'belay promote'. ALONE: which of the",
@@ -215,7 +222,20 @@ public final class StatusCommand implements Callable<Integer>
         return intervalNs;
     }
 
-    static int codeOf(final NodeStatus status, final List<NodeStatus.Market> markets)
+    /**
+     * Without a status file this node cannot judge the backup: the other node's process may write it, or one of an earlier
+     * version, which an upgrade restarts last. {@code belay cluster status} and the alerts report that case.
+     */
+    private static int codeOf(final NodeStatus status, final List<NodeStatus.Market> markets)
+    {
+        final int code = codeWithoutBackups(status, markets);
+        final boolean hasBadBackup = status.backups().hasStatusFile() &&
+            !status.backups().select(markets).values().stream().allMatch(MarketBackup::isOk);
+
+        return ExitCodes.OK == code && hasBadBackup ? ExitCodes.NEGATIVE : code;
+    }
+
+    static int codeWithoutBackups(final NodeStatus status, final List<NodeStatus.Market> markets)
     {
         if (status.starting())
         {

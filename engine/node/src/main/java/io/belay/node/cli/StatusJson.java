@@ -197,6 +197,11 @@ final class StatusJson
                 figure(Figure.of(field), market);
             }
         }
+
+        if (status.backups().markets().containsKey(market.name()))
+        {
+            status.backups().markets().get(market.name()).writeTo(line);
+        }
     }
 
     private void error(final NodeStatus.ObservedError error)

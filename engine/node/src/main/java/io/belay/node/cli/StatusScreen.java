@@ -11,9 +11,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.belay.journal.tools.base.TerminalText;
+import io.belay.node.MarketBackup;
 import io.belay.node.NodeCounters.NodeField;
 import io.belay.node.NodeStatus;
 import io.belay.node.SeenLink;
+import io.belay.node.watch.BackupProblem;
 
 /**
  * One picture of a node that is watched: figures in short, in at most so many columns and rows.
@@ -64,6 +66,7 @@ final class StatusScreen
         screen.node();
         screen.figures();
         screen.heirs(markets);
+        screen.backups(status.backups().select(markets));
         screen.markets(markets, order);
         screen.readers();
         screen.errors();
@@ -132,6 +135,19 @@ final class StatusScreen
     {
         return (market.heir().isEmpty() ? "none" : market.heir() + " after " + StatusText.patience(market)) +
             ", alone: " + market.mayGoAlone();
+    }
+
+    /** The number of markets in each state, and the worst problem. */
+    private void backups(final Map<String, MarketBackup> backups)
+    {
+        if (!backups.isEmpty())
+        {
+            final Map<MarketBackup.State, Long> counts = backups.values().stream()
+                .collect(Collectors.groupingBy(MarketBackup::state, TreeMap::new, Collectors.counting()));
+            line("backup   " + counts.entrySet().stream().map((count) -> count.getValue() + " " + count.getKey())
+                .collect(Collectors.joining(", ")) + "  longest pending " + BackupTable.longestPending(backups.values()));
+            BackupProblem.sentences(backups).stream().limit(1).forEach((sentence) -> line("         " + sentence));
+        }
     }
 
     private String rate(final NodeField field)

@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.StringJoiner;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -13,12 +14,14 @@ import java.util.stream.Stream;
 import io.belay.journal.tools.base.TerminalText;
 import io.belay.node.BatchStorage;
 import io.belay.node.Figure;
+import io.belay.node.MarketBackup;
 import io.belay.node.MarketField;
 import io.belay.node.MayGoAlone;
 import io.belay.node.NodeCounters.NodeField;
 import io.belay.node.NodeStatus;
 import io.belay.node.SeenCoordinators;
 import io.belay.node.SeenLink;
+import io.belay.node.watch.BackupProblem;
 import io.belay.wire.Epoch;
 import org.agrona.SystemUtil;
 
@@ -80,6 +83,7 @@ final class StatusText
         }
 
         markets(status, markets, out);
+        backups(status.backups().select(markets), out);
         readers(status, out);
         errors(status, isWell, areAllErrors || !status.alive() ? 0 : System.currentTimeMillis() - RECENT_MS, out);
     }
@@ -193,6 +197,12 @@ final class StatusText
     static String patience(final NodeStatus.Market market)
     {
         return SystemUtil.formatDuration(market.failoverAfterNs());
+    }
+
+    private static void backups(final Map<String, MarketBackup> backups, final PrintWriter out)
+    {
+        BackupTable.print(backups, false, (name) -> name, out);
+        BackupProblem.sentences(backups).forEach((sentence) -> out.println("- " + sentence));
     }
 
     private static void readers(final NodeStatus status, final PrintWriter out)

@@ -15,6 +15,7 @@ import java.util.stream.Collectors;
 
 import io.belay.journal.tools.base.JsonLine;
 import io.belay.node.Figure;
+import io.belay.node.MarketBackup;
 import io.belay.node.MarketField;
 import io.belay.node.NodeCounters.NodeField;
 import io.belay.node.NodeStatus;
@@ -26,8 +27,14 @@ import io.belay.node.NodeStatus;
  * @param nodes        by name.
  * @param coordinators in their order; none where none is configured.
  * @param markets      by name.
+ * @param backups      by name, of the markets for which a node with a cold tier has answered.
  */
-public record ClusterView(Instant time, List<NodeView> nodes, List<Coordinator> coordinators, List<MarketView> markets)
+public record ClusterView(
+    Instant time,
+    List<NodeView> nodes,
+    List<Coordinator> coordinators,
+    List<MarketView> markets,
+    Map<String, MarketBackup> backups)
 {
     /**
      * One of the coordinators.
@@ -59,9 +66,10 @@ public record ClusterView(Instant time, List<NodeView> nodes, List<Coordinator> 
         final long awayCount = coordinators.stream().filter((each) -> !each.takesPart()).count();
         final String arbitrated = !isDecided(coordinators) ? "stops" :
             awayCount > 0 && awayCount >= (coordinators.size() - 1) / 2 ? "may stop" : "goes on";
+        final List<MarketView> markets =
+            rows.entrySet().stream().map((market) -> MarketView.of(market.getKey(), market.getValue(), arbitrated)).toList();
 
-        return new ClusterView(time, nodes, coordinators,
-            rows.entrySet().stream().map((market) -> MarketView.of(market.getKey(), market.getValue(), arbitrated)).toList());
+        return new ClusterView(time, nodes, coordinators, markets, ClusterBackups.combine(nodes, markets));
     }
 
     private static boolean isDecided(final List<Coordinator> coordinators)
@@ -75,6 +83,7 @@ public record ClusterView(Instant time, List<NodeView> nodes, List<Coordinator> 
         parts.add(coordinators.isEmpty() || isDecided(coordinators) ? Verdict.WELL : Verdict.DOWN);
         parts.add(nodes.stream().allMatch(NodeView::isUp) && coordinators.stream().allMatch(Coordinator::takesPart) ?
             Verdict.WELL : Verdict.AT_RISK);
+        parts.add(backups.values().stream().allMatch(MarketBackup::isOk) ? Verdict.WELL : Verdict.AT_RISK);
 
         return Collections.max(parts);
     }
@@ -98,6 +107,7 @@ public record ClusterView(Instant time, List<NodeView> nodes, List<Coordinator> 
 
         coordinators.stream().filter((each) -> !each.takesPart())
             .forEach((each) -> reasons.add("coordinator " + each.name + ": " + each.state.toLowerCase(Locale.ROOT)));
+        reasons.addAll(BackupProblem.sentences(backups));
 
         return reasons;
     }
@@ -153,7 +163,7 @@ public record ClusterView(Instant time, List<NodeView> nodes, List<Coordinator> 
         }
     }
 
-    private static void market(final JsonLine line, final MarketView market)
+    private void market(final JsonLine line, final MarketView market)
     {
         line.text("market", market.name());
         line.text("verdict", market.verdict().word());
@@ -171,6 +181,11 @@ public record ClusterView(Instant time, List<NodeView> nodes, List<Coordinator> 
                     line.number(Figure.of(field).name(), value);
                 }
             }
+        }
+
+        if (backups.containsKey(market.name()))
+        {
+            backups.get(market.name()).writeTo(line);
         }
     }
 }

@@ -89,6 +89,7 @@ public final class Metrics
         metrics.totals();
         metrics.markets();
         metrics.readers();
+        BackupMetrics.write(metrics.nodes.stream().map(Labelled::seen).toList(), metrics.out);
 
         return metrics.out.end();
     }

@@ -7,7 +7,7 @@ public enum Verdict
 {
     /** As configured. */
     WELL,
-    /** All markets take appends, but something is away that was to be there. */
+    /** All markets take appends, but something is away that was to be there, or a backup is not healthy. */
     AT_RISK,
     /** A market takes no appends, or the coordinators decide nothing. */
     DOWN;

@@ -40,6 +40,17 @@ function time(ns) {
   return ns > 0 ? (ns / size).toFixed(ns / size < 10 ? 1 : 0) + ' ' + unit : '-';
 }
 
+const BACKUP_STATES = ['OK', 'FAILING', 'OLD', 'UNKNOWN', 'BROKEN', 'CONFLICT']; // From best to worst.
+const backupRank = (backup) => BACKUP_STATES.indexOf(backup.state);
+const isUnrestorable = (backup) => ['BROKEN', 'CONFLICT'].includes(backup.state);
+
+// Combines the reports of a market's nodes as 'belay cluster status' does.
+function combinedBackup(statuses, name) {
+  const all = statuses.flatMap((node) => node.markets.find((market) => market.market === name)?.backup ?? [])
+    .sort((one, other) => backupRank(one) - backupRank(other));
+  return all.some(isUnrestorable) ? all.at(-1) : all[0];
+}
+
 // A node's own status in the form of a cluster's.
 function clusterOf(statuses) {
   const nodes = statuses.map((node) => ({
@@ -55,6 +66,7 @@ function clusterOf(statuses) {
       const isWell = ['LIVE', 'FOLLOWING', 'PASSING'].includes(market.state) || market.role === '-';
       markets.set(market.market, {
         ...market,
+        backup: combinedBackup(statuses, market.market),
         owner: market.role === 'owner' ? node.node : null,
         standby: market.role === 'standby' ? node.node : null,
         verdict: !node.alive || !isWell ? 'down' : market.role === 'owner' && market.w === 1 ? 'at-risk' : 'well',
@@ -62,9 +74,14 @@ function clusterOf(statuses) {
     }
   }
   const verdicts = [...nodes.map((node) => node.state === 'UP' ? 'well' : 'down'), ...[...markets.values()].map((m) => m.verdict)];
+  const badBackups = [...markets.values()].filter((market) => market.backup && market.backup.state !== 'OK').length;
+  if (badBackups) {
+    verdicts.push('at-risk');
+  }
   return {
     verdict: ['down', 'at-risk', 'well'].find((verdict) => verdicts.includes(verdict)) ?? 'down',
-    reasons: [nodes.length ? 'Only what ' + nodes.map((node) => node.node).join(' and ') + ' can see.' : 'No node was found.'],
+    reasons: [nodes.length ? 'Only what ' + nodes.map((node) => node.node).join(' and ') + ' can see.' : 'No node was found.',
+      ...badBackups ? [`Markets whose backup is not OK: ${badBackups}.`] : []],
     nodes, coordinators: [], markets: [...markets.values()],
   };
 }
@@ -177,6 +194,20 @@ function drawMarkets({ cluster }) {
   ]);
 }
 
+function drawBackups({ cluster }) {
+  const wanted = $('#filter').value.toLowerCase();
+  const backups = cluster.markets.filter((market) => market.backup).map((market) => ({ ...market.backup, market: market.market }));
+  $('#backups').hidden = !backups.length;
+  table('#backups', backups.filter((backup) => backup.market.toLowerCase().includes(wanted))
+    .sort((one, other) => backupRank(other) - backupRank(one)), 'None.', [
+    ['market', (backup) => backup.market, 'short'],
+    ['state', (backup) => element('span', backup.state === 'OK' ? 'well' : isUnrestorable(backup) ? 'down' : 'at-risk', backup.state), 'short'],
+    ['txid', (backup) => backup.txid, 'number'], ['time, UTC', (backup) => backup.timeMs ? clock(backup.timeMs) : null, 'short'],
+    ['pending for', (backup) => backup.pendingMs === null ? '?' : time(backup.pendingMs * 1e6), 'number'],
+    ['reason', (backup) => backup.reason ?? '', 'wide'],
+  ]);
+}
+
 function drawMachine({ statuses, files, events }) {
   const ofAll = (name) => statuses.flatMap((node) => (node[name] ?? []).map((each) => ({ ...each, node: node.node })));
   const snapshots = (node) => node.markets.filter((market) => market.snapshotTxid > 0);
@@ -223,6 +254,7 @@ function draw(isSaved) {
   chart('#latency', (look) => look.p99, time);
   drawNodes(shown);
   drawMarkets(shown);
+  drawBackups(shown);
   drawMachine(shown);
 }
 
@@ -240,7 +272,7 @@ async function follow() {
   setTimeout(follow, 1000);
 }
 
-$('#filter').addEventListener('input', () => shown && drawMarkets(shown));
+$('#filter').addEventListener('input', () => shown && [drawMarkets, drawBackups].forEach((drawPart) => drawPart(shown)));
 const saved = JSON.parse($('#saved').textContent);
 if (saved.length) {
   saved.forEach(take);

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 
 import io.belay.node.MarketField;
+import io.belay.node.NodeBackups;
 import io.belay.node.NodeCounters.NodeField;
 import io.belay.node.NodeStatus;
 import io.belay.node.SeenCoordinators;
@@ -63,7 +64,8 @@ class StatusFormatsTest
             new SeenCoordinators(List.of("c1", "c2", "c3"), "c1", false, List.of("c3")),
             List.of(
                 new NodeStatus.Reader("risk", 78, NodeStatus.ReaderState.LIVE, 1234, 5_000_000, 67_890, 2, 123_456, ""),
-                new NodeStatus.Reader("79", 79, NodeStatus.ReaderState.GONE, 0, 0, 0, 0, 0, "reads at another server")));
+                new NodeStatus.Reader("79", 79, NodeStatus.ReaderState.GONE, 0, 0, 0, 0, 0, "reads at another server")),
+            NodeBackups.NONE);
     }
 
     private static NodeStatus.Market market(

@@ -19,6 +19,7 @@ import java.util.Set;
 
 import io.belay.node.ConfigException;
 import io.belay.node.MarketField;
+import io.belay.node.NodeBackups;
 import io.belay.node.NodeCounters.NodeField;
 import io.belay.node.NodeStatus;
 import io.belay.node.SeenCoordinators;
@@ -44,7 +45,8 @@ class StatusScreenTest
 
         return new NodeStatus(
             "alpha", 1, true, false, 100, 0, "/aeron", 10, 10, false, 3, 0, 0, 10, instance,
-            Map.of(NodeField.APPENDS, appends), markets, errors, new SeenCoordinators(List.of(), "", false), List.of());
+            Map.of(NodeField.APPENDS, appends), markets, errors, new SeenCoordinators(List.of(), "", false), List.of(),
+            NodeBackups.NONE);
     }
 
     private static NodeStatus.Market market(final String name, final long txid, final long lagNs, final long ackNs)

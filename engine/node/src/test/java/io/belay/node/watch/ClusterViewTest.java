@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Random;
 
 import io.belay.node.MarketField;
+import io.belay.node.NodeBackups;
 import io.belay.node.NodeCounters.NodeField;
 import io.belay.node.NodeReport;
 import io.belay.node.NodeStatus;
@@ -40,8 +41,8 @@ class ClusterViewTest
 
     private static NodeView node(final String name, final NodeStatus.Market row, final long silentMs)
     {
-        return new NodeView(
-            name, "h:1", null == row ? null : new NodeReport(0, silentMs, Map.of(NodeField.STARTED, 1L), List.of(row)));
+        return new NodeView(name, "h:1",
+            null == row ? null : new NodeReport(0, silentMs, Map.of(NodeField.STARTED, 1L), List.of(row), NodeBackups.NONE));
     }
 
     private static ClusterView view(
