@@ -11,7 +11,7 @@ import org.agrona.SystemUtil;
 public final class Durations
 {
     /** What a unit can be, for people. */
-    public static final String UNITS = "ns, us, ms, s, m or h, as in 100us, 5ms or 2h";
+    public static final String UNITS = "ns, us, ms, s, m, h or d, as in 100us, 5ms or 2h";
 
     private Durations()
     {
@@ -41,6 +41,7 @@ public final class Durations
         {
             case 'm' -> longer(text, TimeUnit.MINUTES);
             case 'h' -> longer(text, TimeUnit.HOURS);
+            case 'd' -> longer(text, TimeUnit.DAYS);
             default -> SystemUtil.parseDuration("duration", text);
         };
     }

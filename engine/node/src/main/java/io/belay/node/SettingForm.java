@@ -17,7 +17,7 @@ public record SettingForm(Kind kind, String range, String fallback)
         TEXT("a text"),
         PATH("a path"),
         SIZE("bytes, also with k, m or g"),
-        DURATION("a time in ns, us, ms, s, m or h"),
+        DURATION("a time in ns, us, ms, s, m, h or d"),
         COUNT("a whole number"),
         CHOICE("one of");
 

@@ -120,10 +120,10 @@ class SettingsTest
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"x", "5 ms", "1d", "s", "1", "00", "-1s", "1.5s"})
+    @ValueSource(strings = {"x", "5 ms", "1w", "s", "1", "00", "-1s", "1.5s"})
     void shouldRefuseADurationWhenItIsNone(final String text)
     {
-        assertEquals("'belay.a=" + text + "' (properties) is not a number with a unit: ns, us, ms, s, m or h, as in " +
+        assertEquals("'belay.a=" + text + "' (properties) is not a number with a unit: ns, us, ms, s, m, h or d, as in " +
             "100us, 5ms or 2h", refusal(() -> of("belay.a", text).durationNs("belay.a", "1s", 0, Long.MAX_VALUE)));
     }
 

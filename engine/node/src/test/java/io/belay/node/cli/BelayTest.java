@@ -8,8 +8,8 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.io.StringReader;
+import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -89,9 +89,9 @@ class BelayTest
         assertRefusal(ExitCodes.USAGE, "--market", "append");
         assertRefusal(ExitCodes.USAGE, "--formt", "status", "--formt", "json", folder.toString());
         assertRefusal(ExitCodes.USAGE, "xml", "status", "--format", "xml", folder.toString());
-        for (final String timeout : new String[]{"soon", "5", "-1s", "", "1d", "s"})
+        for (final String timeout : new String[]{"soon", "5", "-1s", "", "1w", "s"})
         {
-            assertRefusal(ExitCodes.USAGE, "--timeout=" + timeout + " is not a number with a unit: ns, us, ms, s, m or h",
+            assertRefusal(ExitCodes.USAGE, "--timeout=" + timeout + " is not a number with a unit: ns, us, ms, s, m, h or d",
                 "append", "--market", "A", "--timeout", timeout);
         }
 

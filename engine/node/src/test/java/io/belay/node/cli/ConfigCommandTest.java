@@ -147,7 +147,7 @@ class ConfigCommandTest
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"', value = {
-        "belay.disk.timeout|takes a time in ns, us, ms, s, m or h: 100ms to 1h default 2s machines may differ in it " +
+        "belay.disk.timeout|takes a time in ns, us, ms, s, m, h or d: 100ms to 1h default 2s machines may differ in it " +
             "in effect 3s (-D)",
         "belay.threading|in effect SHARED (profile frugal)",
         "belay.node.alpha.endpoint|must agree on it in effect localhost:9001 (FILE)",
