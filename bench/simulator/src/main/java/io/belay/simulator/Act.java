@@ -49,9 +49,9 @@ enum Act
     GROUP_CUT_OFF(6, false, SimActs::cutOffFromGroup, Mix::isArbitrated),
     /** Else the nodes of a market seldom both want to go on. */
     MORE_PARTITIONS(40, false, (acts) -> acts.network().partition(), Mix::isArbitrated),
-    SNAPSHOT(60, true, SimActs::storeSnapshots, Mix.SNAPSHOTS::equals),
-    RETENTION(60, true, SimActs::retire, Mix.SNAPSHOTS::equals),
-    DISTURBED_SNAPSHOT(60, false, (acts) -> acts.network().disturbSnapshots(), Mix.SNAPSHOTS::equals),
+    SNAPSHOT(60, true, SimActs::storeSnapshots, Mix::storesSnapshots),
+    RETENTION(60, true, SimActs::retire, Mix::storesSnapshots),
+    DISTURBED_SNAPSHOT(60, false, (acts) -> acts.network().disturbSnapshots(), Mix::storesSnapshots),
     TRADE(90, true, SimActs::trade, Mix::hasTraders),
     DISTURBED_TRADER(10, false, SimActs::disturbTrader, Mix::hasTraders),
     /** Else a node seldom dies between its word and its sync. */
@@ -79,6 +79,8 @@ enum Act
     COLD_WORK(100, true, (acts) -> acts.cold().work(), Mix.COLD::equals),
     COLD_DEATH(6, false, (acts) -> acts.cold().kill(), Mix.COLD::equals),
     DISTURBED_STORE(10, true, (acts) -> acts.cold().disturb(), Mix.COLD::equals),
+    BACKUP_WORK(400, true, (acts) -> acts.backup().work(), Mix.BACKUPS::equals),
+    DISTURBED_BACKUP(15, true, (acts) -> acts.backup().disturb(), Mix.BACKUPS::equals),
     REBUILD(4, true, (acts) -> acts.cold().checkKept(), Mix.COLD::equals),
     PULL_WORK(300, true, (acts) -> acts.pulls().work(), Mix.PULLS::equals),
     ANNOUNCEMENT(10, true, (acts) -> acts.pulls().announce(), Mix.PULLS::equals),
@@ -147,7 +149,8 @@ enum Act
     {
         return switch (this)
         {
-            case WORK, APPENDS, APPENDS_AGAIN, MOMENT, BEATS, ROUND, TIMEOUT, ABSENCE, COLD_WORK, PULL_WORK -> true;
+            case WORK, APPENDS, APPENDS_AGAIN, MOMENT, BEATS, ROUND, TIMEOUT, ABSENCE, COLD_WORK, PULL_WORK,
+                BACKUP_WORK -> true;
             case STORE_WORK, STORE_USE -> true;
             default -> false;
         };

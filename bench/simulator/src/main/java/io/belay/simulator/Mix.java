@@ -49,10 +49,12 @@ enum Mix
     /**
      * As HELD, with bursts of appends, clients that batch them, and batches that are torn, overlap or are split by a failover.
      */
-    BATCHES(2);
+    BATCHES(2),
+    /** As SNAPSHOTS, with a cold tier that has snapshots and retention, loses objects, and reports recovery points. */
+    BACKUPS(2);
 
     private static final List<Mix> CLUSTERS = Stream.of(values())
-        .filter((mix) -> mix.hasNodes() && TRADERS != mix && COLD != mix && !mix.failsOver()).toList();
+        .filter((mix) -> mix.hasNodes() && TRADERS != mix && COLD != mix && BACKUPS != mix && !mix.failsOver()).toList();
 
     final int nodeCount;
 
@@ -87,7 +89,7 @@ enum Mix
     /** Whether a disk may lose what it had forced. */
     boolean losesDisks()
     {
-        return ONE_WAY == this || DAMAGED_DISKS == this || LOST_DISKS == this || SNAPSHOTS == this;
+        return ONE_WAY == this || DAMAGED_DISKS == this || LOST_DISKS == this || storesSnapshots();
     }
 
     boolean asksForHeld()
@@ -114,7 +116,7 @@ enum Mix
 
     boolean storesSnapshots()
     {
-        return SNAPSHOTS == this;
+        return SNAPSHOTS == this || BACKUPS == this;
     }
 
     /** The mix of a seed, when none is asked for. Files take their time; the others came later, and seeds stay what they were. */

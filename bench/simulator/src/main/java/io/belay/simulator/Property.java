@@ -48,6 +48,8 @@ enum Property
     ONCE("a cold tier has each entry once"),
     /** A committed entry is stored within its interval, and from then on each rebuild has it. */
     KEPT("a cold tier keeps what it is given"),
+    /** If a recovery point says txid N, a rebuild reaches N. */
+    RESTORABLE("a rebuild reaches the recovery point"),
     /** A rebuild has only entries of the history that goes on. */
     LIVE("a rebuild passes by what was given up"),
     /** Behind a forced promotion or a rebuild, a node that comes back follows the new owner and takes its history. */

@@ -24,6 +24,7 @@ final class SimActs
     private final SimFiles files;
     private final SimLeaders leaders;
     private final SimCold cold;
+    private final SimBackup backup;
     private final SimPulls pulls;
     private MarketDefinition lastMarket;
 
@@ -36,7 +37,14 @@ final class SimActs
         files = Mix.FILES == world.mix() ? new SimFiles(world) : null;
         leaders = Mix.LEADERS == world.mix() ? new SimLeaders(world) : null;
         cold = Mix.COLD == world.mix() ? new SimCold(world) : null;
+        backup = Mix.BACKUPS == world.mix() ? new SimBackup(world) : null;
         pulls = Mix.PULLS == world.mix() ? new SimPulls(world) : null;
+    }
+
+    /** Null unless the mix is {@code BACKUPS}. */
+    SimBackup backup()
+    {
+        return backup;
     }
 
     /** Null in worlds without a cold tier. */

@@ -39,7 +39,7 @@ import org.agrona.DirectBuffer;
 final class SimCold
 {
     /** Both kinds of cuts are met within some dozens of entries. */
-    private static final ColdConfig CONFIG = new ColdConfig(16, 1_400, 3 * SimNode.HEARTBEAT_NS, 2);
+    private static final ColdConfig CONFIG = new ColdConfig(16, 1_400, 3 * SimNode.HEARTBEAT_NS, 2, 0);
     private static final int SETTLING_BEATS = 10;
 
     private final SimWorld world;

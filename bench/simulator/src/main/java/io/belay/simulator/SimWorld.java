@@ -99,7 +99,7 @@ final class SimWorld implements AutoCloseable
         }
 
         addMarket("ETH-USD", ALPHA, BETA);
-        if (Mix.DAMAGED_DISKS != mix && Mix.SNAPSHOTS != mix)
+        if (Mix.DAMAGED_DISKS != mix && !mix.storesSnapshots())
         {
             addMarket("SOL-USD", ALPHA, SimNode.NOBODY);
         }

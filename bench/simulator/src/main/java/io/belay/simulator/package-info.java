@@ -23,7 +23,7 @@
  * In half of all worlds machines sleep for up to half an hour, after which every timeout is over. A {@code Scenario}
  * is a counterexample to one rule, step by step, where random worlds hardly meet it.
  * <p>
- * <b>Left out:</b> Aeron itself, LMDB, snapshots in a cold tier, and a third fault at once.
+ * <b>Left out:</b> Aeron itself, LMDB, the repair of a cold tier, and a third fault at once.
  * While two disks of a market are empty, the node with the last
  * copy is kept up and reachable.
  * <p>

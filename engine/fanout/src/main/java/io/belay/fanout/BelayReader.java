@@ -10,6 +10,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 import io.belay.driver.BelayDriver;
 import io.belay.driver.DriverRefusedException;
@@ -257,6 +258,7 @@ public final class BelayReader implements AutoCloseable
         /** Of an {@link AgentReader}. */
         Sleeper sleeper;
         Archive archive;
+        Function<String, ReadPosition> shownPositions;
         Path journal;
         WhenGone whenGone = WhenGone.STOP;
         Consumer<Jump> jumpHandler = (jump) -> { };
@@ -281,6 +283,7 @@ public final class BelayReader implements AutoCloseable
             isWhole = other.isWhole;
             isPolled = other.isPolled;
             archive = other.archive;
+            shownPositions = other.shownPositions;
             journal = other.journal;
             whenGone = other.whenGone;
             jumpHandler = other.jumpHandler;
@@ -442,6 +445,20 @@ public final class BelayReader implements AutoCloseable
         public Context wholeEntries(final boolean value)
         {
             isWhole = value;
+            return this;
+        }
+
+        /**
+         * For a reader on its node's machine that stores frames later than it reads them. The node then keeps entries, and counts
+         * the lag in frames, from what is stored.
+         *
+         * @param stored gives for a market's name the position of the first entry that the node must keep, and the last txid that
+         *               is stored. It is called on the reader's thread, about ten times a second.
+         * @return this.
+         */
+        public Context shownPositions(final Function<String, ReadPosition> stored)
+        {
+            shownPositions = stored;
             return this;
         }
 

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 import io.belay.journal.CorruptJournalException;
 import io.belay.journal.EntryHandler;
@@ -278,14 +279,15 @@ public final class CommittedFrames
     }
 
     /** Writes down where each market stands, and that the reader lives. */
-    void show(final ReaderRow row, final long nowNs)
+    void show(final ReaderRow row, final long nowNs, final Function<String, ReadPosition> stored)
     {
         boolean isAtHead = true;
         long lastHlc = 0;
         for (int i = 0; i < inOrder.size(); i++)
         {
             final FollowedMarket market = inOrder.get(i);
-            isAtHead &= market.show(row, i, log.committedTxid(market.marketId));
+            isAtHead &= market.show(
+                row, i, log.committedTxid(market.marketId), null == stored ? null : stored.apply(market.name));
             lastHlc = Math.max(lastHlc, market.lastHlc());
         }
 

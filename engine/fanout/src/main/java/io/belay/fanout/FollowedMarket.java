@@ -93,9 +93,9 @@ final class FollowedMarket
     }
 
     /** Answers whether there is no later frame, when that one is the last committed. */
-    boolean show(final ReaderRow row, final int index, final long lastTxid)
+    boolean show(final ReaderRow row, final int index, final long lastTxid, final ReadPosition stored)
     {
-        row.market(index, marketId, position, txid);
+        row.market(index, marketId, null == stored ? position : stored.position(), null == stored ? txid : stored.txid());
 
         return txid >= lastTxid;
     }

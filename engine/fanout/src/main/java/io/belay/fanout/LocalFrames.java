@@ -157,7 +157,7 @@ final class LocalFrames implements FrameSource
     private void show(final long nowNs)
     {
         shownNs = nowNs;
-        frames.show(row, nowNs);
+        frames.show(row, nowNs, context.shownPositions);
         restNs = null == shared && !context.isPolled ? REST_NS * (sleeper.readerCount(route, awake) - 1) : 0;
     }
 

@@ -119,7 +119,7 @@ class ReaderAllocationTest
                 for (int i = 0; i < FRAMES; i++)
                 {
                     row.count(frames.poll(handler, 4));
-                    frames.show(row, i);
+                    frames.show(row, i, null);
                 }
 
                 least = Math.min(least, threads.getCurrentThreadAllocatedBytes() - before);

@@ -1,69 +1,70 @@
 package io.belay.files;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Path;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
+import io.belay.clock.Hlc;
 import io.belay.fanout.BelayReader;
 import io.belay.fanout.CommittedFrame;
 import io.belay.fanout.ReadPosition;
 import io.belay.fanout.ReaderException;
 import io.belay.files.cold.ColdMarket;
 import io.belay.files.cold.ColdTarget;
-import io.belay.files.cold.FileSpool;
 import io.belay.files.cold.ForeignStoreException;
+import io.belay.files.cold.GuardedStore;
+import io.belay.files.cold.ObjectCheck;
+import io.belay.files.cold.Rehearsal;
+import io.belay.files.segment.DamagedObjectException;
+import io.belay.files.segment.ObjectName;
 import io.belay.files.store.FolderStore;
 import io.belay.files.store.Pace;
 import io.belay.files.store.SegmentStore;
+import io.belay.journal.MarketHistory;
 import io.belay.journal.Markets;
+import io.belay.wire.Entry;
 import io.belay.wire.MarketId;
 import org.agrona.CloseHelper;
 
 /**
- * Reads all markets of the node, and writes them into the cold tier. While the store refuses, nothing more is read: then the node
- * keeps it for this reader, and shows the lag.
+ * Reads all markets of the node and uploads them to the cold tier. A market that fails is left behind and retried; while the
+ * whole store fails, nothing is read. In both cases the node keeps what is not stored, and shows it as lag.
  */
 final class ColdSession implements Duty.Session
 {
     private static final int BATCH = 4_096;
     private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(100);
-    /** A backlog is read so many times as fast as it is packed: that costs less, but not nothing. */
-    private static final int READ_RATES = 4;
-    private static final int OWNER_LOOKS_A_REST = 10;
+    private static final long DRAIN_NS_MAX = TimeUnit.SECONDS.toNanos(2);
+    private static final long DELETE_RETRY_NS = TimeUnit.HOURS.toNanos(1);
+    private static final int OWNER_LOOKS_PER_INTERVAL = 10;
 
+    private final ColdContext context;
     private final FilesConfig config;
     private final NodeHere node;
-    private final String driverDirectory;
-    private final SegmentStore store;
-    private final Pace pace;
+    private final SegmentStore place;
+    private final GuardedStore store;
+    private final BackupState state;
     private final Pace reading;
-    private final Map<String, ColdMarket> markets = new TreeMap<>();
-    /** Whose next entry the node has deleted, until the store has one behind that gap. */
-    private final Set<String> retired = new HashSet<>();
+    private final Map<String, MarketUpload> markets = new TreeMap<>();
     private Set<String> owned = Set.of();
     private long ownedNs;
-    private long checkedNs = System.nanoTime();
-    private long checkCount;
-    private long spoolCount;
+    private long deletesRetriedNs = System.nanoTime();
     private long readBytes;
-    private boolean isStale;
+    private long readHlc;
 
-    ColdSession(
-        final FilesConfig config, final NodeHere node, final String driverDirectory, final SegmentStore store, final Pace pace)
+    ColdSession(final ColdContext context, final SegmentStore place)
     {
-        this.config = config;
-        this.node = node;
-        this.driverDirectory = driverDirectory;
-        this.store = store;
-        this.pace = pace;
-        reading = new Pace(Math.min(config.bytesPerSecond(), Long.MAX_VALUE / READ_RATES) * READ_RATES);
+        this.context = context;
+        config = context.config();
+        node = context.node();
+        state = context.state();
+        reading = context.newReadingPace();
+        this.place = place;
+        store = context.guard(place);
     }
 
     @Override
@@ -71,23 +72,18 @@ final class ColdSession implements Duty.Session
     {
         try
         {
-            final BelayReader.Context context = config.reader(driverDirectory)
-                .positions(resume()).wholeEntries(true).name("files-" + config.name());
-            try (BelayReader reader = BelayReader.connect(context.markets(markets.keySet().toArray(String[]::new))))
+            open(duty);
+            while (!duty.isToEnd() && follow(duty))
             {
-                follow(reader, duty);
-            }
-        }
-        catch (final ReaderException ex)
-        {
-            write(duty, true);
-            if (ex.market().isEmpty() || !retired.add(ex.market()))
-            {
-                throw ex;
+                resumeDue(duty);
             }
 
-            duty.say("GAP in market '" + ex.market() + "': the node has deleted entries that " + store + " lacks. Unless the " +
-                "other node's process writes them, a rebuild needs a new snapshot. belay.readers.keep.bytes keeps them longer");
+            write(duty, true);
+        }
+        catch (final IOException | RuntimeException ex)
+        {
+            state.problem = Duty.describe(ex);
+            throw ex;
         }
         finally
         {
@@ -96,152 +92,272 @@ final class ColdSession implements Duty.Session
         }
     }
 
-    private Map<String, ReadPosition> resume() throws IOException
+    private void open(final Duty duty) throws IOException
     {
         final Set<String> names;
-        try (BelayReader look = BelayReader.connect(config.reader(driverDirectory).liveOnly(true)))
+        try (BelayReader look = BelayReader.connect(context.reader().liveOnly(true)))
         {
             names = look.positions().keySet();
         }
 
-        if (store instanceof FolderStore folder)
+        store.init();
+        final ColdTarget target = context.newTarget(store, "upload");
+        final Markets journal = node.markets();
+        for (final String name : names)
         {
-            folder.init();
+            refuseRehearsalInForeignPlace(name, journal.get(MarketId.of(name)));
+        }
+
+        state.markets.keySet().retainAll(names);
+        for (final String name : names)
+        {
+            state.markets.putIfAbsent(name, new BackupState.Market());
+            markets.put(name, new MarketUpload(name, target, state.markets.get(name), context.log()));
+        }
+
+        resume(duty, List.copyOf(markets.values()), journal);
+        if (place instanceof FolderStore folder)
+        {
             folder.sweep();
         }
 
-        final Path spools = new FilesFolder(config.folder()).newSpools();
-        final ColdTarget target = new ColdTarget(
-            config.cold(), store, () -> new FileSpool(spools.resolve(Long.toString(++spoolCount))), node.snapshots(), pace);
-        final Markets journal = node.markets();
-        final Map<String, ReadPosition> positions = new HashMap<>();
-        for (final String name : names)
-        {
-            final ColdMarket market = new ColdMarket(target, name);
-            markets.put(name, market);
-            market.resume(journal.get(MarketId.of(name)), retired.contains(name), System.nanoTime());
-            positions.put(name, market.position());
-        }
-
-        return positions;
+        state.mayWrite = true;
     }
 
-    /** A node that has begun anew may keep other markets. */
-    private void follow(final BelayReader reader, final Duty duty) throws IOException
+    /** Not fatal, so that the process can still pull announced files from that place. */
+    private void refuseRehearsalInForeignPlace(final String name, final MarketHistory history) throws IOException
     {
-        isStale = false;
-        lookAtOwner();
-        while (!duty.isToEnd() && !isStale && 0 == reader.reconnectCount())
+        final long origin = ColdMarket.originOf(history);
+        if (Rehearsal.isMarked(origin) && ObjectName.list(place, MarketId.of(name), 0).stream()
+            .anyMatch((object) -> ObjectName.Kind.ORIGIN == object.kind() && object.epoch() != origin))
         {
-            readBytes = 0;
-            reader.await(this::onEntry, BATCH, POLL_NS);
-            reading.take(readBytes);
-            if (System.nanoTime() - ownedNs >= config.cold().restNs() / OWNER_LOOKS_A_REST)
+            state.mayWrite = false;
+            state.markets.clear();
+            throw new IOException("this cluster is a rehearsal, and does not write to " + store + ", which belongs to another " +
+                "cluster. To back up the rehearsal too, set belay.files.cold to an empty place");
+        }
+    }
+
+    private void resumeDue(final Duty duty) throws IOException
+    {
+        final List<MarketUpload> due =
+            markets.values().stream().filter((market) -> !market.isResumed() && market.isDue(System.nanoTime())).toList();
+        if (!due.isEmpty())
+        {
+            final Markets journal = node.markets();
+            for (final MarketUpload market : due)
             {
-                lookAtOwner();
+                refuseRehearsalInForeignPlace(market.name, journal.get(MarketId.of(market.name)));
             }
 
-            write(duty, false);
-            if (System.nanoTime() - checkedNs >= config.cold().restNs() && hasForgotten())
-            {
-                duty.say(store + " has lost what was written there. It gets again what the node still has");
+            resume(duty, due, journal);
+        }
+    }
 
+    private void resume(final Duty duty, final List<MarketUpload> due, final Markets journal) throws ForeignStoreException
+    {
+        for (final MarketUpload market : due)
+        {
+            if (!duty.isToEnd() && !attempt(duty, market, () -> market.resume(journal.get(MarketId.of(market.name)))))
+            {
                 return;
             }
         }
+    }
 
-        if (duty.isToEnd())
+    /** Returns false if the node has restarted: it may keep other markets now. */
+    private boolean follow(final Duty duty) throws IOException
+    {
+        final Map<String, ReadPosition> positions = new HashMap<>();
+        markets.forEach((name, market) -> positions.compute(name, (unused, none) -> market.startReading()));
+        final BelayReader.Context settings = context.reader().name(FilesConfig.readerName(config.name()))
+            .markets(markets.keySet().toArray(String[]::new)).positions(positions).liveOnly(true).wholeEntries(true)
+            .shownPositions((name) -> markets.get(name).hold());
+        try (BelayReader reader = BelayReader.connect(settings))
         {
-            reader.poll(this::onEntry, BATCH);
+            lookAround();
+            while (!duty.isToEnd() && 0 == reader.reconnectCount() &&
+                markets.values().stream().noneMatch(MarketUpload::needsNewReader))
+            {
+                read(reader, POLL_NS);
+                if (System.nanoTime() - ownedNs >= config.cold().restNs() / OWNER_LOOKS_PER_INTERVAL)
+                {
+                    lookAround();
+                }
+
+                resumeDue(duty);
+                write(duty, false);
+            }
+
+            if (duty.isToEnd())
+            {
+                drain(reader);
+                write(duty, true); // Before the reader closes, so that it shows what is stored.
+            }
+
+            return 0 == reader.reconnectCount();
+        }
+        catch (final ReaderException ex)
+        {
+            write(duty, true);
+            if (ex.market().isEmpty() || !markets.get(ex.market()).onRetired())
+            {
+                throw ex;
+            }
+
+            duty.say("GAP in market '" + ex.market() + "': the node has deleted entries that " + store + " lacks. Unless the " +
+                "other node's process writes them, a rebuild needs a new snapshot. belay.readers.keep.bytes keeps them longer");
+
+            return true;
+        }
+    }
+
+    private int read(final BelayReader reader, final long timeoutNs)
+    {
+        final long startMs = System.currentTimeMillis();
+        readBytes = 0;
+        final int count = reader.await(this::onEntry, BATCH, timeoutNs);
+        if (count > 0)
+        {
+            state.readMs = Hlc.millis(readHlc);
+        }
+        else if (!reader.nodeName().isEmpty())
+        {
+            state.readMs = startMs;
         }
 
-        write(duty, true);
+        reading.take(readBytes);
+
+        return count;
+    }
+
+    /** Reads what was committed before the process was told to stop. */
+    private void drain(final BelayReader reader)
+    {
+        final long startMs = System.currentTimeMillis();
+        final long deadlineNs = System.nanoTime() + DRAIN_NS_MAX;
+        while (read(reader, POLL_NS) > 0 && state.readMs <= startMs && System.nanoTime() - deadlineNs < 0)
+        {
+            // The handler has taken the entries.
+        }
     }
 
     private void onEntry(final CommittedFrame frame)
     {
-        try
-        {
-            readBytes += frame.entry().capacity();
-            isStale |= !markets.get(frame.market()).onEntry(frame.entry(), System.nanoTime());
-        }
-        catch (final IOException ex)
-        {
-            throw new UncheckedIOException(ex.getMessage(), ex);
-        }
+        readBytes += frame.entry().capacity();
+        readHlc = Entry.hlc(frame.entry(), 0);
+        markets.get(frame.market()).onEntry(frame.entry());
     }
 
-    /** One market each time. */
-    private boolean hasForgotten()
-    {
-        checkedNs = System.nanoTime();
-        final List<ColdMarket> stored = markets.values().stream().filter((market) -> market.storedPosition() > 0).toList();
-        try
-        {
-            return !stored.isEmpty() && stored.get((int)(checkCount++ % stored.size())).isForgotten();
-        }
-        catch (final IOException ex)
-        {
-            return false; // The next write says it, and loses nothing.
-        }
-    }
-
-    private void lookAtOwner()
+    private void lookAround()
     {
         owned = node.owned().get();
         ownedNs = System.nanoTime();
+        if (ownedNs - deletesRetriedNs >= DELETE_RETRY_NS)
+        {
+            deletesRetriedNs = ownedNs;
+            store.retryDeletes();
+        }
     }
 
-    /** What is due, or all: it tries until that is written, or the process ends. */
-    private void write(final Duty duty, final boolean isAll) throws IOException
+    private void write(final Duty duty, final boolean isAll) throws ForeignStoreException
     {
-        for (final Map.Entry<String, ColdMarket> market : markets.entrySet())
+        for (final MarketUpload market : markets.values())
         {
-            while (!tryToWrite(duty, market.getKey(), market.getValue(), isAll))
+            if (!market.isResumed() || !(isAll || market.isDue(System.nanoTime())))
             {
-                if (duty.isToEnd())
-                {
-                    return;
-                }
+                market.publishProgress();
+            }
+            else if (!attempt(duty, market, () -> market.write(owned.contains(market.name), isAll)))
+            {
+                markets.values().forEach(MarketUpload::publishProgress);
+                return;
             }
         }
 
         if (!isAll)
         {
+            state.problem = "";
             duty.onWell();
         }
     }
 
-    private boolean tryToWrite(final Duty duty, final String name, final ColdMarket market, final boolean isAll)
-        throws ForeignStoreException
+    /** One step of a market's upload. */
+    @FunctionalInterface
+    private interface Step
+    {
+        void run() throws IOException;
+    }
+
+    /** Waits while the whole store fails. Returns false if the process is to stop meanwhile. */
+    private boolean attempt(final Duty duty, final MarketUpload market, final Step step) throws ForeignStoreException
+    {
+        while (true)
+        {
+            try
+            {
+                step.run();
+                return true;
+            }
+            catch (final ForeignStoreException ex)
+            {
+                throw ex;
+            }
+            catch (final IOException ex)
+            {
+                final IOException outage = probe();
+                if (null != outage)
+                {
+                    state.problem = Duty.describe(outage);
+                    duty.pause(outage);
+                    if (duty.isToEnd())
+                    {
+                        return false;
+                    }
+                }
+                else if (!(ex instanceof DamagedObjectException damage && isNewlyCorrupt(damage.name())))
+                {
+                    market.onFailure(ex);
+                    return true;
+                }
+            }
+            catch (final IllegalStateException ex)
+            {
+                market.close();
+                market.onFailure(ex);
+                return true;
+            }
+        }
+    }
+
+    private IOException probe()
     {
         try
         {
-            if (isAll)
-            {
-                market.flush(System.nanoTime());
-            }
-            else
-            {
-                market.doWork(System.nanoTime(), owned.contains(name));
-            }
-        }
-        catch (final ForeignStoreException ex)
-        {
-            throw ex;
+            store.init();
+            return null;
         }
         catch (final IOException ex)
         {
-            duty.pause(ex);
+            return ex;
+        }
+    }
 
+    /** An intact object with other entries belongs to another history, and is never replaced. */
+    private boolean isNewlyCorrupt(final ObjectName name)
+    {
+        try
+        {
+            ObjectCheck.readAll(store, name);
             return false;
         }
-
-        if (market.storedPosition() > 0)
+        catch (final DamagedObjectException ex)
         {
-            retired.remove(name);
+            return context.markCorrupt(ex.name(), ex.getMessage());
         }
-
-        return true;
+        catch (final IOException ex)
+        {
+            return false;
+        }
     }
 }

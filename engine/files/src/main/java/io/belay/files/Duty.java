@@ -73,8 +73,7 @@ final class Duty
     /** Says what has failed, and waits: each time longer. */
     void pause(final Exception failure)
     {
-        final String text = failure instanceof NoSuchFileException ? "there is no " + failure.getMessage() :
-            failure instanceof FileSystemException || null == failure.getMessage() ? failure.toString() : failure.getMessage();
+        final String text = describe(failure);
         if (!isToEnd && (!text.equals(trouble) || System.nanoTime() - saidNs >= REMINDER_NS))
         {
             say("waits: " + text);
@@ -88,7 +87,14 @@ final class Duty
         pauseNs = Math.min(2 * pauseNs, PAUSE_NS_MAX);
     }
 
-    private void rest(final long durationNs)
+    static String describe(final Exception failure)
+    {
+        return failure instanceof NoSuchFileException ? "there is no " + failure.getMessage() :
+            failure instanceof FileSystemException || null == failure.getMessage() ? failure.toString() : failure.getMessage();
+    }
+
+    /** Sleeps, unless the duty is to end. */
+    void rest(final long durationNs)
     {
         final long endNs = System.nanoTime() + durationNs;
         for (long leftNs = durationNs; leftNs > 0 && !isToEnd; leftNs = endNs - System.nanoTime())

@@ -36,6 +36,12 @@ public record FilesConfig(
         return addresses.get(name);
     }
 
+    /** Returns the name under which the cold tier's writer reads a node. */
+    public static String readerName(final String node)
+    {
+        return "files-" + node;
+    }
+
     /** Of the own node alone, or of those servers. Nobody wakes it. */
     BelayReader.Context reader(final String driverDirectory)
     {

@@ -16,7 +16,6 @@ import java.util.stream.Collectors;
 import io.belay.files.pull.Announcement;
 import io.belay.files.store.Folders;
 import io.belay.wire.lock.LifeLocks;
-import org.agrona.IoUtil;
 
 /** What the process for files keeps in its folder for itself, and for commands that speak to it. */
 public final class FilesFolder
@@ -84,13 +83,9 @@ public final class FilesFolder
         }
     }
 
-    /** An empty folder. */
-    Path newSpools() throws IOException
+    Path spools()
     {
-        final Path spools = own.resolve("spools");
-        IoUtil.delete(spools.toFile(), true);
-
-        return Files.createDirectories(spools);
+        return own.resolve("spools");
     }
 
     Path scratch()

@@ -7,6 +7,7 @@ import java.util.function.Consumer;
 
 import io.belay.files.store.Pace;
 import io.belay.files.store.SegmentStore;
+import io.belay.files.store.StoreUnavailableException;
 import io.belay.wire.lock.LifeLocks;
 import org.agrona.CloseHelper;
 
@@ -18,6 +19,7 @@ public final class FilesProcess implements AutoCloseable
     private final List<Duty> duties = new ArrayList<>();
     private final LifeLocks.Held lock;
     private final SegmentStore store;
+    private ColdWriter coldWriter;
 
     /**
      * Starts what is configured. A node or a driver that is not there is waited for.
@@ -40,6 +42,10 @@ public final class FilesProcess implements AutoCloseable
                 store.init();
             }
         }
+        catch (final StoreUnavailableException ignore)
+        {
+            // The threads that use the store report the outage, and wait for its end.
+        }
         catch (final IOException | RuntimeException ex)
         {
             close();
@@ -49,7 +55,8 @@ public final class FilesProcess implements AutoCloseable
         final Pace pace = new Pace(config.bytesPerSecond());
         if (null != store && null != node)
         {
-            duties.add(new Duty("cold tier", new ColdSession(config, node, driverDirectory, store, pace), words));
+            coldWriter = new ColdWriter(config, node, driverDirectory, store, pace, words);
+            duties.addAll(coldWriter.duties());
         }
 
         if (!config.market().isEmpty())
@@ -83,7 +90,8 @@ public final class FilesProcess implements AutoCloseable
     public void close()
     {
         duties.forEach(Duty::end);
-        duties.forEach((duty) -> duty.awaitEnd(END_MS));
-        CloseHelper.quietCloseAll(store, lock);
+        final long deadlineMs = System.currentTimeMillis() + END_MS;
+        duties.forEach((duty) -> duty.awaitEnd(Math.max(1, Math.min(END_MS, deadlineMs - System.currentTimeMillis()))));
+        CloseHelper.quietCloseAll(coldWriter, store, lock);
     }
 }

@@ -1,6 +1,7 @@
 package io.belay.node;
 
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -15,6 +16,7 @@ import io.belay.files.ColdTier;
 import io.belay.files.FilesConfig;
 import io.belay.files.NodeHere;
 import io.belay.files.cold.ColdConfig;
+import io.belay.wire.MarketId;
 
 /** The keys {@code belay.files.*}. A node checks them too, for it shares its file with {@code belay files}. */
 public final class FilesSettings
@@ -56,7 +58,8 @@ public final class FilesSettings
         place = settings.text(COLD, "");
         cold = ColdConfig.of(
             settings.durationNs(PREFIX + "cold.interval", "1m", TimeUnit.MILLISECONDS.toNanos(100), TimeUnit.DAYS.toNanos(1)),
-            settings.count(PREFIX + "cold.snapshots", "2", 0, Integer.MAX_VALUE));
+            settings.count(PREFIX + "cold.snapshots", "2", 0, Integer.MAX_VALUE),
+            TimeUnit.NANOSECONDS.toMillis(settings.durationNs(PREFIX + "cold.keep", "0ns", 0, Long.MAX_VALUE)));
         bytesPerSecond = settings.sizeBytes(PREFIX + "rate", "32m", 0, Long.MAX_VALUE);
         Stream.of(DIRECTORY, PREFIX + "s3.endpoint", PREFIX + "s3.region", PREFIX + "s3.keys.file")
             .forEach((key) -> settings.text(key, ""));
@@ -175,6 +178,25 @@ public final class FilesSettings
         catch (final IllegalArgumentException ex)
         {
             throw new ConfigException(ex.getMessage());
+        }
+    }
+
+    /**
+     * @return the names in {@code belay.markets}; empty if it is not set.
+     */
+    public List<String> configuredMarkets()
+    {
+        final String text = settings.text("belay.markets", "");
+        final List<String> names = Stream.of(text.split(",", -1)).map(String::strip).filter((each) -> !each.isEmpty()).toList();
+        try
+        {
+            names.forEach(MarketId::of);
+
+            return names;
+        }
+        catch (final IllegalArgumentException ex)
+        {
+            throw settings.wrong("belay.markets", text, "cannot be: " + ex.getMessage());
         }
     }
 

@@ -408,7 +408,7 @@ final class NodeWiring implements AutoCloseable
             final String directory = aeronStreams.aeron().context().aeronDirectoryName();
             agents.add(new ReaderHolds(
                 Path.of(directory), new KeptForReaders(directory, config.self().id(), instance),
-                Set.copyOf(shownMarkets.keySet()), journal, config.readersKeepBytes(), nanoClock));
+                Set.copyOf(shownMarkets.keySet()), journal, config, nanoClock));
         }
 
         return new CompositeAgent(agents)

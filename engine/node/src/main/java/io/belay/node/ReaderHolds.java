@@ -6,6 +6,7 @@ import java.util.Set;
 import java.util.TreeMap;
 
 import io.belay.fanout.SeenReader;
+import io.belay.files.FilesConfig;
 import io.belay.journal.ChronicleJournal;
 import io.belay.journal.Cycle;
 import io.belay.journal.EntryHolder;
@@ -25,6 +26,8 @@ final class ReaderHolds implements Agent
     private final Path driverDirectory;
     private final KeptForReaders shown;
     private final Set<Long> marketIds;
+    private final String coldReader;
+    private final boolean hasColdTier;
     private final ChronicleJournal journal;
     private final EntryHolder holder;
     private final NanoClock clock;
@@ -36,7 +39,7 @@ final class ReaderHolds implements Agent
      * @param shown           that tells what is kept for whom.
      * @param marketIds       that the node keeps.
      * @param journal         of the node.
-     * @param bytesMax        of files that are kept though they are due to go.
+     * @param config          of the node.
      * @param clock           monotonic time.
      */
     ReaderHolds(
@@ -44,7 +47,7 @@ final class ReaderHolds implements Agent
         final KeptForReaders shown,
         final Set<Long> marketIds,
         final ChronicleJournal journal,
-        final long bytesMax,
+        final NodeConfig config,
         final NanoClock clock)
     {
         this.driverDirectory = driverDirectory;
@@ -52,7 +55,9 @@ final class ReaderHolds implements Agent
         this.marketIds = marketIds;
         this.journal = journal;
         this.clock = clock;
-        holder = journal.newHolder("readers", bytesMax);
+        coldReader = FilesConfig.readerName(config.self().name());
+        hasColdTier = config.hasColdTier();
+        holder = journal.newHolder("readers", config.readersKeepBytes());
         holder.holdFrom(1);
         startNs = clock.nanoTime();
         lookedNs = startNs;
@@ -87,6 +92,13 @@ final class ReaderHolds implements Agent
                 }
             }
 
+            if (hasColdTier && !keptBytes.containsKey(coldReader))
+            {
+                // The process has not read since the driver started, so nothing is known to be stored.
+                from = 1;
+                keptBytes.put(coldReader, journal.heldBytes(from));
+            }
+
             holder.holdFrom(from);
             shown.show(keptBytes);
         }
@@ -96,16 +108,19 @@ final class ReaderHolds implements Agent
         }
     }
 
-    /** Who has lost its place needs a snapshot, and no old file. */
+    /** A reader that has lost its place needs a snapshot and no old file. The cold tier's takes whatever is left. */
     private long neededFrom(final SeenReader reader)
     {
         long from = Long.MAX_VALUE;
         for (final SeenReader.Market market : reader.markets())
         {
-            if (marketIds.contains(market.id()) && market.position() > 0 &&
-                market.position() >= journal.firstPosition(market.id()))
+            if (marketIds.contains(market.id()) && market.position() > 0)
             {
-                from = Math.min(from, journal.sequenceNotAfter(market.id(), market.position()));
+                final long first = journal.firstPosition(market.id());
+                if (market.position() >= first || coldReader.equals(reader.name()))
+                {
+                    from = Math.min(from, journal.sequenceNotAfter(market.id(), Math.max(first, market.position())));
+                }
             }
         }
 

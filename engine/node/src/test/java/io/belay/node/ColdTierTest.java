@@ -150,7 +150,7 @@ class ColdTierTest
         Files.move(cold, directory.resolve("dead disk"));
         Files.createDirectory(cold);
 
-        process.awaitLine("belay: cold tier: " + cold + " has lost what was written there");
+        process.awaitLine("belay: cold tier: WARNING market 'BTC-USD' cannot be rebuilt from " + cold);
         awaitStored(cold, 100);
         awaitPlan(cold, "plan QUIET");
         expect(2, "say --to BTC-USD=txid:50", belay("rebuild", copy, "--from", cold, "--to", "txid:50"));

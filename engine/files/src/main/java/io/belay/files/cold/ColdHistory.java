@@ -7,9 +7,9 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
-import java.util.NavigableMap;
-import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 
 import io.belay.files.segment.ObjectName;
 import io.belay.files.segment.SegmentHead;
@@ -32,7 +32,10 @@ public final class ColdHistory
 
     private final SegmentStore store;
     private final List<ObjectName> names;
-    private final NavigableMap<Long, List<ObjectName>> byLast = new TreeMap<>();
+    /** The objects with entries, sorted by their last position. */
+    private final List<ObjectName> byLast;
+    /** The most positions that one object has. */
+    private final long longest;
     private final List<Run> runs = new ArrayList<>();
 
     /**
@@ -65,7 +68,7 @@ public final class ColdHistory
         /** From the piece on that holds a position. */
         Run from(final long position)
         {
-            return new Run(pieces.stream().filter((piece) -> piece.last >= Math.min(position, last())).toList());
+            return new Run(pieces.subList(firstAtOrAfter(pieces, Piece::last, Math.min(position, last())), pieces.size()));
         }
     }
 
@@ -84,8 +87,8 @@ public final class ColdHistory
     {
         this.store = store;
         this.names = names;
-        names.stream().filter(ObjectName::hasEntries)
-            .forEach((name) -> byLast.computeIfAbsent(name.last(), (last) -> new ArrayList<>()).add(name));
+        byLast = names.stream().filter(ObjectName::hasEntries).sorted(Comparator.comparingLong(ObjectName::last)).toList();
+        longest = byLast.stream().mapToLong((name) -> name.last() - name.first() + 1).max().orElse(0);
         ObjectName end = latest(Long.MAX_VALUE, epochMax);
         while (null != end)
         {
@@ -95,10 +98,36 @@ public final class ColdHistory
         }
     }
 
+    private static <T> int firstAtOrAfter(final List<T> sorted, final ToLongFunction<T> key, final long value)
+    {
+        int low = 0;
+        int high = sorted.size();
+        while (low < high)
+        {
+            final int middle = (low + high) >>> 1;
+            if (key.applyAsLong(sorted.get(middle)) >= value)
+            {
+                high = middle;
+            }
+            else
+            {
+                low = middle + 1;
+            }
+        }
+
+        return low;
+    }
+
+    /** Returns the objects whose last position is at least {@code from} and below {@code to}. */
+    private Stream<ObjectName> endingIn(final long from, final long to)
+    {
+        return byLast.subList(firstAtOrAfter(byLast, ObjectName::last, from), firstAtOrAfter(byLast, ObjectName::last, to))
+            .stream();
+    }
+
     private ObjectName latest(final long lastMax, final long epochMax)
     {
-        return byLast.headMap(lastMax, false).values().stream().flatMap(List::stream)
-            .filter((name) -> name.epoch() <= epochMax).max(LATER).orElse(null);
+        return endingIn(0, lastMax).filter((name) -> name.epoch() <= epochMax).max(LATER).orElse(null);
     }
 
     private Run runUpTo(final ObjectName end) throws IOException
@@ -116,9 +145,8 @@ public final class ColdHistory
     private ObjectName before(final ObjectName next) throws IOException
     {
         final long position = next.first() - 1;
-        final List<ObjectName> holders = byLast.subMap(position, position + ColdConfig.SEGMENT_POSITIONS).values().stream()
-            .flatMap(List::stream).filter((name) -> name.first() <= position)
-            .sorted(Comparator.comparingLong(ObjectName::first)).toList();
+        final List<ObjectName> holders = endingIn(position, position + longest)
+            .filter((name) -> name.first() <= position).sorted(Comparator.comparingLong(ObjectName::first)).toList();
         final ObjectName ofSameEpoch = holders.stream().filter((name) -> name.epoch() == next.epoch()).findFirst().orElse(null);
         if (null != ofSameEpoch || holders.isEmpty())
         {

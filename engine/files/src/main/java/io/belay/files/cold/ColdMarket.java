@@ -3,7 +3,6 @@ package io.belay.files.cold;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
-import java.nio.file.NoSuchFileException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -14,7 +13,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 
+import io.belay.clock.Hlc;
 import io.belay.fanout.ReadPosition;
 import io.belay.files.segment.ObjectName;
 import io.belay.files.segment.PackedSegment;
@@ -24,8 +25,6 @@ import io.belay.files.store.SegmentStore;
 import io.belay.journal.EpochChain;
 import io.belay.journal.MarketHistory;
 import io.belay.journal.StoredSnapshot;
-import io.belay.sbe.wal.BooleanType;
-import io.belay.sbe.wal.EpochStartDecoder;
 import io.belay.sbe.wal.SnapshotMarkDecoder;
 import io.belay.wire.Entry;
 import io.belay.wire.MarketId;
@@ -60,7 +59,10 @@ public final class ColdMarket implements AutoCloseable
     /** By epoch: its last position, of those that had ended at the node as the market was resumed. */
     private final Map<Long, Long> epochEnds = new HashMap<>();
     private long resumedEpoch;
+    private final Supplier<ReadPosition> previous = this::position;
     private Draft open;
+    /** See {@link UploadProgress#start}. */
+    private long start;
     private long origin;
     private boolean isOriginStored;
     private long position;
@@ -71,6 +73,7 @@ public final class ColdMarket implements AutoCloseable
     private long storedTo;
     private boolean isLookOwed;
     private boolean isOutdated;
+    private boolean isRepair;
 
     /**
      * @param target that is written.
@@ -95,46 +98,107 @@ public final class ColdMarket implements AutoCloseable
      */
     public void resume(final MarketHistory node, final boolean isRetired, final long nowNs) throws IOException
     {
-        close();
-        advance(0, 0, 0, 0);
-        epochs.clear();
-        isOutdated = false;
-        if (null == node || node.chain().newestEstablished() < 0)
+        if (!begin(node))
         {
             return;
-        }
-
-        origin = node.chain().ownerJournalId(0);
-        resumedEpoch = node.lastEpoch();
-        for (int i = 1; i < node.chain().size(); i++)
-        {
-            epochEnds.put(node.chain().epoch(i - 1), node.chain().position(i) - 1);
         }
 
         final List<ObjectName> names = ObjectName.list(store, marketId, 0);
         checkOrigin(names);
         final StoredSnapshot newest = target.snapshots().newest(marketId);
         snapshots.owe(null == newest ? 0 : newest.position(), nowNs);
-        final List<ObjectName> live = names.stream().filter((name) -> name.hasEntries() && holds(node, name)).toList();
-        final List<ObjectName> needed = new ArrayList<>();
-        for (final ObjectName name : live)
-        {
-            if (ObjectName.Kind.REST == name.kind() && live.stream().anyMatch((larger) -> supersedes(larger, name)))
-            {
-                store.delete(name.toString()); // Who wrote the larger one was killed before it did.
-            }
-            else
-            {
-                needed.add(name);
-            }
-        }
-
+        final List<ObjectName> needed =
+            deleteSuperseded(names.stream().filter((name) -> name.hasEntries() && holds(node, name)).toList());
         final List<ObjectName> usable = usable(needed, names.stream()
             .filter((name) -> ObjectName.Kind.SNAPSHOT == name.kind() && holds(node, name)).toList());
         if (!usable.isEmpty() && !isRetired)
         {
             load(usable, nowNs);
+            start = position;
         }
+    }
+
+    /**
+     * Prepares to upload a {@link MarketCheck.Hole} beside the market's regular writer. Nothing is pruned.
+     *
+     * @param node  what the node's journal holds of the market.
+     * @param after the entry before the first one that it will be given.
+     */
+    public void resumeAfter(final MarketHistory node, final ReadPosition after)
+    {
+        begin(node);
+        isRepair = true;
+        advance(after.position(), after.epoch(), after.txid(), after.hlc());
+        storedTo = position;
+    }
+
+    /** After {@link #resumeAfter}: uploads the market's origin and the node's newest snapshot, if the store lacks them. */
+    public void repairOriginAndSnapshot(final List<ObjectName> names, final long storedPosition) throws IOException
+    {
+        if (0 != origin)
+        {
+            storeOrigin();
+            snapshots.repair(names, storedPosition);
+        }
+    }
+
+    /** Returns false if the node has no history of the market yet. */
+    private boolean begin(final MarketHistory node)
+    {
+        close();
+        advance(0, 0, 0, 0);
+        storedTo = 0;
+        start = 0;
+        epochs.clear();
+        isOutdated = false;
+        if (null == node || node.chain().newestEstablished() < 0)
+        {
+            return false;
+        }
+
+        origin = originOf(node);
+        resumedEpoch = node.lastEpoch();
+        for (int i = 1; i < node.chain().size(); i++)
+        {
+            epochEnds.put(node.chain().epoch(i - 1), node.chain().position(i) - 1);
+        }
+
+        return true;
+    }
+
+    /** Returns the id of the journal in which the market began, or that of its latest {@link Rehearsal}; 0 for none. */
+    public static long originOf(final MarketHistory node)
+    {
+        long origin = 0;
+        for (int i = 0; null != node && i < node.chain().size(); i++)
+        {
+            final long journalId = node.chain().ownerJournalId(i);
+            origin = 0 == i || Rehearsal.isMarked(journalId) ? journalId : origin;
+        }
+
+        return origin;
+    }
+
+    /** Deletes the rests that a killed writer has left, and returns the other objects in the order of their first positions. */
+    private List<ObjectName> deleteSuperseded(final List<ObjectName> live) throws IOException
+    {
+        final List<ObjectName> needed = new ArrayList<>();
+        ObjectName furthest = null;
+        for (final ObjectName name : live.stream().sorted(Comparator.comparingLong(ObjectName::first)
+            .thenComparing(ObjectName::last, Comparator.reverseOrder())).toList())
+        {
+            if (null != furthest && supersedes(furthest, name))
+            {
+                store.delete(name.toString());
+            }
+            else
+            {
+                needed.add(name);
+                furthest = null == furthest || name.last() > furthest.last() ? name : furthest;
+            }
+        }
+
+        return needed;
     }
 
     /** Those that a rebuild comes to, from the beginning or from a snapshot: a hole is filled while the node has its entries. */
@@ -164,11 +228,11 @@ public final class ColdMarket implements AutoCloseable
             name.last() <= (index == chain.size() - 1 ? node.lastPosition() : chain.position(index + 1) - 1);
     }
 
-    /** Of two objects of one history. */
+    /** Of two objects of one history. A rest with the same range replaces a corrupt segment: see {@link GuardedStore}. */
     private static boolean supersedes(final ObjectName larger, final ObjectName rest)
     {
         return ObjectName.Kind.REST == rest.kind() && larger.first() <= rest.first() && larger.last() >= rest.last() &&
-            !larger.equals(rest);
+            larger.last() - larger.first() > rest.last() - rest.first();
     }
 
     /** The rests behind the last cut are taken in again: the segment needs them, and the node may have deleted them. */
@@ -198,34 +262,23 @@ public final class ColdMarket implements AutoCloseable
         storedTo = position;
     }
 
-    private void checkOrigin(final List<ObjectName> names) throws ForeignStoreException
+    private void checkOrigin(final List<ObjectName> names) throws IOException
     {
         final List<Long> origins =
             names.stream().filter((name) -> ObjectName.Kind.ORIGIN == name.kind()).map(ObjectName::epoch).toList();
+        if (!Rehearsal.isMarked(origin) && origins.stream().anyMatch(Rehearsal::isMarked))
+        {
+            // Not fatal: the rehearsal's standby has the older history until it has caught up.
+            throw new IOException(store + " holds a rehearsal of this market, and this node is not part of it. Unless this is " +
+                "its standby catching up, set belay.files.cold to another place");
+        }
+
         if (origins.stream().anyMatch((other) -> other != origin))
         {
             throw new ForeignStoreException(store, market);
         }
 
         isOriginStored = !origins.isEmpty();
-    }
-
-    /** Asks the store whether it still has what was written first: a disk may have been replaced, or a bucket emptied. */
-    public boolean isForgotten() throws IOException
-    {
-        try
-        {
-            if (isOriginStored)
-            {
-                store.open(originName(), 0, 1).close();
-            }
-
-            return false;
-        }
-        catch (final NoSuchFileException ex)
-        {
-            return true;
-        }
     }
 
     private String originName()
@@ -245,6 +298,21 @@ public final class ColdMarket implements AutoCloseable
         return storedTo;
     }
 
+    public UploadProgress progress()
+    {
+        final Draft draft = finished.isEmpty() ? open : finished.getFirst();
+        final long nodeEpoch = Math.max(resumedEpoch, epoch);
+
+        return null != draft && storedTo < position ? draft.progress(start, storedTo, nodeEpoch) :
+            new UploadProgress(start, position, epoch, txid, Hlc.millis(hlc), 0, nodeEpoch);
+    }
+
+    /** Returns whether so many segments wait for their upload that it should be given no more entries. */
+    public boolean isFull()
+    {
+        return finished.size() > WAITING_SEGMENTS_MAX;
+    }
+
     /**
      * Takes the next committed entry, from 0 to its capacity. One that it has had is passed over.
      *
@@ -260,7 +328,7 @@ public final class ColdMarket implements AutoCloseable
             return next <= position;
         }
 
-        isOutdated = isOutdated || isGivingUpSnapshots(entry); // For the rest of a batch, too.
+        isOutdated = isOutdated || isNewRehearsal(entry) || isGivingUpSnapshots(entry); // For the rest of a batch, too.
         if (isOutdated)
         {
             return false;
@@ -271,12 +339,13 @@ public final class ColdMarket implements AutoCloseable
             throw new IllegalStateException("position " + next + " of market '" + market + "' follows " + position);
         }
 
-        origin = 1 == next ? Entry.firstWord(entry, 0) : origin;
+        origin = 0 == origin ? Entry.firstWord(entry, 0) : origin;
         final Draft draft = null == open ? new Draft(next, target.spools().get()) : open;
-        draft.add(entry, nowNs, config.restNs() / STEPS);
+        draft.add(entry, previous, nowNs, config.restNs() / STEPS);
+        start = 0 == position ? next - 1 : start;
         open = draft;
         advance(next, Entry.epoch(entry, 0), Entry.lastTxid(entry, 0), Entry.hlc(entry, 0));
-        if (Entry.SNAPSHOT_MARK == Entry.templateId(entry, 0))
+        if (Entry.SNAPSHOT_MARK == Entry.templateId(entry, 0) && !isRepair)
         {
             snapshots.owe(new SnapshotMarkDecoder().wrap(entry, Entry.HEADER_LENGTH, Entry.blockLength(entry, 0), 0)
                 .snapshotPosition(), nowNs);
@@ -292,16 +361,20 @@ public final class ColdMarket implements AutoCloseable
         return true;
     }
 
+    private boolean isNewRehearsal(final DirectBuffer entry)
+    {
+        return 0 != origin && Entry.epoch(entry, 0) > resumedEpoch && Entry.EPOCH_START == Entry.templateId(entry, 0) &&
+            Rehearsal.isMarked(Entry.firstWord(entry, 0)) && Entry.firstWord(entry, 0) != origin;
+    }
+
     /** Whoever has stored those may have deleted what lies before them. */
     private boolean isGivingUpSnapshots(final DirectBuffer entry) throws IOException
     {
-        final long start = Entry.epoch(entry, 0);
+        final long begun = Entry.epoch(entry, 0);
 
-        return start > resumedEpoch && Entry.EPOCH_START == Entry.templateId(entry, 0) &&
-            BooleanType.T == new EpochStartDecoder().wrap(entry, Entry.HEADER_LENGTH, Entry.blockLength(entry, 0), 0)
-                .lossAccepted() &&
+        return begun > resumedEpoch && Branch.isLossAccepted(entry) &&
             ObjectName.list(store, marketId, Entry.position(entry, 0)).stream()
-                .anyMatch((name) -> ObjectName.Kind.SNAPSHOT == name.kind() && name.epoch() < start);
+                .anyMatch((name) -> ObjectName.Kind.SNAPSHOT == name.kind() && name.epoch() < begun);
     }
 
     private void advance(final long nextPosition, final long nextEpoch, final long nextTxid, final long nextHlc)
@@ -358,7 +431,7 @@ public final class ColdMarket implements AutoCloseable
     /** Whether the first entry that the store was not seen to have is so old. */
     private boolean isLate(final Draft draft, final long nowNs, final long delayNs)
     {
-        return finished.size() > WAITING_SEGMENTS_MAX ||
+        return isFull() ||
             nowNs - draft.arrivalNs(Math.min(draft.last, Math.max(draft.first, storedTo + 1))) >= delayNs;
     }
 
@@ -413,14 +486,19 @@ public final class ColdMarket implements AutoCloseable
     /** Lists what may hold entries of a draft, and all behind; before the first time, says whose market it is. */
     private List<ObjectName> look(final Draft draft) throws IOException
     {
+        storeOrigin();
+
+        return ObjectName.list(store, marketId, config.stretchStart(draft.first));
+    }
+
+    private void storeOrigin() throws IOException
+    {
         if (!isOriginStored)
         {
             checkOrigin(ObjectName.list(store, marketId, 0));
             store.write(originName(), Content.of(market.getBytes(UTF_8)));
             isOriginStored = true;
         }
-
-        return ObjectName.list(store, marketId, config.stretchStart(draft.first));
     }
 
     /** Objects that hold a draft's entries from its first one on without a hole, in their order. */

@@ -2,9 +2,9 @@ package io.belay.files.cold;
 
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 
+import io.belay.clock.Hlc;
 import io.belay.files.segment.ObjectName;
 import io.belay.journal.StoredSnapshot;
 
@@ -63,17 +63,12 @@ final class ColdSnapshots
      */
     void write(final StoredSnapshot newest, final long epoch, final long draftFrom, final long nowNs) throws IOException
     {
-        final ObjectName name =
-            new ObjectName(ObjectName.Kind.SNAPSHOT, marketId, newest.position(), newest.position(), newest.epoch());
         final List<ObjectName> names = new ArrayList<>(ObjectName.list(target.store(), marketId, 0));
-        if (!names.contains(name))
+        if (!names.contains(nameOf(newest)))
         {
-            try (NodeSnapshots.Opened file = target.snapshots().open(newest))
-            {
-                target.store().write(name.toString(), target.pace().of(file)); // Two as of one frame are as good.
-            }
-
-            names.add(name);
+            upload(newest);
+            names.add(nameOf(newest));
+            names.sort(ObjectName.ORDER);
         }
 
         prune(names, epoch, draftFrom);
@@ -82,22 +77,60 @@ final class ColdSnapshots
         owedSinceNs = nowNs;
     }
 
-    /** Only who writes the latest history deletes: a node of a lost site would take away what the rebuilt one stands on. */
+    /** Uploads the node's newest snapshot if the store lacks it. */
+    void repair(final List<ObjectName> names, final long storedTo) throws IOException
+    {
+        final StoredSnapshot newest = target.snapshots().newest(marketId);
+        if (null != newest && newest.position() <= storedTo && !names.contains(nameOf(newest)))
+        {
+            upload(newest);
+        }
+    }
+
+    private ObjectName nameOf(final StoredSnapshot snapshot)
+    {
+        return new ObjectName(ObjectName.Kind.SNAPSHOT, marketId, snapshot.position(), snapshot.position(), snapshot.epoch());
+    }
+
+    /** Two snapshots as of one frame are equally good, so an existing object is accepted. */
+    private void upload(final StoredSnapshot snapshot) throws IOException
+    {
+        try (NodeSnapshots.Opened file = target.snapshots().open(snapshot))
+        {
+            target.store().write(nameOf(snapshot).toString(), target.pace().of(file));
+        }
+    }
+
+    /**
+     * Only the writer of the leading history deletes, and only while no other cluster writes another one: the histories share
+     * their beginning.
+     */
     private void prune(final List<ObjectName> names, final long epoch, final long draftFrom) throws IOException
     {
-        final int kept = target.config().snapshotsKept();
-        final ColdHistory history = 0 == kept ? null : new ColdHistory(target.store(), names);
-        if (null == history || history.runs().isEmpty() || history.highestEpoch() != epoch)
+        final List<Branch> branches = target.config().deletes() ? Branch.all(target.store(), names) : List.of();
+        if (branches.isEmpty() || branches.stream().skip(1).anyMatch((branch) -> !branch.isAbandoned()) ||
+            names.stream().anyMatch((name) -> ObjectName.Kind.ORIGIN != name.kind() && name.epoch() > epoch) ||
+            branches.get(0).end().epoch() != epoch)
         {
             return;
         }
 
-        final List<ObjectName> live = new ArrayList<>(history.snapshots(history.runs().get(history.runs().size() - 1)));
-        live.sort(Comparator.comparingLong(ObjectName::last));
-        final long oldest = live.size() < kept ? 0 : live.get(live.size() - kept).last();
-        for (final ObjectName name : names)
+        final ColdHistory history = branches.get(0).history();
+        final ObjectName base = oldestKept(history.snapshots(history.runs().get(history.runs().size() - 1)));
+        final long oldest = null == base ? 0 : base.last();
+        final List<ObjectName> expired = names.stream().filter((name) ->
+            name.hasEntries() ? name.last() < Math.min(oldest, draftFrom) : name.last() > 0 && name.last() < oldest).toList();
+        if (expired.isEmpty())
         {
-            if (name.hasEntries() ? name.last() < Math.min(oldest, draftFrom) : name.last() > 0 && name.last() < oldest)
+            return;
+        }
+
+        final long length = MarketListing.of(target.store(), marketId).length(base);
+        if (length >= 0)
+        {
+            // Every rebuild will start from this snapshot.
+            ObjectCheck.requireSnapshotLength(target.store(), base, length);
+            for (final ObjectName name : expired)
             {
                 target.store().delete(name.toString());
             }
@@ -105,15 +138,48 @@ final class ColdSnapshots
     }
 
     /**
+     * Returns the oldest snapshot that must stay, or null if everything must. Age is measured back from the newest snapshot, so
+     * the clock of this process cannot shorten the window.
+     *
+     * @param snapshots of one history, oldest first.
+     */
+    private ObjectName oldestKept(final List<ObjectName> snapshots) throws IOException
+    {
+        final ColdConfig config = target.config();
+        int high = config.deletes() ? snapshots.size() - config.snapshotsKept() : -1;
+        if (high >= 0 && config.keepMs() > 0)
+        {
+            final long windowStartMs = timeMs(snapshots.get(snapshots.size() - 1)) - config.keepMs();
+            for (int low = 0; low <= high;)
+            {
+                final int middle = (low + high) >>> 1;
+                if (timeMs(snapshots.get(middle)) <= windowStartMs)
+                {
+                    low = middle + 1;
+                }
+                else
+                {
+                    high = middle - 1;
+                }
+            }
+        }
+
+        return high < 0 ? null : snapshots.get(high);
+    }
+
+    private long timeMs(final ObjectName snapshot) throws IOException
+    {
+        return Hlc.millis(new StoredState(target.store(), snapshot).head.numbers().lastHlc());
+    }
+
+    /**
      * Whether a segment would be deleted at once, as it is older than the snapshots that are kept.
      *
      * @param epochEnd last position of the segment's epoch: snapshots behind it were given up.
      */
-    boolean isPruned(final ObjectName segment, final List<ObjectName> later, final long epochEnd)
+    boolean isPruned(final ObjectName segment, final List<ObjectName> later, final long epochEnd) throws IOException
     {
-        final int kept = target.config().snapshotsKept();
-
-        return 0 != kept && kept <= later.stream().filter((name) -> ObjectName.Kind.SNAPSHOT == name.kind() &&
-            name.last() > segment.last() && name.last() <= epochEnd && name.epoch() == segment.epoch()).count();
+        return null != oldestKept(later.stream().filter((name) -> ObjectName.Kind.SNAPSHOT == name.kind() &&
+            name.last() > segment.last() && name.last() <= epochEnd && name.epoch() == segment.epoch()).toList());
     }
 }

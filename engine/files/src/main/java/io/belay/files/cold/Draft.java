@@ -8,7 +8,10 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 
+import io.belay.clock.Hlc;
+import io.belay.fanout.ReadPosition;
 import io.belay.files.segment.ObjectName;
 import io.belay.files.segment.PackedSegment;
 import io.belay.files.store.Pace;
@@ -30,7 +33,7 @@ final class Draft implements AutoCloseable
     private final NavigableMap<Long, Mark> marks = new TreeMap<>();
     private boolean isMarkDue = true;
 
-    private record Mark(long offset, long ns)
+    private record Mark(long offset, long ns, long hlc, ReadPosition before)
     {
     }
 
@@ -40,14 +43,20 @@ final class Draft implements AutoCloseable
         this.spool = spool;
     }
 
-    /** @param precisionNs with which the time is kept. */
-    void add(final DirectBuffer entry, final long nowNs, final long precisionNs) throws IOException
+    /**
+     * @param previous    gives the previous entry; its epoch is 0 if the writer has had none.
+     * @param precisionNs with which the time is kept.
+     */
+    void add(final DirectBuffer entry, final Supplier<ReadPosition> previous, final long nowNs, final long precisionNs)
+        throws IOException
     {
         spool.append(entry);
         last = Entry.position(entry, 0);
         if (isMarkDue || nowNs - marks.lastEntry().getValue().ns >= precisionNs)
         {
-            marks.put(last, new Mark(length, nowNs));
+            final ReadPosition before = previous.get();
+            marks.put(last, new Mark(length, nowNs, Entry.hlc(entry, 0),
+                new ReadPosition(before.epoch(), last - 1, Entry.txidBefore(entry, 0), before.hlc())));
             isMarkDue = false;
         }
 
@@ -58,6 +67,16 @@ final class Draft implements AutoCloseable
     long arrivalNs(final long position)
     {
         return marks.floorEntry(position).getValue().ns;
+    }
+
+    /** For a writer whose first unstored entry is in this draft. The result may be a few entries too low. */
+    UploadProgress progress(final long start, final long storedTo, final long nodeEpoch)
+    {
+        final Map.Entry<Long, Mark> pending = marks.floorEntry(Math.min(last, Math.max(first, storedTo + 1)));
+        final ReadPosition before = pending.getValue().before;
+
+        return new UploadProgress(start, before.position(), before.epoch(), before.txid(), Hlc.millis(before.hlc()),
+            Hlc.millis(pending.getValue().hlc), nodeEpoch);
     }
 
     /** These rests are stored: only where one of them begins, or behind them, will another one begin. */

@@ -43,6 +43,12 @@ final class StoredState
         }
     }
 
+    /** Of the whole object, as its header states it. */
+    long length()
+    {
+        return headBytes.length + head.bytesLength();
+    }
+
     private ByteBuffer read(final int length) throws IOException
     {
         try (InputStream in = store.open(name.toString(), 0, length))

@@ -1,6 +1,7 @@
 package io.belay.files.segment;
 
 import java.io.IOException;
+import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
@@ -24,6 +25,10 @@ import io.belay.wire.MarketId;
  */
 public record ObjectName(Kind kind, long marketId, long first, long last, long epoch)
 {
+    /** The order of one market's objects in a listing, except that kinds of the same range and epoch follow {@link Kind}. */
+    public static final Comparator<ObjectName> ORDER = Comparator.comparingLong(ObjectName::first)
+        .thenComparingLong(ObjectName::last).thenComparingLong(ObjectName::epoch).thenComparing(ObjectName::kind);
+
     private static final Pattern FORM =
         Pattern.compile("([0-9a-f]{16})/(\\d{18})-(\\d{18})-([0-9a-f]{16})\\.(segment|rest|snapshot|origin)");
 

@@ -43,7 +43,8 @@ public record SegmentHead(
     long entriesLength,
     Sha256 sha256)
 {
-    static final int LENGTH = MessageHeaderEncoder.ENCODED_LENGTH + SegmentHeadEncoder.BLOCK_LENGTH;
+    /** In bytes. */
+    public static final int LENGTH = MessageHeaderEncoder.ENCODED_LENGTH + SegmentHeadEncoder.BLOCK_LENGTH;
 
     /** Reads no more of an object than this. */
     public static SegmentHead of(final SegmentStore store, final ObjectName name) throws IOException

@@ -20,6 +20,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /**
  * Objects as files below a folder, which processes of several machines may share. The folder is never made here: where a disk was
@@ -61,16 +62,28 @@ public final class FolderStore implements SegmentStore
     @Override
     public List<StoredObject> list(final String prefix, final String after) throws IOException
     {
-        init();
         final List<StoredObject> found = new ArrayList<>();
-        collect(prefix.isEmpty() ? folder : file(prefix.substring(0, prefix.length() - 1)), prefix, after, found);
+        collect(directoryOf(prefix), prefix, after, found::add);
         found.sort(Comparator.comparing(StoredObject::name));
 
         return found;
     }
 
+    @Override
+    public void scan(final String prefix, final Consumer<StoredObject> consumer) throws IOException
+    {
+        collect(directoryOf(prefix), prefix, "", consumer);
+    }
+
+    private Path directoryOf(final String prefix) throws IOException
+    {
+        init();
+
+        return prefix.isEmpty() ? folder : file(prefix.substring(0, prefix.length() - 1));
+    }
+
     /** Whatever has a valid name and cannot be read is an error: leaving it out would hide objects from a rebuild. */
-    private static void collect(final Path place, final String prefix, final String after, final List<StoredObject> found)
+    private static void collect(final Path place, final String prefix, final String after, final Consumer<StoredObject> found)
         throws IOException
     {
         try (DirectoryStream<Path> files = Files.newDirectoryStream(place))
@@ -91,7 +104,7 @@ public final class FolderStore implements SegmentStore
                 }
                 else if (attributes.isRegularFile())
                 {
-                    found.add(new StoredObject(name, attributes.size(), attributes.lastModifiedTime().toMillis()));
+                    found.accept(new StoredObject(name, attributes.size(), attributes.lastModifiedTime().toMillis()));
                 }
                 else
                 {

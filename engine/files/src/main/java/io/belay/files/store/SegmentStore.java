@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.NoSuchFileException;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * Keeps segments and snapshots by name: the storage seam of the cold tier. An object is wholly there or not at all, and never
@@ -35,6 +36,12 @@ public interface SegmentStore extends AutoCloseable
      * @return all such objects, sorted by name. One that was written or deleted a moment ago may not show as yet.
      */
     List<StoredObject> list(String prefix, String after) throws IOException;
+
+    /** Like {@link #list} from the beginning, but in any order, so that a store need not hold the whole listing. */
+    default void scan(final String prefix, final Consumer<StoredObject> consumer) throws IOException
+    {
+        list(prefix, "").forEach(consumer);
+    }
 
     /**
      * @param name   of an object.

@@ -88,7 +88,7 @@ class ColdMarketTest extends ColdRig
     @Test
     void shouldCutByBytesAndCountAnewAtEachMultiple() throws IOException
     {
-        config = new ColdConfig(16, 2_000, REST_NS, 2);
+        config = new ColdConfig(16, 2_000, REST_NS, 2, 0);
         final Story node = Story.of(5).frame(new byte[2_000]).to(14).frame(new byte[2_000]).to(18).frame(new byte[1_900]);
         write(node);
 
@@ -307,7 +307,7 @@ class ColdMarketTest extends ColdRig
     @Test
     void shouldDeleteNothingWhenAllSnapshotsAreToStay() throws IOException
     {
-        config = new ColdConfig(16, 1 << 20, REST_NS, 0);
+        config = new ColdConfig(16, 1 << 20, REST_NS, 0, 0);
         final Story node = Story.of(20);
         write(node.snapshot());
         write(node.to(25).snapshot());

@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 
 import io.belay.files.segment.ObjectName;
 import io.belay.files.store.Pace;
+import io.belay.files.store.SegmentStore;
 import io.belay.journal.JournalReader;
 import io.belay.journal.MemoryJournal;
 import org.agrona.DirectBuffer;
@@ -23,13 +24,26 @@ abstract class ColdRig
     static final RebuildGoal ALL = new RebuildGoal(RebuildGoal.ALL, RebuildGoal.ALL, false);
 
     final MemoryStore store = new MemoryStore();
-    ColdConfig config = new ColdConfig(16, 1 << 20, REST_NS, 2);
+    ColdConfig config = new ColdConfig(16, 1 << 20, REST_NS, 2, 0);
     /** Monotonic time has its origin anywhere. */
     long nowNs = Long.MAX_VALUE - REST_NS;
 
+    SegmentStore writersStore()
+    {
+        return store;
+    }
+
+    /** Returns the full name of an object such as "1-16.segment". */
+    String object(final String shortName)
+    {
+        return store.objects.keySet().stream().filter((name) -> inShort(Stream.of(name)).equals(shortName)).findFirst()
+            .orElseThrow();
+    }
+
     ColdMarket writer(final Story node)
     {
-        return new ColdMarket(new ColdTarget(config, store, MemorySpool::new, node.snapshots, Pace.NONE), Story.MARKET);
+        return new ColdMarket(
+            new ColdTarget(config, writersStore(), MemorySpool::new, node.snapshots, Pace.NONE), Story.MARKET);
     }
 
     ColdMarket resume(final Story node) throws IOException

@@ -10,6 +10,7 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 
+import io.belay.files.store.AccessRefusedException;
 import io.belay.files.store.Content;
 import io.belay.files.store.SegmentStore;
 import io.belay.files.store.StoredObject;
@@ -23,6 +24,7 @@ public final class MemoryStore implements SegmentStore
     private BooleanSupplier fails = () -> false;
     private NavigableMap<String, byte[]> listed = objects;
     private int callCount;
+    private boolean refusesDeletes;
 
     /** Asked before each call, and once more behind each change: then the answer is lost. */
     public void failWhen(final BooleanSupplier condition)
@@ -34,6 +36,11 @@ public final class MemoryStore implements SegmentStore
     public void listLate(final boolean isLate)
     {
         listed = isLate ? new TreeMap<>(objects) : objects;
+    }
+
+    void refuseDeletes()
+    {
+        refusesDeletes = true;
     }
 
     /** The same objects, without faults. */
@@ -118,6 +125,11 @@ public final class MemoryStore implements SegmentStore
     public void delete(final String name) throws IOException
     {
         mayFail();
+        if (refusesDeletes)
+        {
+            throw new AccessRefusedException(name + " is locked");
+        }
+
         objects.remove(name);
         mayFail();
     }

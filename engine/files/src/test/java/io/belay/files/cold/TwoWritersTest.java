@@ -32,7 +32,7 @@ class TwoWritersTest extends ColdRig
     void shouldAlwaysBringBackAllThatWasStored(final long seed) throws IOException
     {
         final Random dice = new Random(seed);
-        config = new ColdConfig(16, 1_000, REST_NS, 1 + dice.nextInt(2));
+        config = new ColdConfig(16, 1_000, REST_NS, 1 + dice.nextInt(2), 0);
         final Story node = Story.of(3);
         store.failWhen(() -> 0 == dice.nextInt(15));
         for (int i = 0; i < 200; i++)

@@ -39,7 +39,7 @@ import picocli.CommandLine.Spec;
             "announced file into belay.files.dir, from the processes named in belay.node.NAME.files."},
     subcommands = {
         FilesCommand.Run.class, AnnounceCommand.Add.class, AnnounceCommand.Remove.class, FilesCommand.ListFiles.class,
-        FilesCommand.Verify.class, FilesCommand.Pull.class},
+        FilesCommand.Verify.class, FilesCommand.Pull.class, FilesCheckCommand.class},
     mixinStandardHelpOptions = true)
 public final class FilesCommand implements Callable<Integer>
 {
@@ -51,7 +51,7 @@ public final class FilesCommand implements Callable<Integer>
     @Override
     public Integer call()
     {
-        throw new ParameterException(spec.commandLine(), "say what to do: run, add, rm, list, verify, or pull");
+        throw new ParameterException(spec.commandLine(), "say what to do: run, check, add, rm, list, verify, or pull");
     }
 
     /** With a media driver of its own on a machine that has no node, and no driver. */

@@ -1,0 +1,171 @@
+package io.belay.files;
+
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+import io.belay.files.cold.CheckResult;
+import io.belay.files.cold.ForeignStoreException;
+import io.belay.files.cold.MarketCheck;
+import io.belay.files.cold.MarketListing;
+import io.belay.files.cold.ObjectCheck;
+import io.belay.files.cold.RecoveryPoint;
+import io.belay.files.cold.UploadProgress;
+import io.belay.files.segment.DamagedObjectException;
+import io.belay.files.segment.ObjectName;
+import io.belay.files.store.SegmentStore;
+import io.belay.wire.MarketId;
+
+/**
+ * Checks each market of the cold tier periodically, and has {@link ColdRepair} upload what is missing or corrupt. It has its own
+ * thread and connection, so that new entries never wait for a check or a repair.
+ */
+final class CheckSession implements Duty.Session
+{
+    /** A sound market is checked once in so many upload intervals, any other in each. */
+    static final int INTERVALS_PER_CHECK = 10;
+    private static final long REST_NS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    private final ColdContext context;
+    private final BackupState state;
+    private final SegmentStore store;
+    private final ColdRepair repair;
+    private final Map<String, Previous> previous = new HashMap<>();
+
+    /** The last check of a market; {@code listing} is null if none has succeeded. */
+    private record Previous(long timeNs, UploadProgress progress, MarketListing listing, String logged)
+    {
+    }
+
+    CheckSession(final ColdContext context, final SegmentStore store)
+    {
+        this.context = context;
+        this.store = store;
+        state = context.state();
+        repair = new ColdRepair(context, context.guard(store));
+    }
+
+    @Override
+    public void run(final Duty duty) throws IOException
+    {
+        while (!duty.isToEnd())
+        {
+            for (final Map.Entry<String, BackupState.Market> market : state.markets.entrySet())
+            {
+                if (!duty.isToEnd() && state.mayWrite && isDue(previous.get(market.getKey()), market.getValue()))
+                {
+                    checkAndRepair(duty, market.getKey(), market.getValue());
+                }
+            }
+
+            repair.endRound();
+            duty.rest(REST_NS);
+        }
+    }
+
+    private boolean isDue(final Previous last, final BackupState.Market market)
+    {
+        final UploadProgress progress = market.progress;
+        if (null == last || market.checked.isOutdatedBy(progress) ||
+            (0 == last.progress.storedPosition() && progress.storedPosition() > 0))
+        {
+            return true;
+        }
+
+        final int intervals = market.checked.isContinuedBy(progress) ? INTERVALS_PER_CHECK : 1;
+
+        return System.nanoTime() - last.timeNs >= intervals * context.config().cold().restNs();
+    }
+
+    private void checkAndRepair(final Duty duty, final String name, final BackupState.Market market) throws IOException
+    {
+        final UploadProgress progress = market.progress;
+        try
+        {
+            final MarketCheck check = check(duty, name, market);
+            if (RecoveryPoint.State.CONFLICT != market.checked.point().state() && repair.repair(duty, name, check, progress))
+            {
+                check(duty, name, market);
+            }
+        }
+        catch (final ForeignStoreException ex)
+        {
+            throw ex;
+        }
+        catch (final IOException | RuntimeException ex)
+        {
+            final Previous last = previous.get(name);
+            previous.put(name, new Previous(
+                System.nanoTime(), progress, null == last ? null : last.listing, null == last ? "" : last.logged));
+            market.checked = CheckResult.unknown("the check has failed: " + Duty.describe(ex));
+            requireStore();
+        }
+    }
+
+    /** While the whole store fails, each market's check would fail too, after its own retries. */
+    private void requireStore() throws IOException
+    {
+        try
+        {
+            store.init();
+        }
+        catch (final IOException ex)
+        {
+            final CheckResult unknown = CheckResult.unknown(Duty.describe(ex));
+            state.markets.values().forEach((market) -> market.checked = unknown);
+            throw ex;
+        }
+    }
+
+    private MarketCheck check(final Duty duty, final String name, final BackupState.Market market) throws IOException
+    {
+        final long marketId = MarketId.of(name);
+        final UploadProgress progress = market.progress;
+        final Previous last = previous.get(name);
+        final MarketCheck check = MarketCheck.of(store, marketId, MarketListing.of(store, marketId),
+            (object, length) -> checkIfChanged(object, length, null == last ? null : last.listing));
+        check.corrupt().forEach(context::markCorrupt);
+        market.checked = CheckResult.of(check, progress);
+
+        final String defect = describe(market.checked.point(), check);
+        if (!defect.equals(null == last ? "" : last.logged))
+        {
+            context.log().accept(defect.isEmpty() ? "market '" + name + "' can be rebuilt again" :
+                "WARNING market '" + name + "' " + defect);
+        }
+
+        previous.put(name, new Previous(System.nanoTime(), progress, check.listing(), defect));
+        duty.onWell();
+
+        return check;
+    }
+
+    private String describe(final RecoveryPoint point, final MarketCheck check)
+    {
+        return switch (point.state())
+        {
+            case BROKEN -> "cannot be rebuilt from " + store + ": " + point.reason();
+            case CONFLICT -> "has two histories in " + store + ": " + point.reason();
+            case OK, UNKNOWN -> check.gaps().isEmpty() ? "" :
+                "can be rebuilt only from txid " + check.firstTxid() + " on: " + String.join("; ", check.gaps());
+        };
+    }
+
+    /** An object never changes, so one whose length differs from the last listing is read completely. */
+    private void checkIfChanged(final ObjectName object, final long length, final MarketListing last) throws IOException
+    {
+        final long lastLength = null == last ? -1 : last.length(object);
+        final boolean wasCorrupt = state.corrupt.contains(object.toString());
+        if (wasCorrupt && lastLength == length)
+        {
+            throw new DamagedObjectException(store, object, "is corrupt");
+        }
+
+        if (wasCorrupt || (lastLength >= 0 && lastLength != length))
+        {
+            ObjectCheck.readAll(store, object);
+            state.corrupt.remove(object.toString());
+        }
+    }
+}

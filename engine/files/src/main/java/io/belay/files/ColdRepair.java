@@ -1,0 +1,215 @@
+package io.belay.files;
+
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+
+import io.belay.fanout.BelayReader;
+import io.belay.fanout.ReadPosition;
+import io.belay.fanout.ReaderException;
+import io.belay.files.cold.ColdMarket;
+import io.belay.files.cold.ColdTarget;
+import io.belay.files.cold.ForeignStoreException;
+import io.belay.files.cold.GuardedStore;
+import io.belay.files.cold.MarketCheck;
+import io.belay.files.cold.UploadProgress;
+import io.belay.files.segment.ObjectName;
+import io.belay.files.store.Pace;
+import io.belay.journal.Markets;
+import io.belay.journal.StoredSnapshot;
+import io.belay.wire.Entry;
+import io.belay.wire.MarketId;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/** Uploads again what a check has found missing or corrupt, as far as the node still has it. Of the checker's thread. */
+final class ColdRepair
+{
+    private static final int BATCH = 4_096;
+    /** The entries of a hole are committed and in the journal's files, but many of other markets may lie between them. */
+    private static final long SILENCE_NS_MAX = TimeUnit.MINUTES.toNanos(10);
+    private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    private final ColdContext context;
+    private final GuardedStore store;
+    private final Pace reading;
+    /** By market: the holes whose entries the node no longer has. */
+    private final Map<String, Set<MarketCheck.Hole>> lost = new HashMap<>();
+    private final Set<String> failing = new HashSet<>();
+    /** Read at most once in a round of checks. */
+    private Markets journal;
+    private ColdTarget target;
+
+    ColdRepair(final ColdContext context, final GuardedStore store)
+    {
+        this.context = context;
+        this.store = store;
+        reading = context.newReadingPace();
+    }
+
+    void endRound()
+    {
+        journal = null;
+    }
+
+    /**
+     * @param progress of the market's uploader, taken before the check.
+     * @return whether something may have been uploaded.
+     * @throws ForeignStoreException if the place has become another cluster's. Other failures are logged.
+     */
+    boolean repair(final Duty duty, final String market, final MarketCheck check, final UploadProgress progress)
+        throws ForeignStoreException
+    {
+        try
+        {
+            final boolean isChanged = progress.storedPosition() > 0 && upload(duty, market, check, progress.storedPosition());
+            failing.remove(market);
+
+            return isChanged;
+        }
+        catch (final ForeignStoreException ex)
+        {
+            throw ex;
+        }
+        catch (final IOException | RuntimeException ex)
+        {
+            if (failing.add(market))
+            {
+                context.log().accept("market '" + market + "' cannot be repaired, and will be retried: " + Duty.describe(ex));
+            }
+
+            return false;
+        }
+    }
+
+    private boolean upload(final Duty duty, final String market, final MarketCheck check, final long storedPosition)
+        throws IOException
+    {
+        final List<MarketCheck.Hole> holes = new ArrayList<>(check.holes(storedPosition));
+        final Set<MarketCheck.Hole> known = lost.computeIfAbsent(market, (unused) -> new HashSet<>());
+        known.retainAll(holes);
+        holes.removeIf((hole) -> known.contains(hole) || hole.last() > storedPosition);
+        final boolean lacksOthers = lacksOriginOrSnapshot(market, check.names(), storedPosition);
+        for (final MarketCheck.Hole hole : holes)
+        {
+            if (fill(duty, market, hole))
+            {
+                context.log().accept("market '" + market + "': uploaded positions " + (hole.after().position() + 1) + " to " +
+                    hole.last() + " again, which " + store + " had lost");
+            }
+            else if (!duty.isToEnd())
+            {
+                known.add(hole);
+            }
+        }
+
+        if (lacksOthers)
+        {
+            try (ColdMarket writer = writer(market, ReadPosition.BEGINNING))
+            {
+                writer.repairOriginAndSnapshot(check.names(), storedPosition);
+            }
+        }
+
+        for (final ObjectName name : check.replaced())
+        {
+            store.delete(name.toString());
+        }
+
+        return lacksOthers || !holes.isEmpty();
+    }
+
+    private boolean lacksOriginOrSnapshot(final String market, final List<ObjectName> names, final long storedPosition)
+        throws IOException
+    {
+        final StoredSnapshot newest = context.node().snapshots().newest(MarketId.of(market));
+
+        return names.stream().noneMatch((name) -> ObjectName.Kind.ORIGIN == name.kind()) ||
+            (null != newest && newest.position() <= storedPosition &&
+                names.stream().noneMatch((name) -> ObjectName.Kind.SNAPSHOT == name.kind() && name.last() >= newest.position()));
+    }
+
+    /** Returns false if the node lacks some of the hole's entries. The rest is uploaded, since a snapshot may bridge to it. */
+    private boolean fill(final Duty duty, final String market, final MarketCheck.Hole hole) throws IOException
+    {
+        try
+        {
+            return copy(duty, market, hole.after(), hole.last()) == hole.after().position() + 1;
+        }
+        catch (final ReaderException ex)
+        {
+            if (ReaderException.Code.RETIRED != ex.code())
+            {
+                throw ex;
+            }
+
+            copy(duty, market, ReadPosition.BEGINNING, hole.last());
+
+            return false;
+        }
+    }
+
+    /** Returns the first position that was uploaded; 0 for none. */
+    private long copy(final Duty duty, final String market, final ReadPosition after, final long last) throws IOException
+    {
+        final List<DirectBuffer> entries = new ArrayList<>();
+        long first = 0;
+        try (ColdMarket writer = writer(market, after);
+            BelayReader reader = BelayReader.connect(
+                context.reader().markets(market).positions(Map.of(market, after)).wholeEntries(true)))
+        {
+            long heardNs = System.nanoTime();
+            for (long position = 0; position < last; entries.clear())
+            {
+                reader.await((frame) -> entries.add(copyOf(frame.entry())), BATCH, POLL_NS);
+                for (final DirectBuffer entry : entries)
+                {
+                    heardNs = System.nanoTime();
+                    position = Entry.position(entry, 0);
+                    reading.take(entry.capacity());
+                    if (position > after.position() && position <= last && !writer.onEntry(entry, heardNs))
+                    {
+                        throw new IOException("the node's history has changed meanwhile");
+                    }
+
+                    first = 0 == first && position > after.position() && position <= last ? position : first;
+                }
+
+                if (duty.isToEnd() || System.nanoTime() - heardNs > SILENCE_NS_MAX)
+                {
+                    throw new InterruptedIOException("the node has not delivered position " + (position + 1));
+                }
+
+                writer.doWork(System.nanoTime(), true);
+            }
+
+            writer.flush(System.nanoTime());
+        }
+
+        return first;
+    }
+
+    private static DirectBuffer copyOf(final DirectBuffer entry)
+    {
+        final byte[] bytes = new byte[entry.capacity()];
+        entry.getBytes(0, bytes);
+
+        return new UnsafeBuffer(bytes);
+    }
+
+    private ColdMarket writer(final String market, final ReadPosition after) throws IOException
+    {
+        target = null == target ? context.newTarget(store, "repair") : target;
+        journal = null == journal ? context.node().markets() : journal;
+        final ColdMarket writer = new ColdMarket(target, market);
+        writer.resumeAfter(journal.get(MarketId.of(market)), after);
+
+        return writer;
+    }
+}

@@ -1,0 +1,108 @@
+package io.belay.files;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+import io.belay.files.cold.ColdTierStatus;
+import io.belay.files.cold.Rebuild;
+import io.belay.files.store.Pace;
+import io.belay.files.store.SegmentStore;
+import org.agrona.IoUtil;
+
+/** The threads that upload a node's markets, check the cold tier, and publish the recovery points. */
+final class ColdWriter implements AutoCloseable
+{
+    private static final long PUBLISH_NS = TimeUnit.SECONDS.toNanos(1);
+    private static final int NAMED_MARKETS_MAX = 10;
+
+    private final ColdContext context;
+    private final SegmentStore checkStore;
+    private final List<Duty> duties;
+
+    /** @param store for the uploads; the caller closes it. */
+    ColdWriter(
+        final FilesConfig config,
+        final NodeHere node,
+        final String driverDirectory,
+        final SegmentStore store,
+        final Pace pace,
+        final Consumer<String> log)
+    {
+        IoUtil.delete(new FilesFolder(config.folder()).spools().toFile(), true);
+        context = new ColdContext(
+            config, node, driverDirectory, pace, new BackupState(), (text) -> log.accept("cold tier: " + text));
+        checkStore = config.coldTier().open();
+        duties = List.of(
+            new Duty("cold tier", new ColdSession(context, store), log),
+            new Duty("cold tier check", new CheckSession(context, checkStore), log),
+            new Duty("cold tier status", this::publish, log));
+    }
+
+    /** The caller starts and ends them. */
+    List<Duty> duties()
+    {
+        return duties;
+    }
+
+    /** Returns whether the place is known to belong to this cluster. */
+    boolean mayWrite()
+    {
+        return context.state().mayWrite;
+    }
+
+    private void publish(final Duty duty) throws IOException
+    {
+        while (!duty.isToEnd())
+        {
+            write(true);
+            duty.onWell();
+            duty.rest(PUBLISH_NS);
+        }
+    }
+
+    /** Until the node has made its directory there is nobody to tell. */
+    private synchronized ColdTierStatus write(final boolean isRunning) throws IOException
+    {
+        final long nowMs = System.currentTimeMillis();
+        final ColdTierStatus status = new ColdTierStatus(nowMs, TimeUnit.NANOSECONDS.toMillis(context.config().cold().restNs()),
+            isRunning, context.state().problem, context.state().recoveryPoints(nowMs));
+        if (Files.isDirectory(context.node().directory().resolve(Rebuild.JOURNAL)))
+        {
+            status.write(context.node().directory());
+        }
+
+        return status;
+    }
+
+    /** After the duties have ended: reports what is not stored. */
+    @Override
+    public void close()
+    {
+        final BackupState state = context.state();
+        final boolean isReadToEnd = System.currentTimeMillis() - state.readMs < BackupState.UNREAD_MS_MIN;
+        final List<String> behind = state.markets.entrySet().stream()
+            .filter((market) -> !isReadToEnd || market.getValue().isBehind())
+            .map((market) -> "'" + market.getKey() + "' after txid " + market.getValue().progress.txid()).toList();
+        if (!behind.isEmpty())
+        {
+            context.log().accept("WARNING stopped before all entries were known to be stored: " +
+                String.join(", ", behind.subList(0, Math.min(behind.size(), NAMED_MARKETS_MAX))) +
+                (behind.size() > NAMED_MARKETS_MAX ? " and " + (behind.size() - NAMED_MARKETS_MAX) + " more markets" : "") +
+                ". The next start uploads them if the node still has them");
+        }
+
+        try
+        {
+            write(false);
+        }
+        catch (final IOException ex)
+        {
+            context.log().accept("the status file cannot be written: " + Duty.describe(ex));
+        }
+
+        checkStore.close();
+    }
+}

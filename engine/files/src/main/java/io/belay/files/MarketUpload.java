@@ -1,0 +1,201 @@
+package io.belay.files;
+
+import java.io.IOException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+import io.belay.fanout.ReadPosition;
+import io.belay.files.cold.ColdMarket;
+import io.belay.files.cold.ColdTarget;
+import io.belay.files.cold.UploadProgress;
+import io.belay.journal.MarketHistory;
+import org.agrona.CloseHelper;
+import org.agrona.DirectBuffer;
+
+/** The upload of one market, which fails and is retried independently of the others. Of the uploader's thread. */
+final class MarketUpload implements AutoCloseable
+{
+    private static final long PAUSE_NS_MIN = TimeUnit.MILLISECONDS.toNanos(250);
+    private static final long PAUSE_NS_MAX = TimeUnit.SECONDS.toNanos(30);
+    private static final long REMINDER_NS = TimeUnit.MINUTES.toNanos(5);
+
+    final String name;
+    private final ColdTarget target;
+    private final BackupState.Market state;
+    private final Consumer<String> log;
+    /** Null until the market's objects have been listed. */
+    private ColdMarket writer;
+    private boolean isReading;
+    /** The node has deleted the next entry, and the store has none after that gap yet. */
+    private boolean isRetired;
+    private long pauseNs = PAUSE_NS_MIN;
+    private long retryNs = System.nanoTime();
+    private long loggedNs;
+
+    MarketUpload(final String name, final ColdTarget target, final BackupState.Market state, final Consumer<String> log)
+    {
+        this.name = name;
+        this.target = target;
+        this.state = state;
+        this.log = log;
+    }
+
+    boolean isResumed()
+    {
+        return null != writer;
+    }
+
+    boolean isDue(final long nowNs)
+    {
+        return nowNs - retryNs >= 0;
+    }
+
+    void resume(final MarketHistory node) throws IOException
+    {
+        final ColdMarket resumed = new ColdMarket(target, name);
+        try
+        {
+            resumed.resume(node, isRetired, System.nanoTime());
+        }
+        catch (final IOException | RuntimeException ex)
+        {
+            resumed.close();
+            throw ex;
+        }
+
+        writer = resumed;
+        state.progress = writer.progress();
+    }
+
+    /** Returns whether it could take entries again, but the present reader has passed some. */
+    boolean needsNewReader()
+    {
+        return !isReading && canRead() && isDue(System.nanoTime());
+    }
+
+    private boolean canRead()
+    {
+        return null != writer && !writer.isFull();
+    }
+
+    /** Returns the position for a new reader, or null if this market's entries are to be ignored. */
+    ReadPosition startReading()
+    {
+        isReading = canRead();
+        if (!isReading)
+        {
+            stopReading();
+            return null;
+        }
+
+        state.unreadSinceMs = 0;
+
+        return writer.position();
+    }
+
+    private void stopReading()
+    {
+        isReading = false;
+        state.unreadSinceMs = 0 == state.unreadSinceMs ? System.currentTimeMillis() : state.unreadSinceMs;
+    }
+
+    /** The first entry that the node must keep, and the last txid that is stored. */
+    ReadPosition hold()
+    {
+        final UploadProgress progress = state.progress;
+
+        return new ReadPosition(0, progress.position() + 1, progress.txid());
+    }
+
+    void onEntry(final DirectBuffer entry)
+    {
+        try
+        {
+            if (isReading && !writer.onEntry(entry, System.nanoTime()))
+            {
+                close();
+                retryNs = System.nanoTime() + PAUSE_NS_MIN;
+            }
+        }
+        catch (final IOException ex)
+        {
+            stopReading();
+            onFailure(ex);
+        }
+    }
+
+    /** Returns false if that was known. The writer starts again, with the oldest entry that the node has. */
+    boolean onRetired()
+    {
+        final boolean isNew = !isRetired;
+        isRetired = true;
+        close();
+
+        return isNew;
+    }
+
+    /** Uploads what is due, or everything. */
+    void write(final boolean isOwner, final boolean isAll) throws IOException
+    {
+        final long before = writer.storedPosition();
+        try
+        {
+            if (isAll)
+            {
+                writer.flush(System.nanoTime());
+            }
+            else
+            {
+                writer.doWork(System.nanoTime(), isOwner);
+            }
+        }
+        finally
+        {
+            publishProgress();
+        }
+
+        isRetired &= 0 == writer.storedPosition();
+        if (!state.error.isEmpty() && isReading && (writer.storedPosition() > before || 0 == state.progress.pendingSinceMs()))
+        {
+            log.accept("market '" + name + "' is uploaded again");
+            state.error = "";
+            pauseNs = PAUSE_NS_MIN;
+        }
+    }
+
+    void publishProgress()
+    {
+        if (null != writer)
+        {
+            state.progress = writer.progress();
+            if (writer.isFull())
+            {
+                stopReading();
+            }
+        }
+    }
+
+    void onFailure(final Exception failure)
+    {
+        final long nowNs = System.nanoTime();
+        final String text = Duty.describe(failure);
+        if (state.error.isEmpty() || nowNs - loggedNs >= REMINDER_NS)
+        {
+            log.accept("market '" + name + "' cannot be uploaded, and will be retried: " + text);
+            loggedNs = nowNs;
+        }
+
+        state.error = text;
+        retryNs = nowNs + pauseNs;
+        pauseNs = Math.min(2 * pauseNs, PAUSE_NS_MAX);
+    }
+
+    /** Discards what is not uploaded; the node keeps it. */
+    @Override
+    public void close()
+    {
+        CloseHelper.close(writer);
+        writer = null;
+        stopReading();
+    }
+}

@@ -1,0 +1,50 @@
+package io.belay.files.cold;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+
+import io.belay.files.store.FileRange;
+import io.belay.journal.SnapshotFiles;
+import io.belay.journal.StoredSnapshot;
+
+/** The snapshots in a node's folder. */
+public final class FileSnapshots implements NodeSnapshots
+{
+    private final SnapshotFiles files;
+
+    public FileSnapshots(final Path folder)
+    {
+        files = new SnapshotFiles(folder);
+    }
+
+    @Override
+    public StoredSnapshot newest(final long marketId) throws IOException
+    {
+        return files.newest(marketId);
+    }
+
+    @Override
+    public Opened open(final StoredSnapshot snapshot) throws IOException
+    {
+        files.verify(snapshot);
+
+        return new OpenFile(files.open(snapshot), snapshot.totalLength());
+    }
+
+    private record OpenFile(FileChannel channel, long length) implements Opened
+    {
+        @Override
+        public InputStream open(final long offset)
+        {
+            return new FileRange(channel, offset, length - offset, false);
+        }
+
+        @Override
+        public void close() throws IOException
+        {
+            channel.close();
+        }
+    }
+}

@@ -1,0 +1,267 @@
+package io.belay.files.cold;
+
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+import io.belay.clock.Hlc;
+import io.belay.fanout.ReadPosition;
+import io.belay.files.segment.DamagedObjectException;
+import io.belay.files.segment.ObjectName;
+import io.belay.files.segment.SegmentHead;
+import io.belay.files.store.SegmentStore;
+import io.belay.wire.Epoch;
+
+/**
+ * Finds what a rebuild of one market would reach. It makes the rebuild's own plan from a listing and a few object headers, so it
+ * does not see corruption inside a segment unless {@link Suspects} has it read that segment.
+ */
+public final class MarketCheck
+{
+    private static final int ATTEMPTS_MAX = 5;
+    private static final RebuildGoal ALL = new RebuildGoal(RebuildGoal.ALL, RebuildGoal.ALL, false);
+
+    private final SegmentStore store;
+    private final long marketId;
+    private final MarketListing listing;
+    private final Map<ObjectName, String> corrupt = new TreeMap<>(ObjectName.ORDER);
+    private List<ObjectName> names;
+    private List<Branch> branches;
+    private MarketPlan plan;
+
+    /** Chooses the objects that are read completely. */
+    @FunctionalInterface
+    public interface Suspects
+    {
+        /** Checks the listing alone. */
+        Suspects NONE = (name, length) -> { };
+
+        /** Throws {@link DamagedObjectException} if the object is corrupt. */
+        void check(ObjectName name, long length) throws IOException;
+    }
+
+    private MarketCheck(final SegmentStore store, final long marketId, final MarketListing listing)
+    {
+        this.store = store;
+        this.marketId = marketId;
+        this.listing = listing;
+    }
+
+    /**
+     * A writer may merge and prune objects meanwhile, and a listing is not atomic. So a defect counts only once a second listing
+     * shows it too.
+     *
+     * @param first a listing that the caller already has.
+     */
+    public static MarketCheck of(
+        final SegmentStore store, final long marketId, final MarketListing first, final Suspects suspects) throws IOException
+    {
+        String previous = null;
+        for (int attempt = 1; true; attempt++)
+        {
+            final MarketCheck check = new MarketCheck(store, marketId, 1 == attempt ? first : MarketListing.of(store, marketId));
+            try
+            {
+                check.run(suspects);
+                final String defects = check.refusal() + check.gaps();
+                if ((null == check.refusal() && check.gaps().isEmpty()) || defects.equals(previous) || ATTEMPTS_MAX == attempt)
+                {
+                    return check;
+                }
+
+                previous = defects;
+            }
+            catch (final NoSuchFileException ex)
+            {
+                if (ATTEMPTS_MAX == attempt)
+                {
+                    throw new IOException(ex.getFile() + " is listed in " + store + ", but is not there", ex);
+                }
+            }
+        }
+    }
+
+    private void run(final Suspects suspects) throws IOException
+    {
+        for (final ObjectName name : listing.names())
+        {
+            try
+            {
+                ObjectCheck.requireMinimumLength(store, name, listing.length(name));
+                suspects.check(name, listing.length(name));
+            }
+            catch (final DamagedObjectException ex)
+            {
+                corrupt.put(name, ex.getMessage());
+            }
+            catch (final NoSuchFileException ignore)
+            {
+                // A writer has merged or pruned it. If the plan needs it, the check starts again.
+            }
+        }
+
+        while (true)
+        {
+            try
+            {
+                makePlan();
+                return;
+            }
+            catch (final DamagedObjectException ex)
+            {
+                if (null != corrupt.put(ex.name(), ex.getMessage()))
+                {
+                    throw ex;
+                }
+            }
+        }
+    }
+
+    private void makePlan() throws IOException
+    {
+        names = listing.names().stream().filter((name) -> !corrupt.containsKey(name)).toList();
+        branches = Branch.all(store, names);
+        plan = new MarketPlan(store, marketId, names, ALL);
+        final List<ObjectName> snapshots = runs().isEmpty() ? List.of() :
+            branches.get(0).history().snapshots(runs().get(runs().size() - 1));
+        for (int i = 0; i < snapshots.size(); i += Math.max(1, snapshots.size() - 1)) // The oldest and the newest.
+        {
+            ObjectCheck.requireSnapshotLength(store, snapshots.get(i), listing.length(snapshots.get(i)));
+        }
+    }
+
+    /** Returns why a rebuild would fail, apart from a conflict; null if it would not. */
+    private String refusal()
+    {
+        if (branches.isEmpty())
+        {
+            return "the cold tier has no entries of this market";
+        }
+
+        if (names.stream().noneMatch((name) -> ObjectName.Kind.ORIGIN == name.kind()))
+        {
+            return "the object with the market's name is missing or corrupt";
+        }
+
+        return null == plan.refusal() ? null :
+            "the cold tier lacks the entries before position " + runs().get(runs().size() - 1).first() +
+            ", and has no snapshot that covers them. Store a snapshot of this market";
+    }
+
+    /** Its {@code pendingSinceMs} is 0: only a writer knows what is pending. */
+    public RecoveryPoint recoveryPoint()
+    {
+        final List<String> epochs = branches.stream().filter((branch) -> !branch.isAbandoned())
+            .map((branch) -> Epoch.toString(branch.end().epoch())).toList();
+        if (epochs.size() > 1)
+        {
+            return new RecoveryPoint(RecoveryPoint.State.CONFLICT, 0, 0, 0, "two clusters have written this market, in epochs " +
+                String.join(" and ", epochs) + ". 'belay rebuild --dry-run' lists their histories");
+        }
+
+        return null != refusal() ? new RecoveryPoint(RecoveryPoint.State.BROKEN, 0, 0, 0, refusal()) :
+            new RecoveryPoint(RecoveryPoint.State.OK, plan.end().lastTxid(), Hlc.millis(plan.end().lastHlc()), 0, "");
+    }
+
+    /** Returns whether the leading history has left a writer's epoch with {@code --accept-loss}. */
+    public boolean outranks(final long epoch) throws IOException
+    {
+        return !branches.isEmpty() && !Fork.above(epoch, branches.get(0).history()).isEmpty();
+    }
+
+    /** The runs of the leading history, oldest first. */
+    public List<ColdHistory.Run> runs()
+    {
+        return branches.isEmpty() ? List.of() : branches.get(0).history().runs();
+    }
+
+    /** Returns the last object of the leading history; null if there is none. */
+    public ObjectName end()
+    {
+        return branches.isEmpty() ? null : branches.get(0).end();
+    }
+
+    /** Describes each gap between two runs, including those that a snapshot bridges. */
+    public List<String> gaps()
+    {
+        return plan.gaps();
+    }
+
+    /** The error message of each corrupt object. The recovery point is computed without them. */
+    public Map<ObjectName, String> corrupt()
+    {
+        return corrupt;
+    }
+
+    /** Returns the corrupt objects whose content sound objects hold too, or whose place a later snapshot has taken. */
+    public List<ObjectName> replaced()
+    {
+        if (RecoveryPoint.State.OK != recoveryPoint().state())
+        {
+            return List.of();
+        }
+
+        return corrupt.keySet().stream().filter((name) -> name.hasEntries() ?
+            runs().stream().anyMatch((run) -> run.first() <= name.first() && name.last() <= run.last()) :
+            names.stream().anyMatch((other) -> other.kind() == name.kind() && other.last() > name.last())).toList();
+    }
+
+    /** The objects that are not corrupt. */
+    public List<ObjectName> names()
+    {
+        return names;
+    }
+
+    public MarketListing listing()
+    {
+        return listing;
+    }
+
+    /** Returns the txid of the oldest frame that a rebuild brings back. Valid if the recovery point is {@code OK}. */
+    public long firstTxid()
+    {
+        return plan.txidBefore() + 1;
+    }
+
+    /**
+     * Returns the ranges that a writer should upload again if its node still has them. What precedes the oldest run is among them
+     * only if no snapshot covers it.
+     *
+     * @param storedPosition up to which the writer had stored the market before the listing.
+     */
+    public List<Hole> holes(final long storedPosition) throws IOException
+    {
+        final List<Hole> holes = new ArrayList<>();
+        ReadPosition after = ReadPosition.BEGINNING;
+        for (final ColdHistory.Run run : runs())
+        {
+            if (run.first() > 1 && (after.position() > 0 || branches.get(0).history().snapshots(run).isEmpty()))
+            {
+                holes.add(new Hole(after, run.first() - 1));
+            }
+
+            final SegmentHead end = SegmentHead.of(store, run.pieces().get(run.pieces().size() - 1).name());
+            after = new ReadPosition(end.lastEpoch(), end.lastPosition(), end.lastTxid(), end.lastHlc());
+        }
+
+        if (after.position() < storedPosition)
+        {
+            holes.add(new Hole(after, storedPosition));
+        }
+
+        return holes;
+    }
+
+    /**
+     * Entries that the cold tier lacks.
+     *
+     * @param after the entry before them.
+     * @param last  position of the last one.
+     */
+    public record Hole(ReadPosition after, long last)
+    {
+    }
+}

@@ -1,0 +1,113 @@
+package io.belay.files.cold;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+
+import io.belay.files.segment.DamagedObjectException;
+import io.belay.files.segment.ObjectName;
+import io.belay.files.segment.SegmentHead;
+import io.belay.files.segment.SegmentReader;
+import io.belay.files.store.SegmentStore;
+import io.belay.journal.Sha256;
+import io.belay.journal.SnapshotHeadCodec;
+import io.belay.wire.MarketId;
+
+/** Checks single objects of a cold tier. Each method throws {@link DamagedObjectException} for a corrupt one. */
+public final class ObjectCheck
+{
+    private static final int CHUNK_LENGTH = 256 << 10;
+
+    private ObjectCheck()
+    {
+    }
+
+    /** Needs no request. */
+    static void requireMinimumLength(final SegmentStore store, final ObjectName name, final long length)
+        throws DamagedObjectException
+    {
+        final int headLength = switch (name.kind())
+        {
+            case SEGMENT, REST -> SegmentHead.LENGTH + 1;
+            case SNAPSHOT -> SnapshotHeadCodec.FIXED_LENGTH;
+            case ORIGIN -> 1;
+        };
+        if (length < headLength)
+        {
+            throw new DamagedObjectException(store, name, "is truncated to " + length + " bytes");
+        }
+    }
+
+    /** Reads a snapshot's header, and compares the length that it states. */
+    static void requireSnapshotLength(final SegmentStore store, final ObjectName name, final long length) throws IOException
+    {
+        final long expected = new StoredState(store, name).length();
+        if (length < expected)
+        {
+            throw new DamagedObjectException(store, name, "is truncated to " + length + " of " + expected + " bytes");
+        }
+    }
+
+    /** Reads the whole object, and verifies its checksums. */
+    public static void readAll(final SegmentStore store, final ObjectName name) throws IOException
+    {
+        switch (name.kind())
+        {
+            case SEGMENT, REST -> readEntries(store, name);
+            case SNAPSHOT -> readSnapshot(store, name);
+            case ORIGIN -> marketName(store, name);
+        }
+    }
+
+    private static void readEntries(final SegmentStore store, final ObjectName name) throws IOException
+    {
+        try (SegmentReader reader = new SegmentReader(store, name))
+        {
+            while (null != reader.next())
+            {
+                // The reader verifies each entry.
+            }
+        }
+    }
+
+    private static void readSnapshot(final SegmentStore store, final ObjectName name) throws IOException
+    {
+        final StoredState snapshot = new StoredState(store, name);
+        final long stateLength = snapshot.head.bytesLength();
+        final Sha256.Running digest = new Sha256.Running();
+        final byte[] chunk = new byte[CHUNK_LENGTH];
+        try (InputStream in = store.open(name.toString(), snapshot.length() - stateLength, stateLength))
+        {
+            for (int count = in.read(chunk); count >= 0; count = in.read(chunk))
+            {
+                digest.update(ByteBuffer.wrap(chunk, 0, count));
+            }
+        }
+
+        if (!snapshot.head.sha256().equals(digest.end(ByteBuffer.allocate(0))))
+        {
+            throw new DamagedObjectException(store, name, "does not match its SHA-256");
+        }
+    }
+
+    /** Returns the name of the market that an origin object holds. */
+    public static String marketName(final SegmentStore store, final ObjectName origin) throws IOException
+    {
+        try (InputStream in = store.open(origin.toString(), 0, MarketId.NAME_LENGTH_MAX))
+        {
+            final String name = new String(in.readAllBytes(), UTF_8);
+            if (MarketId.of(name) == origin.marketId())
+            {
+                return name;
+            }
+        }
+        catch (final IllegalArgumentException ignore)
+        {
+            // Not a valid market name.
+        }
+
+        throw new DamagedObjectException(store, origin, "does not contain the name of its market");
+    }
+}

@@ -1,0 +1,140 @@
+package io.belay.files.cold;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+import io.belay.clock.Hlc;
+import io.belay.files.segment.DamagedObjectException;
+import io.belay.files.store.SegmentStore;
+import io.belay.wire.Entry;
+import org.junit.jupiter.api.Test;
+
+/** What the writers delete, and what they do where they may not. */
+class ColdRetentionTest extends ColdRig
+{
+    private final Set<String> corrupt = new HashSet<>();
+    private final List<String> log = new ArrayList<>();
+
+    @Override
+    SegmentStore writersStore()
+    {
+        return new GuardedStore(store, config.deletes(), corrupt, log::add);
+    }
+
+    @Test
+    void shouldNeverAskForADeleteWhereNoneIsConfigured() throws IOException
+    {
+        config = new ColdConfig(16, 1 << 20, REST_NS, 0, 0);
+        store.refuseDeletes();
+        final Story node = Story.of(4);
+        for (final int position : new int[]{4, 8, 20, 40})
+        {
+            write(node.to(position).snapshot());
+        }
+
+        assertEquals(List.of(), log);
+        assertRebuilt(node, 1);
+    }
+
+    @Test
+    void shouldKeepUploadingWhenDeletesAreRefused() throws IOException
+    {
+        store.refuseDeletes();
+        final Story node = Story.of(4);
+        final ColdMarket writer = resume(node);
+        for (final int position : new int[]{4, 8, 20, 40, 60})
+        {
+            flush(writer, node.to(position).snapshot());
+        }
+
+        assertEquals(1, log.size(), log::toString);
+        assertRebuilt(node, 1);
+    }
+
+    /** Frames are a second apart. */
+    @Test
+    void shouldKeepAWindowOfTimeHoweverManySnapshotsItHolds() throws IOException
+    {
+        config = new ColdConfig(16, 1 << 20, REST_NS, 2, 30_000);
+        final Story node = Story.of(10);
+        final ColdMarket writer = resume(node);
+        for (int position = 10; position <= 100; position += 5)
+        {
+            flush(writer, node.to(position).snapshot());
+            final long windowStart = Hlc.of(Hlc.millis(Entry.hlc(node.entry(position), 0)) - 30_000, 0);
+            final RebuildGoal goal = new RebuildGoal(RebuildGoal.ALL, windowStart, false);
+            assertTrue(position < 45 || null == plan(goal).refusal(), this::stored);
+        }
+
+        assertTrue(stored().startsWith("49-64.segment 60-60.snapshot"), this::stored);
+    }
+
+    /** After restic #3023: pruning must stop when what is to stay is damaged. */
+    @Test
+    void shouldPruneNothingBeforeATruncatedSnapshot() throws IOException
+    {
+        final Story node = Story.of(20);
+        write(node.snapshot());
+        store.objects.compute(object("20-20.snapshot"), (name, bytes) -> Arrays.copyOf(bytes, bytes.length - 1));
+
+        assertThrows(DamagedObjectException.class, () -> write(node.to(40).snapshot()));
+        assertTrue(stored().startsWith("1-16.segment"), this::stored);
+    }
+
+    @Test
+    void shouldLetNeitherOfTwoClustersPrune() throws IOException
+    {
+        final Story production = Story.of(20);
+        final Story other = production.upTo(20).force().to(24);
+        write(other);
+        for (final int position : new int[]{36, 52, 70})
+        {
+            write(production.to(position).snapshot());
+            write(other.to(position).snapshot());
+        }
+
+        assertTrue(stored().startsWith("1-16.segment"), this::stored);
+        assertRebuilt(other, 1);
+    }
+
+    @Test
+    void shouldReplaceACorruptSegment() throws IOException
+    {
+        final Story node = corruptSecondSegment();
+        write(node);
+
+        assertEquals(Set.of(), corrupt);
+        assertRebuilt(node, 1);
+    }
+
+    /** After pgBackRest #2686, where a corrupt backup that could not be deleted stopped all later ones. */
+    @Test
+    void shouldWriteASecondObjectBesideACorruptOneThatIsLocked() throws IOException
+    {
+        final Story node = corruptSecondSegment();
+        store.refuseDeletes();
+        write(node);
+        assertEquals("1-16.segment 17-32.rest 17-32.segment 33-40.rest", stored());
+
+        store.objects.remove(object("17-32.segment"));
+        assertRebuilt(node, 1);
+    }
+
+    private Story corruptSecondSegment() throws IOException
+    {
+        final Story node = Story.of(40);
+        write(node);
+        store.objects.put(object("17-32.segment"), new byte[0]);
+        corrupt.add(object("17-32.segment"));
+
+        return node;
+    }
+}

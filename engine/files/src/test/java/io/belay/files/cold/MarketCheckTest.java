@@ -1,0 +1,181 @@
+package io.belay.files.cold;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+import io.belay.clock.Hlc;
+import io.belay.fanout.ReadPosition;
+import io.belay.files.segment.ObjectName;
+import io.belay.wire.Entry;
+import org.junit.jupiter.api.Test;
+
+class MarketCheckTest extends ColdRig
+{
+    private MarketCheck check(final MarketCheck.Suspects suspects) throws IOException
+    {
+        return MarketCheck.of(store, Story.MARKET_ID, MarketListing.of(store, Story.MARKET_ID), suspects);
+    }
+
+    private MarketCheck check() throws IOException
+    {
+        return check(MarketCheck.Suspects.NONE);
+    }
+
+    private MarketCheck deepCheck() throws IOException
+    {
+        return check((name, length) -> ObjectCheck.readAll(store, name));
+    }
+
+    private static void assertState(final RecoveryPoint.State state, final String reason, final RecoveryPoint point)
+    {
+        assertEquals(state, point.state(), point::toString);
+        assertTrue(point.reason().contains(reason), point::toString);
+    }
+
+    @Test
+    void shouldCallAMarketBrokenThatLacksItsBeginningUntilASnapshotCoversIt() throws IOException
+    {
+        final Story node = Story.of(40);
+        final ColdMarket late = writer(node);
+        late.resume(node.history, true, nowNs);
+        feed(late, node.entries(20, 40)).flush(nowNs);
+        assertState(RecoveryPoint.State.BROKEN, "before position 20", check().recoveryPoint());
+        assertEquals(List.of(new MarketCheck.Hole(ReadPosition.BEGINNING, 19)), check().holes(40));
+
+        flush(late, node.snapshot());
+        assertEquals(38, check().recoveryPoint().txid());
+        assertEquals(List.of(), check().holes(41));
+    }
+
+    @Test
+    void shouldNoticeTheLossOfAnyOneObject() throws IOException
+    {
+        final Story node = Story.of(40);
+        final ColdMarket writer = flush(resume(node), node);
+        final Map<String, byte[]> whole = Map.copyOf(store.objects);
+        assertEquals(4, whole.size());
+        for (final String name : whole.keySet())
+        {
+            for (final byte[] left : new byte[][]{null, new byte[0]})
+            {
+                store.objects.compute(name, (unused, bytes) -> left);
+                final RecoveryPoint point = CheckResult.of(check(), writer.progress()).with(writer.progress());
+                assertNotEquals(RecoveryPoint.State.OK, point.state(), name);
+                store.objects.putAll(whole);
+            }
+        }
+
+        assertEquals(38, CheckResult.of(check(), writer.progress()).with(writer.progress()).txid());
+    }
+
+    @Test
+    void shouldFindAFlippedBitInAnyObjectOnlyByReadingIt() throws IOException
+    {
+        write(Story.of(20).snapshot().to(40));
+        for (final Map.Entry<String, byte[]> object : store.objects.entrySet())
+        {
+            object.getValue()[object.getValue().length - 3] ^= 4;
+            assertEquals(Set.of(), check().corrupt().keySet());
+            assertEquals(Set.of(ObjectName.parse(object.getKey())), deepCheck().corrupt().keySet());
+            object.getValue()[object.getValue().length - 3] ^= 4;
+        }
+
+        assertEquals(Map.of(), deepCheck().corrupt());
+    }
+
+    @Test
+    void shouldNotTrustATruncatedSnapshot() throws IOException
+    {
+        config = new ColdConfig(16, 1 << 20, REST_NS, 1, 0);
+        write(Story.of(40).snapshot());
+        store.objects.compute(object("40-40.snapshot"), (name, bytes) -> Arrays.copyOf(bytes, bytes.length - 1));
+
+        assertState(RecoveryPoint.State.BROKEN, "no snapshot", check().recoveryPoint());
+    }
+
+    /** After litestream #527, where leftovers of retention made a restore fail. */
+    @Test
+    void shouldReportAGapBeforeTheSnapshotAndStillReachTheEnd() throws IOException
+    {
+        config = new ColdConfig(16, 1 << 20, REST_NS, 1, 0);
+        final Story node = Story.of(40).snapshot();
+        write(node);
+        node.put(store, 1, 16);
+
+        assertEquals(38, check().recoveryPoint().txid());
+        assertEquals(List.of("positions 17 to 32 are missing, with txids 15 to 30"), check().gaps());
+    }
+
+    /** After litestream #224, where retention ran during a restore. */
+    @Test
+    void shouldNotBeMisledByAListingFromBeforeAMerge() throws IOException
+    {
+        final Story node = Story.of(20);
+        final ColdMarket writer = flush(resume(node), node);
+        final MarketListing stale = MarketListing.of(store, Story.MARKET_ID);
+        flush(writer, node.to(40));
+
+        assertEquals(38, MarketCheck.of(store, Story.MARKET_ID, stale, MarketCheck.Suspects.NONE).recoveryPoint().txid());
+    }
+
+    @Test
+    void shouldReportAFailingStoreAsAnErrorAndNotAsAnEmptyOne() throws IOException
+    {
+        write(Story.of(20));
+        final MarketListing listing = MarketListing.of(store, Story.MARKET_ID);
+        store.failWhen(() -> true);
+
+        assertThrows(IOException.class, () -> MarketCheck.of(store, Story.MARKET_ID, listing, MarketCheck.Suspects.NONE));
+    }
+
+    @Test
+    void shouldTellAQuietWriterThatItIsOutrankedAndBothOnceItWritesAgain() throws IOException
+    {
+        final Story production = Story.of(20);
+        final ColdMarket writer = flush(resume(production), production);
+        final Story other = production.upTo(20).force().to(24);
+        final ColdMarket otherWriter = flush(resume(other), other);
+        assertState(RecoveryPoint.State.CONFLICT, "outranks", CheckResult.of(check(), writer.progress()).point());
+        assertState(RecoveryPoint.State.OK, "", CheckResult.of(check(), otherWriter.progress()).point());
+
+        flush(writer, production.to(30));
+        assertState(RecoveryPoint.State.CONFLICT, "two clusters", CheckResult.of(check(), otherWriter.progress()).point());
+    }
+
+    @Test
+    void shouldNotCallAHandOverThatAStandbyHasNotSeenAConflict() throws IOException
+    {
+        final Story standby = Story.of(20);
+        final ColdMarket writer = flush(resume(standby), standby);
+        write(standby.upTo(20).handOver(2).to(40));
+
+        assertEquals(36, CheckResult.of(check(), writer.progress()).with(writer.progress()).txid());
+    }
+
+    @Test
+    void shouldAdvanceTheRecoveryPointOnlyWithWhatIsStored() throws IOException
+    {
+        final Story node = Story.of(20);
+        final ColdMarket writer = flush(resume(node), node);
+        final CheckResult checked = CheckResult.of(check(), writer.progress());
+        feed(writer, node.to(25));
+        assertEquals(18, checked.with(writer.progress()).txid());
+        assertEquals(Hlc.millis(Entry.hlc(node.entry(21), 0)), checked.with(writer.progress()).pendingSinceMs());
+
+        writer.flush(nowNs);
+        assertEquals(new RecoveryPoint(RecoveryPoint.State.OK, 23, Hlc.millis(Entry.hlc(node.entry(25), 0)), 0, ""),
+            checked.with(writer.progress()));
+
+        writer.resume(node.to(60).history, true, nowNs);
+        feed(writer, node.entries(50, 60)).flush(nowNs);
+        assertState(RecoveryPoint.State.UNKNOWN, "after txid 18", checked.with(writer.progress()));
+    }
+}

@@ -1,0 +1,232 @@
+package io.belay.node.cli;
+
+import java.io.IOException;
+import java.nio.file.FileSystemException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+
+import io.belay.clock.Hlc;
+import io.belay.files.cold.MarketCheck;
+import io.belay.files.cold.MarketListing;
+import io.belay.files.cold.ObjectCheck;
+import io.belay.files.cold.RecoveryPoint;
+import io.belay.files.segment.ObjectName;
+import io.belay.files.store.SegmentStore;
+import io.belay.files.store.StoreUnavailableException;
+import io.belay.journal.tools.base.Format;
+import io.belay.journal.tools.base.HlcText;
+import io.belay.journal.tools.base.Line;
+import io.belay.journal.tools.base.Progress;
+import io.belay.node.FilesSettings;
+import io.belay.node.Settings;
+import io.belay.wire.MarketId;
+import org.agrona.concurrent.SystemNanoClock;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** Verifies a cold tier. It only reads, and needs no node. */
+@Command(
+    name = "check",
+    description = {
+        "Verifies that each market can be rebuilt from a cold tier, and prints its recovery point. It only reads, from any " +
+            "machine, and may run while the cold tier is written.",
+        "By default it lists the objects and reads a few headers: that finds missing and empty objects. --deep also finds " +
+            "corrupt ones."},
+    footer = {
+        "Exit codes: 0 all is sound, 1 a market cannot be rebuilt, has a gap or has two",
+        "histories, 2 wrong command line or configuration, 3 an object is corrupt,",
+        "6 the cold tier or a part of it cannot be read."},
+    mixinStandardHelpOptions = true)
+final class FilesCheckCommand implements Callable<Integer>
+{
+    @Option(names = "--from", paramLabel = "PLACE", description = "s3://bucket/prefix, or a folder (default: belay.files.cold).")
+    private String from;
+
+    @Option(names = "--market", split = ",", paramLabel = "NAME",
+        description = "May be repeated (default: those of the cold tier and of belay.markets).")
+    private List<String> markets = new ArrayList<>();
+
+    @Option(names = "--deep", description = "Reads every object, and verifies its checksums.")
+    private boolean isDeep;
+
+    @Option(names = "--format", defaultValue = "text", description = "text or json (default: ${DEFAULT-VALUE}).")
+    private Format format;
+
+    @Mixin
+    private ConfigOptions options;
+
+    @Spec
+    private CommandSpec spec;
+
+    private final Map<String, Long> counts = new LinkedHashMap<>();
+    private Line line;
+    private Progress progress;
+    private long checkedBytes;
+    private long checkedObjects;
+
+    @Override
+    public Integer call() throws IOException
+    {
+        markets.forEach((market) -> ChangeOptions.checkMarketName(spec, market));
+        final Settings settings = options.settings();
+        final FilesSettings files = new FilesSettings(settings);
+        final String place = null == from ? settings.text(FilesSettings.COLD, "") : from;
+        if (place.isEmpty())
+        {
+            throw new ParameterException(spec.commandLine(), "name the cold tier with --from, or set " + FilesSettings.COLD);
+        }
+
+        line = format.newLine();
+        Stream.of("markets", "objects", "bytes", "broken", "conflict", "unknown", "gaps", "corrupt")
+            .forEach((name) -> counts.put(name, 0L));
+        try (SegmentStore store = files.coldTier(place).open())
+        {
+            store.init();
+            checkAll(store, markets.isEmpty() ? files.configuredMarkets() : markets);
+        }
+
+        line.lead("kind", "summary");
+        counts.forEach(line::number);
+        line.flag("deep", isDeep);
+        printLine();
+
+        return counts.get("corrupt") > 0 ? ExitCodes.CORRUPTION : counts.get("unknown") > 0 ? ExitCodes.PRECONDITION :
+            counts.get("broken") + counts.get("conflict") + counts.get("gaps") > 0 ? ExitCodes.NEGATIVE : ExitCodes.OK;
+    }
+
+    private void checkAll(final SegmentStore store, final List<String> expected) throws IOException
+    {
+        final Map<Long, MarketListing> listings = markets.isEmpty() ? MarketListing.all(store, "") : new TreeMap<>();
+        final Map<Long, String> names = new HashMap<>();
+        for (final String market : expected)
+        {
+            names.put(MarketId.of(market), market);
+            listings.putIfAbsent(
+                MarketId.of(market), markets.isEmpty() ? new MarketListing() : MarketListing.of(store, MarketId.of(market)));
+        }
+
+        if (listings.isEmpty())
+        {
+            throw new IOException(store + " has no market: name the place that belay.files.cold names");
+        }
+
+        final long bytes = listings.values().stream().mapToLong(MarketListing::bytes).sum();
+        progress = Progress.isTerminal() ?
+            new Progress(spec.commandLine().getErr(), SystemNanoClock.INSTANCE, bytes, "objects") : Progress.none();
+        for (final Long marketId : List.copyOf(listings.keySet()))
+        {
+            final MarketListing listing = listings.remove(marketId);
+            check(store, marketId, names.containsKey(marketId) ? names.get(marketId) : nameOf(store, marketId, listing), listing);
+        }
+
+        progress.end();
+    }
+
+    /** Falls back to the id. The check then reports why. */
+    private static String nameOf(final SegmentStore store, final long marketId, final MarketListing listing)
+    {
+        try
+        {
+            final ObjectName first = listing.names().get(0);
+
+            return ObjectName.Kind.ORIGIN == first.kind() ? ObjectCheck.marketName(store, first) : MarketId.toHex(marketId);
+        }
+        catch (final IOException ex)
+        {
+            return MarketId.toHex(marketId);
+        }
+    }
+
+    private void check(final SegmentStore store, final long marketId, final String market, final MarketListing listing)
+        throws IOException
+    {
+        RecoveryPoint point;
+        long firstTxid = 0;
+        try
+        {
+            final Set<ObjectName> sound = new HashSet<>();
+            final MarketCheck check = MarketCheck.of(store, marketId, listing, (name, length) ->
+            {
+                if ((isDeep || ObjectName.Kind.ORIGIN == name.kind()) && !sound.contains(name))
+                {
+                    ObjectCheck.readAll(store, name);
+                    sound.add(name);
+                }
+
+                checkedBytes += length;
+                progress.update(checkedBytes, ++checkedObjects);
+            });
+            check.corrupt().forEach((name, what) -> printDefect("corrupt", "corrupt", market, name, what));
+            check.gaps().forEach((what) -> printDefect("gap", "gaps", market, null, what));
+            point = check.recoveryPoint();
+            firstTxid = RecoveryPoint.State.OK == point.state() ? check.firstTxid() : 0;
+        }
+        catch (final StoreUnavailableException ex)
+        {
+            throw ex;
+        }
+        catch (final IOException ex)
+        {
+            point = RecoveryPoint.unknown(ex instanceof FileSystemException ? ex.toString() : ex.getMessage());
+        }
+
+        printMarket(market, point, firstTxid, listing);
+    }
+
+    private void printDefect(final String kind, final String count, final String market, final ObjectName name, final String what)
+    {
+        counts.merge(count, 1L, Long::sum);
+        line.lead("kind", kind);
+        line.lead("market", market);
+        if (null != name)
+        {
+            line.word("object", name.toString());
+        }
+
+        line.text("what", what);
+        printLine();
+    }
+
+    private void printMarket(final String market, final RecoveryPoint point, final long firstTxid, final MarketListing listing)
+    {
+        final String state = point.state().name().toLowerCase(Locale.ROOT);
+        counts.computeIfPresent(state, (unused, count) -> count + 1);
+        counts.merge("markets", 1L, Long::sum);
+        counts.merge("objects", (long)listing.size(), Long::sum);
+        counts.merge("bytes", listing.bytes(), Long::sum);
+        line.lead("kind", state);
+        line.lead("market", market);
+        if (RecoveryPoint.State.OK == point.state())
+        {
+            line.number("firstTxid", firstTxid);
+            line.number("lastTxid", point.txid());
+            line.word("lastTime", HlcText.instant(Hlc.of(point.timeMs(), 0)));
+        }
+        else
+        {
+            line.text("reason", point.reason());
+        }
+
+        line.number("objects", listing.size());
+        printLine();
+    }
+
+    private void printLine()
+    {
+        spec.commandLine().getOut().println(line.take());
+        spec.commandLine().getOut().flush();
+    }
+}

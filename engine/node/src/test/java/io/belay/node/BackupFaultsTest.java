@@ -1,0 +1,201 @@
+package io.belay.node;
+
+import static io.belay.node.Cluster.ALPHA;
+import static io.belay.node.Site.BTC;
+import static io.belay.node.Site.belay;
+import static io.belay.node.Site.expect;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+import io.belay.files.cold.ColdTierStatus;
+import io.belay.files.cold.RecoveryPoint;
+import io.belay.transport.Await;
+import io.belay.wire.MarketId;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A real node and its {@code belay files run}, while the cold tier loses objects, fails, or is another cluster's. */
+@Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class BackupFaultsTest
+{
+    private static final int LARGE = 900_000;
+    private static final String QUIET = "QUIET";
+
+    @TempDir
+    private Path directory;
+    private Path cold;
+    private Site site;
+
+    @BeforeEach
+    void prepare() throws IOException
+    {
+        cold = Files.createDirectory(directory.resolve("cold"));
+        site = new Site(directory);
+        site.cluster.with(FilesSettings.COLD, cold.toString()).with("belay.markets", BTC + "," + QUIET);
+    }
+
+    @AfterEach
+    void stop()
+    {
+        site.close();
+    }
+
+    private RecoveryPoint point(final String market)
+    {
+        try
+        {
+            final ColdTierStatus status = ColdTierStatus.read(site.cluster.directoryOf(ALPHA));
+
+            return null == status ? RecoveryPoint.unknown("") : status.markets().getOrDefault(market, RecoveryPoint.unknown(""));
+        }
+        catch (final IOException ex)
+        {
+            throw new UncheckedIOException(ex);
+        }
+    }
+
+    private void awaitPoint(final String market, final Predicate<RecoveryPoint> condition)
+    {
+        Await.until("the recovery point of " + market, () -> condition.test(point(market)), () -> point(market) + site.said());
+    }
+
+    private void awaitStored(final String market, final long txid)
+    {
+        awaitPoint(market, (point) -> RecoveryPoint.State.OK == point.state() && txid == point.txid());
+    }
+
+    private void awaitSound(final long txid)
+    {
+        Await.until("a deep check passes",
+            () -> check("--deep").out().matches("(?s).*lastTxid=" + txid + " .*broken=0 .*gaps=0 corrupt=0 .*"),
+            () -> check("--deep") + site.said());
+    }
+
+    private CommandRun check(final String... options)
+    {
+        return belay(Stream.concat(Stream.of("files", "check", "--from", cold), Stream.of(options)).toArray());
+    }
+
+    private Path folder(final String market)
+    {
+        return cold.resolve(MarketId.toHex(MarketId.of(market)));
+    }
+
+    private Path first(final String suffix) throws IOException
+    {
+        try (Stream<Path> files = Files.list(folder(BTC)))
+        {
+            return files.filter((file) -> file.toString().endsWith(suffix)).sorted().findFirst().orElseThrow();
+        }
+    }
+
+    @Test
+    void shouldCheckWithAnExitStatusForEachKindOfDefect() throws IOException
+    {
+        expect(2, "name the cold tier with --from", belay("files", "check"));
+        expect(6, "has no market", check());
+        site.startNodes();
+        final Child process = site.runFiles(ALPHA);
+        awaitStored(BTC, site.append(ALPHA, 100, 100));
+        awaitStored(QUIET, 0);
+        process.terminate();
+        expect(0, "ok BTC-USD firstTxid=1 lastTxid=100 ", check("--deep"));
+        expect(0, "{\"kind\":\"summary\",\"markets\":2,", check("--format", "json"));
+        expect(1, "broken ETH-USD", check("-Dbelay.markets=ETH-USD"));
+
+        final Path rest = first(".rest");
+        final byte[] bytes = Files.readAllBytes(rest);
+        bytes[bytes.length - 3] ^= 4;
+        Files.write(rest, bytes);
+        expect(0, "deep=false", check());
+        expect(3, rest.getFileName().toString(), check("--deep"));
+        expect(0, "ok QUIET", check("--deep", "--market", QUIET));
+    }
+
+    @Test
+    void shouldUploadAgainWhatIsLostOrTruncated() throws IOException
+    {
+        site.startNodes();
+        final Child process = site.runFiles(ALPHA);
+        final long last = site.append(ALPHA, 70_000, 10);
+        awaitStored(BTC, last);
+
+        Files.delete(first(".segment"));
+        process.awaitLine("belay: cold tier: WARNING market 'BTC-USD' cannot be rebuilt");
+        process.awaitLine("belay: cold tier: market 'BTC-USD' can be rebuilt again");
+        awaitSound(last);
+
+        try (FileChannel segment = FileChannel.open(first(".segment"), StandardOpenOption.WRITE))
+        {
+            segment.truncate(segment.size() / 2);
+        }
+
+        awaitSound(last);
+        process.kill();
+        Files.write(first(".rest"), new byte[0]);
+        site.runFiles(ALPHA);
+        awaitSound(site.append(ALPHA, 1, 10));
+    }
+
+    @Test
+    void shouldUploadOtherMarketsWhileOneFailsAndSaySoAtShutdown() throws IOException
+    {
+        Files.writeString(folder(QUIET), "a file where the market's folder belongs");
+        site.startNodes();
+        final Child process = site.runFiles(ALPHA);
+        awaitStored(BTC, site.append(ALPHA, 10, 100));
+        awaitPoint(QUIET, (point) -> RecoveryPoint.State.OK != point.state() && point.pendingSinceMs() > 0);
+
+        process.terminate();
+        assertTrue(process.output().contains("stopped before all entries were known to be stored: 'QUIET'"), process::output);
+        site.runFiles(ALPHA).awaitLine("belay: cold tier: market 'QUIET' cannot be uploaded");
+        Files.delete(folder(QUIET));
+        awaitStored(QUIET, 0);
+    }
+
+    @Test
+    void shouldKeepWhatWasReadButNotStoredAndAllBeforeTheFirstStart()
+    {
+        site.cluster.with("belay.journal.retention.bytes", "4m").with("belay.readers.keep.bytes", "1g");
+        site.startNodes();
+        final long last = site.append(ALPHA, 16, LARGE);
+        final Child idle = site.runFiles(ALPHA, "-Dbelay.files.cold.interval=1h");
+        awaitPoint(BTC, (point) -> point.pendingSinceMs() > 0);
+        Await.until("status counts unstored frames as lag",
+            () -> belay("status", site.alpha.directory()).out().matches("(?s).*files-alpha +live +16 [^\\n]*M\\n.*"),
+            () -> belay("status", site.alpha.directory()).out());
+        idle.kill();
+
+        site.runFiles(ALPHA);
+        awaitStored(BTC, last);
+        site.awaitRetired(site.alpha, 4);
+        expect(0, "ok BTC-USD firstTxid=1 ", check());
+    }
+
+    @Test
+    void shouldReportAMarketWhoseBeginningWasDeletedBeforeTheColdTierBegan()
+    {
+        site.cluster.with("belay.journal.retention.bytes", "4m");
+        site.startNodes();
+        final long last = site.append(ALPHA, 16, LARGE);
+        site.awaitRetired(site.alpha, 4);
+
+        site.runFiles(ALPHA).awaitLine("belay: cold tier: WARNING market 'BTC-USD' cannot be rebuilt");
+        awaitPoint(BTC, (point) -> RecoveryPoint.State.BROKEN == point.state());
+        expect(1, "Store a snapshot of this market", check());
+        site.snapshot(last);
+        awaitStored(BTC, last);
+    }
+}
