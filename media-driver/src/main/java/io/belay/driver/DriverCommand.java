@@ -101,6 +101,7 @@ public final class DriverCommand implements Callable<Integer>
         {
             final DriverConfig config = config();
             config.link(); // Refuses a secret that stands in the place of its file, before anything is listed.
+            requireValidScheduling(config);
 
             return isPrintConfig ? print(config) : run(config);
         }
@@ -110,6 +111,19 @@ public final class DriverCommand implements Callable<Integer>
             err.flush();
 
             return EXIT_PRECONDITION;
+        }
+    }
+
+    /** A malformed value is a usage error, so that a service manager does not restart the driver. */
+    private void requireValidScheduling(final DriverConfig config)
+    {
+        try
+        {
+            final DriverScheduling unused = new DriverScheduling(config);
+        }
+        catch (final DriverRefusedException ex)
+        {
+            throw new ParameterException(spec.commandLine(), ex.getMessage(), ex);
         }
     }
 

@@ -41,6 +41,16 @@ class DriverCommandTest
     }
 
     @Test
+    void shouldTreatAMalformedSchedulingValueAsAUsageError()
+    {
+        for (final String setting : new String[]{"belay.compiler.priority=LOW", "belay.cpu.driver.sender=abc"})
+        {
+            assertEquals(2, execute("--dir", folder.resolve("driver").toString(), "-D" + setting));
+            assertTrue(err.toString().contains(setting), err::toString);
+        }
+    }
+
+    @Test
     void shouldTakeTheProfileOfANodesFileUnlessItIsToldOne() throws IOException
     {
         final String file = Files.writeString(folder.resolve("belay.properties"), "belay.driver.profile=FRUGAL\n").toString();
