@@ -38,6 +38,7 @@
     <lmdbjava.version>0.9.3</lmdbjava.version>
     <!-- That of Chronicle, which lmdbjava shares. -->
     <jnr-ffi.version>2.2.15</jnr-ffi.version>
+    <aws-sdk.version>2.59.7</aws-sdk.version>
     <gson.version>2.13.2</gson.version>
     <fastcsv.version>4.1.0</fastcsv.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
@@ -236,6 +237,52 @@
         <version>${jnr-ffi.version}</version>
       </dependency>
       <dependency>
+        <groupId>software.amazon.awssdk</groupId>
+        <artifactId>bom</artifactId>
+        <version>${aws-sdk.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <!-- The only HTTP client is url-connection-client. -->
+        <groupId>software.amazon.awssdk</groupId>
+        <artifactId>s3</artifactId>
+        <version>${aws-sdk.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>apache-client</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>apache5-client</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>netty-nio-client</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>software.amazon.awssdk</groupId>
+        <artifactId>sts</artifactId>
+        <version>${aws-sdk.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>apache-client</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>apache5-client</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>netty-nio-client</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
         <groupId>de.siegmar</groupId>
         <artifactId>fastcsv</artifactId>
         <version>${fastcsv.version}</version>
@@ -383,7 +430,7 @@
                 <fileset>
                   <directory>${project.build.directory}</directory>
                   <includes>
-                    <include>*/lib/*.jar</include>
+                    <include>*/lib/**/*.jar</include>
                   </includes>
                 </fileset>
               </filesets>
@@ -404,6 +451,9 @@
           <systemPropertyVariables>
             <test.class.archive>${belay.test.archive}</test.class.archive>
           </systemPropertyVariables>
+          <environmentVariables>
+            <AWS_EC2_METADATA_DISABLED>true</AWS_EC2_METADATA_DISABLED>
+          </environmentVariables>
           <trimStackTrace>false</trimStackTrace>
           <!-- Saved defaults of whoever builds: they win over a test's own files, and name a real journal. -->
           <excludedEnvironmentVariables>

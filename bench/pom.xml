@@ -34,6 +34,22 @@
       <artifactId>gson</artifactId>
     </dependency>
     <dependency>
+      <!-- Provided: copied into lib/aws, and not named in the manifest. -->
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>s3</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>sts</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>url-connection-client</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
       <!-- Only to compare it with the copy inside aeron-all, which is the one that the product runs with. -->
       <groupId>org.agrona</groupId>
       <artifactId>agrona</artifactId>
@@ -114,6 +130,18 @@
               <includeScope>runtime</includeScope>
               <silent>true</silent>
               <outputDirectory>${project.build.directory}/belay/lib</outputDirectory>
+            </configuration>
+          </execution>
+          <execution>
+            <id>assemble-aws-sdk</id>
+            <phase>package</phase>
+            <goals>
+              <goal>copy-dependencies</goal>
+            </goals>
+            <configuration>
+              <includeScope>provided</includeScope>
+              <silent>true</silent>
+              <outputDirectory>${project.build.directory}/belay/lib/aws</outputDirectory>
             </configuration>
           </execution>
         </executions>

@@ -70,6 +70,7 @@ find_java()
 #                   discards the compiled duty cycle, which then runs slowly for seconds.
 #   OmitStackTr...  Off: with those limits, even the first exception in compiled code would have no stack trace.
 #   UsePerfData     Off: the JVM writes it to a mapped file in the middle of whatever it does.
+#   ...disabledSch. Empty: Java otherwise refuses to send the password in HTTPS_PROXY to the proxy.
 # Agrona's bounds checks stay on: lengths in frames come from other machines, and the checks cost less than the noise.
 # Opens and exports are in the jar. The flag for unsafe memory has no place there, and a Java before 23 does not know it.
 launch()
@@ -101,6 +102,6 @@ launch()
     # shellcheck disable=SC2086
     exec $NICE "$JAVA" $UNSAFE_MEMORY \
         -XX:+UseSerialGC $HEAP -Xmx1g -Xmn8m -XX:+CrashOnOutOfMemoryError -XX:-CreateCoredumpOnCrash -XX:-UsePerfData \
-        $COMPILERS -Dchronicle.analytics.disable=true -Dfile.encoding=UTF-8 \
+        $COMPILERS -Dchronicle.analytics.disable=true -Dfile.encoding=UTF-8 -Djdk.http.auth.tunneling.disabledSchemes= \
         ${JVM_OPTS:-} ${JAVA_OPTS:-} -jar "$LAUNCHED" "$@"
 }

@@ -17,6 +17,18 @@
       <artifactId>belay-fanout</artifactId>
     </dependency>
     <dependency>
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>s3</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>sts</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>url-connection-client</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.belay</groupId>
       <artifactId>belay-journal</artifactId>
       <type>test-jar</type>
@@ -33,7 +45,8 @@
   <build>
     <plugins>
       <plugin>
-        <!-- One jar on a class path is enough, wherever those that it needs lie beside it. -->
+        <!-- One jar on a class path is enough, wherever those that it needs lie beside it. In an installation the
+             AWS SDK does not: it is in lib/aws, where S3Loader finds it. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>

@@ -28,6 +28,13 @@
     <dependency>
       <groupId>io.belay</groupId>
       <artifactId>belay-files</artifactId>
+      <exclusions>
+        <exclusion>
+          <!-- Not on the class path of a node. The module bench puts it into lib/aws. -->
+          <groupId>software.amazon.awssdk</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>io.belay</groupId>

@@ -15,4 +15,5 @@ put_program()
     cp -R "$PARTS/monitoring" "$PARTS/kubernetes" "$1/"
     cp "$PRODUCT/belay.jar" "$1/"
     cp "$PRODUCT"/lib/*.jar "$ROOT/scripts/launch.sh" "$1/lib/"
+    cp -R "$PRODUCT/lib/aws" "$1/lib/"
 }

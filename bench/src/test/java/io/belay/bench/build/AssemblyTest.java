@@ -24,7 +24,7 @@ class AssemblyTest
     private static final List<String> BANNED = List.of(
         "net/openhft/chronicle/analytics/", "uk/co/real_logic/sbe/", "org/junit/", "org/opentest4j/",
         "io/belay/bench/peers/", "org/apache/bookkeeper/", "org/apache/zookeeper/", "io/netty/", "com/google/common/",
-        "org/openjdk/jmh/");
+        "org/openjdk/jmh/", "org/apache/http/", "org/apache/hc/");
 
     @Test
     void shouldHoldOneCopyOfEveryClass() throws IOException
@@ -74,7 +74,7 @@ class AssemblyTest
         final SortedSet<String> present = new TreeSet<>();
         for (final Path jar : jars())
         {
-            if (!jar.endsWith("belay.jar"))
+            if (!jar.endsWith("belay.jar") && !jar.getParent().endsWith("lib/aws"))
             {
                 present.add("lib/" + jar.getFileName());
             }

@@ -55,6 +55,7 @@ final class ImportRules
             "io.belay.driver", "io.belay.transport", "io.belay.coordination.cluster", "io.belay.node",
             "io.belay.bench.floor", "io.belay.bench.peers"),
         "org.lmdbjava", List.of("io.belay.kv.lmdb"),
+        "software.amazon", List.of("io.belay.files.s3"),
         "uk.co.real_logic", List.of());
 
     /**
@@ -81,6 +82,7 @@ final class ImportRules
 
     /** Packages that are nobody's business but their neighbours'. */
     private static final Map<String, Neighbours> INNER = Map.of(
+        "io.belay.files.s3", new Neighbours("io.belay.files.s3"),
         "io.belay.journal.disk", new Neighbours("io.belay.journal", "io.belay.journal.tools"),
         "io.belay.journal.cycle", new Neighbours("io.belay.journal"),
         "io.belay.journal.chronicle", new Neighbours("io.belay.journal", "io.belay.journal.tools"),

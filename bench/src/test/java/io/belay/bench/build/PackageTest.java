@@ -148,15 +148,22 @@ class PackageTest
     }
 
     @Test
+    void shouldReachS3WithTheJarOfBelayFilesAlone() throws Exception
+    {
+        AwsSdkTest.assertListsABucket(tarred.resolve("lib"));
+        AwsSdkTest.assertListsABucket(root.resolve("usr/share/belay/lib"));
+    }
+
+    @Test
     void shouldNameTheLicenceOfEachLibrary() throws IOException
     {
         final List<PathMatcher> named = Files.readAllLines(tarred.resolve("THIRD-PARTY")).stream()
             .filter((line) -> line.matches("(Files:)? *lib/.*"))
             .map((line) -> FileSystems.getDefault().getPathMatcher("glob:" + line.replace("Files:", "").strip()))
             .toList();
-        try (Stream<Path> jars = Files.list(tarred.resolve("lib")))
+        try (Stream<Path> jars = Files.walk(tarred.resolve("lib")))
         {
-            assertEquals(List.of(), jars.map(tarred::relativize)
+            assertEquals(List.of(), jars.filter(Files::isRegularFile).map(tarred::relativize)
                 .filter((jar) -> !jar.getFileName().toString().matches("belay-.*|launch\\.sh"))
                 .filter((jar) -> named.stream().noneMatch((each) -> each.matches(jar)))
                 .toList());

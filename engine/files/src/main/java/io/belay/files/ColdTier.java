@@ -2,12 +2,12 @@ package io.belay.files;
 
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Objects;
+import java.util.function.Supplier;
 
 import io.belay.fanout.Archive;
 import io.belay.fanout.BelayReader;
 import io.belay.files.cold.ColdArchive;
-import io.belay.files.s3.S3Config;
-import io.belay.files.s3.S3Store;
 import io.belay.files.store.FolderStore;
 import io.belay.files.store.SegmentStore;
 
@@ -15,9 +15,9 @@ import io.belay.files.store.SegmentStore;
 public final class ColdTier
 {
     private final String place;
-    private final S3Config s3;
+    private final Supplier<SegmentStore> s3;
 
-    private ColdTier(final String place, final S3Config s3)
+    private ColdTier(final String place, final Supplier<SegmentStore> s3)
     {
         this.place = place;
         this.s3 = s3;
@@ -38,9 +38,23 @@ public final class ColdTier
         final Path keysFile,
         final Map<String, String> environment)
     {
+        return of(place, Map.of(
+            "belay.files.s3.endpoint", Objects.toString(endpoint, ""),
+            "belay.files.s3.region", Objects.toString(region, ""),
+            "belay.files.s3.keys.file", Objects.toString(keysFile, "")), environment);
+    }
+
+    /**
+     * @param place       {@code s3://bucket/prefix}, or a folder.
+     * @param settings    values of the settings {@code belay.files.s3.*}, by their full keys.
+     * @param environment of the process, for the variables {@code AWS_*} and those of proxies.
+     * @throws IllegalArgumentException that says what is wrong, and what to do.
+     */
+    public static ColdTier of(final String place, final Map<String, String> settings, final Map<String, String> environment)
+    {
         if (place.startsWith("s3:"))
         {
-            return new ColdTier(place, S3Config.of(place, endpoint, region, keysFile, environment));
+            return new ColdTier(place, S3Loader.stores(place, settings, environment));
         }
 
         if (place.isBlank() || place.contains("://"))
@@ -54,12 +68,12 @@ public final class ColdTier
     /**
      * For {@link BelayReader.Context#archive}.
      *
-     * @param place as {@code belay.files.cold}. Server, region and keys of S3 are those of the variables {@code AWS_*}.
+     * @param place as {@code belay.files.cold}. S3 is configured by the variables {@code AWS_*} and the AWS profile.
      * @return the archive, for one reader.
      */
     public static Archive archive(final String place)
     {
-        return of(place, "", "", null, System.getenv()).archive();
+        return of(place, Map.of(), System.getenv()).archive();
     }
 
     /** For one reader. */
@@ -71,7 +85,7 @@ public final class ColdTier
     /** For one thread, which closes it. Nothing is asked of it yet. */
     public SegmentStore open()
     {
-        return null == s3 ? folder() : new S3Store(s3);
+        return null == s3 ? folder() : s3.get();
     }
 
     /** Null when it is in S3. */

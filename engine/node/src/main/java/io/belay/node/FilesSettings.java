@@ -61,8 +61,8 @@ public final class FilesSettings
             settings.count(PREFIX + "cold.snapshots", "2", 0, Integer.MAX_VALUE),
             TimeUnit.NANOSECONDS.toMillis(settings.durationNs(PREFIX + "cold.keep", "0ns", 0, Long.MAX_VALUE)));
         bytesPerSecond = settings.sizeBytes(PREFIX + "rate", "32m", 0, Long.MAX_VALUE);
-        Stream.of(DIRECTORY, PREFIX + "s3.endpoint", PREFIX + "s3.region", PREFIX + "s3.keys.file")
-            .forEach((key) -> settings.text(key, ""));
+        settings.text(DIRECTORY, "");
+        S3Settings.check(settings);
         Stream.of(".id", ADDRESS).flatMap((suffix) -> settings.between(NODES, suffix).stream()).forEach(this::readAddress);
         if (!from.isEmpty() && !Stream.of(from.split(",", -1)).allMatch(NodeConfig::isHostAndPort))
         {
@@ -172,8 +172,7 @@ public final class FilesSettings
     {
         try
         {
-            return ColdTier.of(where, settings.text(PREFIX + "s3.endpoint", ""), settings.text(PREFIX + "s3.region", ""),
-                settings.has(PREFIX + "s3.keys.file") ? settings.path(PREFIX + "s3.keys.file") : null, System.getenv());
+            return ColdTier.of(where, S3Settings.read(settings), System.getenv());
         }
         catch (final IllegalArgumentException ex)
         {

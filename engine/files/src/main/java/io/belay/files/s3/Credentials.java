@@ -1,29 +1,51 @@
 package io.belay.files.s3;
 
-/**
- * The keys of one moment.
- *
- * @param id     of the access key.
- * @param secret of the access key.
- * @param token  of a session, or empty.
- */
-record Credentials(String id, String secret, String token)
+import software.amazon.awssdk.auth.credentials.AwsCredentials;
+import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
+
+/** The credentials of a bucket, which the stores of several threads share. Temporary ones are refreshed before they expire. */
+final class Credentials
 {
-    /** The HTTP client would quote a header that it cannot send. */
-    boolean isPrintable()
+    private final AwsEnvironment environment;
+    private final SdkClients clients;
+    private volatile CredentialChain.Source source;
+
+    /**
+     * @throws IllegalArgumentException when none are configured.
+     */
+    Credentials(final AwsEnvironment environment, final SdkClients clients)
     {
-        return (id + secret + token).matches("[!-~]*");
+        this.environment = environment;
+        this.clients = clients;
+        source = new CredentialChain(environment, clients).select();
     }
 
-    /** Of a text that a server has sent. */
-    String hideIn(final String text)
+    /** May send a request to STS or to the metadata service, or run a process. */
+    AwsCredentials resolve()
     {
-        return (token.isEmpty() ? text : text.replace(token, "***")).replace(secret, "***").replace(id, "***");
+        return source.provider().resolveCredentials();
     }
 
+    /** Whether they are read from a file or the environment, so that reloading them costs no request. */
+    boolean areStatic()
+    {
+        return source.provider() instanceof StaticCredentialsProvider;
+    }
+
+    /**
+     * Reads the files again, and discards temporary credentials.
+     *
+     * @throws IllegalArgumentException when a file cannot be used; the credentials then stay as they were.
+     */
+    void reload()
+    {
+        source = new CredentialChain(environment.reread(), clients).select();
+    }
+
+    /** Where they come from. It shows no key. */
     @Override
     public String toString()
     {
-        return "***";
+        return source.description();
     }
 }

@@ -7,13 +7,17 @@ import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A range of an object, which goes on where it was when an answer is cut or stalls. */
+import software.amazon.awssdk.core.ResponseInputStream;
+import software.amazon.awssdk.core.exception.SdkException;
+import software.amazon.awssdk.services.s3.model.GetObjectResponse;
+
+/** A range of an object. The download resumes at its position when a response is cut off or stalls. */
 final class Download extends InputStream
 {
     private static final Pattern CONTENT_RANGE = Pattern.compile("bytes (\\d{1,18})-\\d+/(\\d{1,18})");
     private static final long UNBOUNDED = Long.MAX_VALUE;
 
-    private final S3Client client;
+    private final Requests requests;
     private final String key;
     private final Retries retries;
     private long position;
@@ -21,75 +25,83 @@ final class Download extends InputStream
     /** Else only the last chunk of an answer tells where the object ends. */
     private boolean isEndKnown;
     private String etag;
-    private Body body;
+    private ResponseInputStream<GetObjectResponse> body;
     private long unwantedBytes;
     private boolean isClosed;
 
-    Download(final S3Client client, final String key, final long offset, final long length) throws IOException
+    Download(final Requests requests, final String key, final long offset, final long length) throws IOException
     {
-        this.client = client;
+        this.requests = requests;
         this.key = key;
         position = offset;
         end = length > UNBOUNDED - offset ? UNBOUNDED : offset + length;
-        retries = client.retries(request());
-        retries.run(this::connect);
-    }
-
-    /** No range is empty, and who wants no byte still learns whether the object is there. */
-    private Request request()
-    {
-        return Request.range(key, position, UNBOUNDED == end ? "" : Long.toString(Math.max(position, end - 1)));
-    }
-
-    private Answer connect() throws IOException
-    {
-        final Answer answer = client.attempt(request(), (other) -> other.isMissing() || other.isBehindTheEnd());
-        if (answer.isMissing())
+        retries = requests.retries(Action.READ, key);
+        retries.run(() ->
         {
-            throw new NoSuchFileException(client.url(key));
+            connect();
+
+            return null;
+        });
+    }
+
+    /** A range cannot be empty, and a caller that wants no bytes still learns whether the object exists. */
+    private String range()
+    {
+        return "bytes=" + position + '-' + (UNBOUNDED == end ? "" : Long.toString(Math.max(position, end - 1)));
+    }
+
+    private void connect() throws IOException
+    {
+        final Requests.Result<ResponseInputStream<GetObjectResponse>> result = requests.get(key, range());
+        if (result.isRefused(Refusal::isMissing))
+        {
+            throw new NoSuchFileException(requests.config().url(key));
         }
 
-        if (answer.isBehindTheEnd() && null == etag)
+        body = result.response();
+        if (null == body && null == etag)
         {
             end = position;
 
-            return answer;
+            return;
         }
 
-        body = answer.body();
-        if (null != etag && (answer.isBehindTheEnd() || !etag.equals(answer.header("etag"))))
+        if (null != etag && (null == body || !etag.equals(header("etag"))))
         {
-            throw refusal("it was replaced meanwhile");
+            throw failure("the object was replaced during the download");
         }
 
-        etag = answer.header("etag");
-        locate(answer);
-
-        return answer;
+        etag = header("etag");
+        locate();
     }
 
-    /** A server may send more than the range that it was asked for. */
-    private void locate(final Answer answer) throws IOException
+    private String header(final String name)
     {
-        final Matcher range = CONTENT_RANGE.matcher(answer.header("content-range"));
-        final boolean isWhole = 200 == answer.status() && answer.header("content-range").isEmpty();
-        if (null != body && range.matches() && Long.parseLong(range.group(1)) <= position)
+        return body.response().sdkHttpResponse().firstMatchingHeader(name).orElse("");
+    }
+
+    /** A server may send more than the requested range. */
+    private void locate() throws IOException
+    {
+        final Matcher range = CONTENT_RANGE.matcher(header("content-range"));
+        final boolean isWhole = 200 == body.response().sdkHttpResponse().statusCode() && header("content-range").isEmpty();
+        if (range.matches() && Long.parseLong(range.group(1)) <= position)
         {
             unwantedBytes = position - Long.parseLong(range.group(1));
             endAt(Long.parseLong(range.group(2)));
         }
-        else if (isWhole && "chunked".equalsIgnoreCase(answer.header("transfer-encoding")))
+        else if (isWhole && "chunked".equalsIgnoreCase(header("transfer-encoding")))
         {
             unwantedBytes = position;
         }
-        else if (isWhole && answer.header("content-length").matches("\\d{1,18}"))
+        else if (isWhole && header("content-length").matches("\\d{1,18}"))
         {
             unwantedBytes = position;
-            endAt(Long.parseLong(answer.header("content-length")));
+            endAt(Long.parseLong(header("content-length")));
         }
         else
         {
-            throw refusal("the server sends other bytes than were asked for, or does not say which");
+            throw failure("the server sends other bytes than were requested, or does not say which");
         }
     }
 
@@ -113,7 +125,7 @@ final class Download extends InputStream
         Objects.checkFromIndexSize(offset, length, bytes.length);
         if (isClosed)
         {
-            throw client.failure(request(), "the stream is closed");
+            throw failure("the stream is closed");
         }
 
         while (length > 0 && position < end)
@@ -147,11 +159,10 @@ final class Download extends InputStream
             return 0;
         }
 
-        final long count = unwantedBytes > 0 ?
-            body.skip(Math.min(unwantedBytes, 1 << 20)) : body.read(bytes, offset, (int)Math.min(length, end - position));
+        final int count = readBody(bytes, offset, (int)Math.min(length, unwantedBytes > 0 ? unwantedBytes : end - position));
         if (count <= 0 && isEndKnown)
         {
-            throw new RetryableException("the answer ended at byte " + position + " of " + end);
+            throw new RetryableException("the response ended at byte " + position + " of " + end);
         }
 
         if (count <= 0)
@@ -169,22 +180,36 @@ final class Download extends InputStream
         }
 
         position += count;
+        retries.reset();
 
-        return (int)count;
+        return count;
     }
 
-    private IOException refusal(final String why)
+    private int readBody(final byte[] bytes, final int offset, final int length) throws IOException
+    {
+        try
+        {
+            return body.read(bytes, offset, length);
+        }
+        catch (final IOException | SdkException ex)
+        {
+            Retries.refuseIfInterrupted();
+            throw RetryableException.of(ex);
+        }
+    }
+
+    private IOException failure(final String why)
     {
         close();
 
-        return client.failure(request(), why);
+        return new IOException(requests.failed(Action.READ, key) + ": " + why);
     }
 
     private void disconnect()
     {
         if (null != body)
         {
-            body.close();
+            Requests.discard(body);
             body = null;
         }
     }

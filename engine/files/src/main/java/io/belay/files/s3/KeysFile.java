@@ -14,7 +14,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** Reads keys in the form of {@code ~/.aws/credentials}. A refusal never quotes a line. */
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.auth.credentials.AwsCredentials;
+import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
+
+/** Reads keys in the form of {@code ~/.aws/credentials}, or of shell variables. An error never quotes a line. */
 final class KeysFile
 {
     private static final int LENGTH_MAX = 1 << 20;
@@ -25,29 +29,54 @@ final class KeysFile
     {
     }
 
-    static Credentials read(final Path file)
+    /**
+     * @param profile the section to read if the file has sections; empty for the only one, or else {@code [default]}.
+     */
+    static AwsCredentials read(final Path file, final String profile)
+    {
+        final Map<String, String> values = section(file, profile);
+        for (final String name : List.of(ID, SECRET))
+        {
+            if (values.getOrDefault(name, "").isEmpty())
+            {
+                throw refusal(file, "lacks a key: add the line '" + name + " = ...'");
+            }
+        }
+
+        return keys(values.get(ID), values.get(SECRET), values.getOrDefault("aws_session_token", ""),
+            AwsEnvironment.KEYS_FILE + ": " + file);
+    }
+
+    /** Refuses characters that cannot be sent in a header, since the HTTP client's own error would quote the key. */
+    static AwsCredentials keys(final String id, final String secret, final String token, final String origin)
+    {
+        AwsEnvironment.require((id + secret + token).matches("[!-~]*"),
+            origin + " has a key with a space or another invalid character: copy it again, with nothing after it");
+
+        return token.isEmpty() ? AwsBasicCredentials.create(id, secret) : AwsSessionCredentials.create(id, secret, token);
+    }
+
+    private static Map<String, String> section(final Path file, final String profile)
     {
         final Map<String, Map<String, String>> sections = sections(file);
+        final boolean hasNames = sections.keySet().stream().anyMatch((name) -> !name.isEmpty());
+        if (hasNames && !profile.isEmpty())
+        {
+            if (!sections.containsKey(profile))
+            {
+                throw refusal(file, "has no section [" + profile + "]: add it, or correct " + AwsEnvironment.PROFILE +
+                    " or AWS_PROFILE");
+            }
+
+            return sections.get(profile);
+        }
+
         if (sections.size() > 1 && !sections.containsKey("default"))
         {
-            throw refusal(file, "has several sections, and none is [default]: keep one, or call one so");
+            throw refusal(file, "has several sections, and none is [default]: name one in " + AwsEnvironment.PROFILE);
         }
 
-        final Map<String, String> values =
-            sections.getOrDefault("default", sections.values().stream().findAny().orElse(Map.of()));
-        final Credentials credentials = new Credentials(
-            values.getOrDefault(ID, ""), values.getOrDefault(SECRET, ""), values.getOrDefault("aws_session_token", ""));
-        if (credentials.id().isEmpty() || credentials.secret().isEmpty())
-        {
-            throw refusal(file, "lacks a key: add the line '" + (credentials.id().isEmpty() ? ID : SECRET) + " = ...'");
-        }
-
-        if (!credentials.isPrintable())
-        {
-            throw refusal(file, "has a key with a blank or a character that no key has: copy it again, with nothing behind it");
-        }
-
-        return credentials;
+        return sections.getOrDefault("default", sections.values().stream().findAny().orElse(Map.of()));
     }
 
     private static Map<String, Map<String, String>> sections(final Path file)
@@ -66,13 +95,14 @@ final class KeysFile
             final int equals = line.indexOf('=');
             if (line.startsWith("[") && line.endsWith("]"))
             {
-                section = line.substring(1, line.length() - 1).strip();
+                section = line.substring(1, line.length() - 1).strip().replaceFirst("^profile\\s+", "");
                 sections.putIfAbsent(section, new HashMap<>());
             }
             else if (equals > 0)
             {
-                sections.computeIfAbsent(section, (name) -> new HashMap<>())
-                    .put(line.substring(0, equals).strip().toLowerCase(Locale.ROOT), line.substring(equals + 1).strip());
+                sections.computeIfAbsent(section, (name) -> new HashMap<>()).put(
+                    line.substring(0, equals).replaceFirst("^export\\s+", "").strip().toLowerCase(Locale.ROOT),
+                    line.substring(equals + 1).strip().replaceFirst("^([\"'])(.*)\\1$", "$2"));
             }
             else
             {
@@ -117,6 +147,6 @@ final class KeysFile
 
     private static IllegalArgumentException refusal(final Path file, final String words)
     {
-        return new IllegalArgumentException(S3Config.KEYS_SETTING + ": " + file + ' ' + words);
+        return new IllegalArgumentException(AwsEnvironment.KEYS_FILE + ": " + file + ' ' + words);
     }
 }

@@ -1,83 +1,89 @@
 package io.belay.files.s3;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.io.IOException;
-import java.net.URLDecoder;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
 import io.belay.files.store.SegmentStore;
 import io.belay.files.store.StoredObject;
+import software.amazon.awssdk.services.s3.model.EncodingType;
+import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
+import software.amazon.awssdk.services.s3.model.S3Object;
 
-/** The objects below a prefix, page by page. */
-record Listing(S3Client client, S3Config config, String prefix, int pageKeys)
+/** Lists the objects below a prefix, page by page. */
+record Listing(Requests requests, String prefix, int pageKeys)
 {
-    List<StoredObject> behind(final String after) throws IOException
+    List<StoredObject> after(final String after) throws IOException
     {
         final SortedMap<String, StoredObject> found = new TreeMap<>();
-        final Set<Map<String, String>> visited = new HashSet<>();
-        Map<String, String> place = after.isEmpty() ? Map.of() : Map.of("start-after", config.key(after));
-        while (visited.add(place))
+        final Set<String> visited = new HashSet<>();
+        String startAfter = after.isEmpty() ? null : requests.config().key(after);
+        String token = null;
+        while (visited.add(startAfter + '\n' + token))
         {
-            final Xml page = page(place);
-            final String lastKey = collect(page, after, found);
-            if (!"true".equals(page.text("IsTruncated")))
+            final ListObjectsV2Response page = page(startAfter, token);
+            final List<S3Object> objects = page.contents();
+            for (final S3Object object : objects)
+            {
+                collect(object, after, found);
+            }
+
+            if (!Boolean.TRUE.equals(page.isTruncated()))
             {
                 return List.copyOf(found.values());
             }
 
             // Among many deleted versions a page may be empty, and still not be the last.
-            place = lastKey.isEmpty() ?
-                Map.of("continuation-token", page.text("NextContinuationToken")) : Map.of("start-after", lastKey);
+            startAfter = objects.isEmpty() ? null : objects.get(objects.size() - 1).key();
+            token = objects.isEmpty() ? page.nextContinuationToken() : null;
         }
 
-        throw failure("the server sends the same page again and again");
+        throw failure("the server sends the same page repeatedly");
     }
 
-    Xml page(final Map<String, String> place) throws IOException
+    /** Keys are URL-encoded, since that of another program may have a character that XML cannot hold. */
+    ListObjectsV2Response page(final String startAfter, final String token) throws IOException
     {
-        final Map<String, String> query = new HashMap<>(place);
-        query.put("list-type", "2");
-        query.put("prefix", config.key(prefix));
-        query.put("max-keys", Integer.toString(pageKeys));
-        query.put("encoding-type", "url"); // Else one key of a stranger may have a character that XML cannot hold.
+        final S3Config config = requests.config();
 
-        return client.document(Request.of("GET", "", query), "ListBucketResult");
-    }
-
-    /** Answers the last key, whether it is a name or not. */
-    private String collect(final Xml page, final String after, final Map<String, StoredObject> found) throws IOException
-    {
-        final boolean isEncoded = "url".equals(page.text("EncodingType"));
-        String key = "";
-        try
+        return requests.retries(Action.LIST, "").run(() ->
         {
-            for (final Xml object : page.children("Contents"))
+            final ListObjectsV2Response page = requests.attempt(Action.LIST, "", (refusal) -> false, (s3) ->
+                s3.listObjectsV2((request) -> request.bucket(config.bucket()).prefix(config.key(prefix)).maxKeys(pageKeys)
+                    .encodingType(EncodingType.URL).startAfter(startAfter).continuationToken(token))).response();
+
+            // The SDK reads an empty body, or any other XML document, as an empty listing.
+            if (null == page.isTruncated() && null == page.name() && page.contents().isEmpty())
             {
-                key = isEncoded ? URLDecoder.decode(object.text("Key"), UTF_8) : object.text("Key");
-                final String name = key.startsWith(config.key(prefix)) ? key.substring(config.key("").length()) : "";
-                if (SegmentStore.isName(name) && name.compareTo(after) > 0)
-                {
-                    found.put(name, new StoredObject(name, Long.parseLong(object.text("Size"))));
-                }
+                throw new RetryableException("the server does not answer as S3 does");
             }
-        }
-        catch (final IllegalArgumentException ex)
+
+            return page;
+        });
+    }
+
+    private void collect(final S3Object object, final String after, final SortedMap<String, StoredObject> found)
+        throws IOException
+    {
+        if (null == object.key() || null == object.size())
         {
-            throw failure("the server sends a key or a size that cannot be read");
+            throw failure("the server lists an object without its key or size");
         }
 
-        return key;
+        final S3Config config = requests.config();
+        final String name = object.key().startsWith(config.key(prefix)) ? object.key().substring(config.key("").length()) : "";
+        if (SegmentStore.isName(name) && name.compareTo(after) > 0)
+        {
+            found.put(name,
+                new StoredObject(name, object.size(), null == object.lastModified() ? 0 : object.lastModified().toEpochMilli()));
+        }
     }
 
     private IOException failure(final String why)
     {
-        return client.failure(Request.of("GET", "", Map.of()), why);
+        return new IOException(requests.failed(Action.LIST, "") + ": " + why);
     }
 }

@@ -2,65 +2,135 @@ package io.belay.files.s3;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.channels.ClosedByInterruptException;
 import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Base64;
 
 import io.belay.files.store.Content;
+import software.amazon.awssdk.core.sync.RequestBody;
 
-/** The body of a request: a stretch of a content, which is read once for its hash and once for each attempt. */
-record Payload(Content content, long offset, long length, String hash)
+/**
+ * The body of a request: a range of a content, which is read once for its checksum and once for each attempt. It remembers a
+ * failure of the content, which the SDK would report as one of the network.
+ */
+final class Payload implements AutoCloseable
 {
-    static final Payload NONE = new Payload(Content.of(new byte[0]), 0, 0, Signer.hex(Signer.sha256().digest()));
+    private static final int BUFFER_BYTES = 64 * 1024;
 
-    private static final int CHUNK_BYTES = 64 * 1024;
+    private final Content content;
+    private final long offset;
+    private final long length;
+    private InputStream source;
+    private IOException failure;
 
-    @FunctionalInterface
-    interface Sink
+    Payload(final Content content, final long offset, final long length)
     {
-        /** Keeps the array, and answers whether it wants more. */
-        boolean take(byte[] chunk) throws IOException;
+        this.content = content;
+        this.offset = offset;
+        this.length = length;
     }
 
-    static Payload of(final Content content, final long offset, final long length) throws IOException
+    /** The value of Content-MD5. The server verifies it, and Object Lock requires it. */
+    String md5() throws IOException
     {
-        final MessageDigest digest = Signer.sha256();
-        new Payload(content, offset, length, "").pour((chunk) ->
+        try
         {
-            digest.update(chunk);
+            final MessageDigest digest = MessageDigest.getInstance("MD5");
+            final byte[] buffer = new byte[(int)Math.min(BUFFER_BYTES, length + 1)];
+            final InputStream in = new Range();
+            for (int count = in.read(buffer); count >= 0; count = in.read(buffer))
+            {
+                digest.update(buffer, 0, count);
+            }
 
-            return true;
-        });
+            if (offset + length == content.length() && source.read() >= 0)
+            {
+                throw new IOException("the content to be written is longer than its " + content.length() + " bytes");
+            }
 
-        return new Payload(content, offset, length, Signer.hex(digest.digest()));
+            return Base64.getEncoder().encodeToString(digest.digest());
+        }
+        catch (final NoSuchAlgorithmException ex)
+        {
+            throw new IOException("this Java has no MD5, which uploads to S3 need", ex);
+        }
     }
 
-    void pour(final Sink sink) throws IOException
+    RequestBody body()
     {
-        try (InputStream in = content.open(offset))
+        return RequestBody.fromContentProvider(Range::new, length, "application/octet-stream");
+    }
+
+    /** Runs an attempt that sends this payload. If reading the content has failed, that is thrown and not retried. */
+    <T> T sentBy(final Retries.Attempt<T> attempt) throws IOException
+    {
+        try
         {
-            for (long left = length; left > 0; left -= CHUNK_BYTES)
+            return attempt.run();
+        }
+        catch (final IOException ex)
+        {
+            throw null == failure ? ex : failure;
+        }
+    }
+
+    @Override
+    public void close() throws IOException
+    {
+        if (null != source)
+        {
+            source.close();
+            source = null;
+        }
+    }
+
+    /** Only the newest one is read. It opens the content at its first read. */
+    private final class Range extends InputStream
+    {
+        private long leftBytes = length;
+        private boolean isOpen;
+
+        @Override
+        public int read() throws IOException
+        {
+            final byte[] one = new byte[1];
+
+            return read(one, 0, 1) < 0 ? -1 : one[0] & 0xFF;
+        }
+
+        @Override
+        public int read(final byte[] bytes, final int from, final int wanted) throws IOException
+        {
+            try
             {
                 Retries.refuseIfInterrupted();
-                final byte[] chunk = new byte[(int)Math.min(left, CHUNK_BYTES)];
-                if (in.readNBytes(chunk, 0, chunk.length) < chunk.length)
+                if (!isOpen)
                 {
-                    throw new IOException("what is to be written ends before its " + content.length() + " bytes");
+                    Payload.this.close();
+                    source = content.open(offset);
+                    isOpen = true;
                 }
 
-                if (!sink.take(chunk))
+                if (0 == leftBytes)
                 {
-                    return;
+                    return -1;
                 }
+
+                final int count = source.read(bytes, from, (int)Math.min(wanted, leftBytes));
+                if (count < 0)
+                {
+                    throw new IOException("the content to be written ends before its " + content.length() + " bytes");
+                }
+
+                leftBytes -= count;
+
+                return count;
             }
-
-            if (offset + length == content.length() && in.read() >= 0)
+            catch (final IOException ex)
             {
-                throw new IOException("what is to be written goes on behind its " + content.length() + " bytes");
+                failure = Thread.currentThread().isInterrupted() ? Retries.interrupted() : ex;
+                throw failure;
             }
-        }
-        catch (final ClosedByInterruptException ex)
-        {
-            throw Retries.interrupted();
         }
     }
 }

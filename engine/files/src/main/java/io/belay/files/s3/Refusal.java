@@ -1,86 +1,161 @@
 package io.belay.files.s3;
 
-import java.util.Set;
+import static io.belay.files.s3.AwsEnvironment.ENDPOINT;
+import static io.belay.files.s3.AwsEnvironment.REGION;
+import static io.belay.files.s3.AwsEnvironment.first;
 
-/** Says why the server has not done what was asked, and what to do. */
-record Refusal(S3Config config, Request request, Answer answer, Credentials credentials)
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+import software.amazon.awssdk.auth.credentials.AwsCredentials;
+import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
+import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
+import software.amazon.awssdk.awscore.exception.AwsServiceException;
+
+/**
+ * An error response of S3 or STS.
+ *
+ * @param error       as the SDK reports it.
+ * @param credentials of the request, which no message may show; null if unknown.
+ */
+record Refusal(AwsServiceException error, AwsCredentials credentials)
 {
-    private static final int QUOTE_LENGTH_MAX = 200;
-    private static final Set<Integer> PASSING_STATUSES = Set.of(408, 429, 500, 502, 503, 504);
-    private static final Set<String> PASSING_CODES = Set.of(
-        "InternalError", "ServiceUnavailable", "SlowDown", "RequestTimeout", "OperationAborted", "ConditionalRequestConflict");
-    private static final Set<String> KEY_CODES = Set.of(
+    private static final int QUOTE_LENGTH_MAX = 1000;
+    private static final Pattern EXPECTED_REGION = Pattern.compile("expecting '([\\w-]+)'");
+    private static final Set<String> TRANSIENT_CODES = Set.of("InternalError", "ServiceUnavailable", "SlowDown", "RequestTimeout",
+        "OperationAborted", "ConditionalRequestConflict", "IDPCommunicationError");
+    private static final Set<String> CREDENTIAL_CODES = Set.of(
         "InvalidAccessKeyId", "SignatureDoesNotMatch", "ExpiredToken", "InvalidToken", "TokenRefreshRequired");
 
-    boolean isPassing()
+    boolean isTransient()
     {
-        return PASSING_STATUSES.contains(answer.status()) || PASSING_CODES.contains(answer.code());
+        final int status = error.statusCode();
+
+        return TRANSIENT_CODES.contains(code()) || error.isThrottlingException() || 408 == status ||
+            (5 == status / 100 && 501 != status);
     }
 
-    /** AWS says with 400 that a session has ended. */
-    boolean mayBeOfTheKeys()
+    boolean isOfCredentials()
     {
-        return 403 == answer.status() || KEY_CODES.contains(answer.code());
+        return CREDENTIAL_CODES.contains(code());
     }
 
-    String words()
+    boolean isForbidden()
     {
-        return "the server answers " + (answer.status() + " " + quote(answer.code())).strip() + advice();
+        return 403 == error.statusCode();
     }
 
-    private String advice()
+    /** A 404 with any other code, such as that of a missing bucket or of a proxy, says nothing about the object. */
+    boolean isMissing()
     {
-        final String code = answer.code();
-        final String region = quote(S3Config.first(answer.header("x-amz-bucket-region"), answer.xml().text("Region")));
-        if ("RequestTimeTooSkewed".equals(code))
-        {
-            final String time = quote(S3Config.first(answer.xml().text("ServerTime"), answer.header("date")));
+        return "NoSuchKey".equals(code());
+    }
 
-            return ": the clock of this machine is too far from the server's" + (time.isEmpty() ? "" : " (" + time + ')') +
-                ": set it right";
+    boolean isBeyondTheEnd()
+    {
+        return 416 == error.statusCode();
+    }
+
+    boolean isTaken()
+    {
+        return 412 == error.statusCode() || "PreconditionFailed".equals(code());
+    }
+
+    /** Whether a multipart upload can no longer be completed. */
+    boolean isUploadGone()
+    {
+        return "ConditionalRequestConflict".equals(code()) || "NoSuchUpload".equals(code());
+    }
+
+    /** The status, the code and the message of the server. */
+    String reason()
+    {
+        return (error.statusCode() + " " + quote(code())).strip() + (message().isEmpty() ? "" : " (" + quote(message()) + ')');
+    }
+
+    /** What to do, beginning with punctuation; empty where the server's message is all that is known. */
+    String advice(final S3Config config, final Action action)
+    {
+        if (isOfCredentials())
+        {
+            return ": " + config.credentials() + " are wrong or have expired: replace them";
         }
 
-        if (KEY_CODES.contains(code))
+        return switch (code())
         {
-            return ": " + config.keys() + " are wrong or have expired: replace them";
+            case "RequestTimeTooSkewed" -> ": the clock of this machine differs too much from the server's: correct it";
+            case "NoSuchBucket" -> ": there is no bucket " + config.bucket() + ": create it, or correct the URL";
+            case "InvalidObjectState" -> ": restore the object from its archive storage class";
+            default -> isForbidden() ? permissionAdvice(config, action) : addressAdvice(config.clients().region());
+        };
+    }
+
+    /** A 403 has many causes. Only a server that names none gets a guess. */
+    private String permissionAdvice(final S3Config config, final Action action)
+    {
+        return !message().matches("(?i)(access ?denied|forbidden)?\\.?") ? "" :
+            ": check that " + config.credentials() + " have " + action.permission +
+            (Action.WRITE == action ? ", and whether a policy requires " + AwsEnvironment.ENCRYPTION : "");
+    }
+
+    private String addressAdvice(final String configuredRegion)
+    {
+        final String region = bucketRegion();
+        if (!region.isEmpty() && !region.equals(configuredRegion))
+        {
+            return ": the bucket is not in " + configuredRegion + ": set " + REGION + " to " + quote(region);
         }
 
-        if ("NoSuchBucket".equals(code))
+        if (3 == error.statusCode() / 100)
         {
-            return ": there is no bucket " + config.bucket() + ": make it, or correct the url";
+            return ": redirects are not followed: set " + REGION + " and " + ENDPOINT + " to those of the bucket";
         }
 
-        if (403 == answer.status())
+        if (407 == error.statusCode())
         {
-            return ": " + config.keys() + " lack the rights: grant them " + request.right();
+            return ": check the user and password in HTTP_PROXY or HTTPS_PROXY";
         }
 
-        if (!isPassing() && !region.isEmpty() && !region.equals(config.region()))
-        {
-            return ": the bucket is not in " + config.region() + ": set " + S3Config.REGION_SETTING + " to " + region;
-        }
+        return code().isEmpty() ? ", and not as S3 does: check " + ENDPOINT + " and " + AwsEnvironment.ADDRESSING : "";
+    }
 
-        if (3 == answer.status() / 100)
-        {
-            return ": it points elsewhere, which is not followed: set " + S3Config.REGION_SETTING + " and " +
-                S3Config.ENDPOINT_SETTING + " to those of the bucket";
-        }
+    private String bucketRegion()
+    {
+        final AwsErrorDetails details = details();
+        final Matcher expected = EXPECTED_REGION.matcher(message());
 
-        if (code.isEmpty() && !isPassing())
-        {
-            return ", and not as S3 does: look at " + S3Config.ENDPOINT_SETTING;
-        }
+        return first(
+            null == details.sdkHttpResponse() ? "" :
+                details.sdkHttpResponse().firstMatchingHeader("x-amz-bucket-region").orElse(""),
+            expected.find() ? expected.group(1) : "");
+    }
 
-        final String message = quote(answer.xml().text("Message"));
+    private AwsErrorDetails details()
+    {
+        return null == error.awsErrorDetails() ? AwsErrorDetails.builder().build() : error.awsErrorDetails();
+    }
 
-        return message.isEmpty() ? "" : " (" + message + ')';
+    private String code()
+    {
+        return first(details().errorCode());
+    }
+
+    /** Without a code the response had no error document, and the SDK has filled in the status line. */
+    private String message()
+    {
+        return code().isEmpty() ? "" : first(details().errorMessage());
     }
 
     /** Some servers repeat the request, with its keys. */
     private String quote(final String text)
     {
-        final String hidden = credentials.hideIn(text).replaceAll("\\p{Cc}", " ");
+        String hidden = credentials instanceof AwsSessionCredentials session ? text.replace(session.sessionToken(), "***") : text;
+        if (null != credentials)
+        {
+            hidden = hidden.replace(credentials.secretAccessKey(), "***").replace(credentials.accessKeyId(), "***");
+        }
 
-        return hidden.substring(0, Math.min(hidden.length(), QUOTE_LENGTH_MAX));
+        return hidden.substring(0, Math.min(hidden.length(), QUOTE_LENGTH_MAX)).replaceAll("\\p{Cc}", " ");
     }
 }

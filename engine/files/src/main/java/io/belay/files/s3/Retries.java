@@ -2,15 +2,17 @@ package io.belay.files.s3;
 
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Supplier;
 
 import io.belay.files.store.StoreUnavailableException;
 
-/** The patience of one piece of work. */
+/** Retries one operation, with exponential back-off and jitter. */
 final class Retries
 {
     private static final int COUNT_MAX = 3;
 
-    private final String what;
+    private final Supplier<String> what;
     private final long backOffMs;
     private int count;
 
@@ -23,7 +25,7 @@ final class Retries
     /**
      * @param what failed, if all attempts do.
      */
-    Retries(final String what, final long backOffMs)
+    Retries(final Supplier<String> what, final long backOffMs)
     {
         this.what = what;
         this.backOffMs = backOffMs;
@@ -44,23 +46,37 @@ final class Retries
         }
     }
 
-    /** Returns when it is time for another attempt, and throws when there is to be none. */
+    /** Returns when it is time for another attempt, and throws when none is left. */
     void backOff(final RetryableException failure) throws IOException
     {
         if (COUNT_MAX == count)
         {
-            throw new StoreUnavailableException(what + " in " + (COUNT_MAX + 1) + " attempts: " + failure.getMessage() +
-                "; look at the server, the network and " + S3Config.ENDPOINT_SETTING);
+            throw new StoreUnavailableException(what.get() + " in " + (COUNT_MAX + 1) + " attempts: " + failure.getMessage() +
+                "; check the server, the network and " + AwsEnvironment.ENDPOINT);
         }
 
         try
         {
-            Thread.sleep(backOffMs << count++);
+            Thread.sleep(pauseMs(backOffMs, count++));
         }
         catch (final InterruptedException ex)
         {
             throw interrupted();
         }
+    }
+
+    /** Between half of the limit and the limit, so that throttled clients do not retry together. */
+    static long pauseMs(final long backOffMs, final int earlierRetries)
+    {
+        final long limitMs = backOffMs << earlierRetries;
+
+        return ThreadLocalRandom.current().nextLong(limitMs / 2, limitMs + 1);
+    }
+
+    /** The operation has made progress, so earlier failures no longer count. */
+    void reset()
+    {
+        count = 0;
     }
 
     /** Leaves the thread interrupted, for the callers further up. */

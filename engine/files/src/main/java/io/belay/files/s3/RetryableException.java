@@ -1,7 +1,7 @@
 package io.belay.files.s3;
 
 import java.io.IOException;
-import java.nio.channels.UnresolvedAddressException;
+import java.net.UnknownHostException;
 
 /** A failure of the network or the server that the next attempt may not meet. It never leaves this package. */
 final class RetryableException extends IOException
@@ -13,22 +13,35 @@ final class RetryableException extends IOException
         super(message);
     }
 
-    /** The HTTP client often has no words, or has them in a cause. */
+    private RetryableException(final String message, final Throwable cause)
+    {
+        super(message, cause);
+    }
+
+    /** Of a connection that failed. */
     static RetryableException of(final Throwable failure)
     {
-        Throwable root = failure;
-        String words = failure.getMessage();
-        while (null != root.getCause())
+        return new RetryableException("the connection failed (" + rootMessage(failure) + ')', failure);
+    }
+
+    /** Whether no response was received. */
+    boolean isOfConnection()
+    {
+        return null != getCause();
+    }
+
+    /** The SDK wraps the exception that has the reason. */
+    static String rootMessage(final Throwable failure)
+    {
+        String message = failure.toString();
+        for (Throwable cause = failure; null != cause; cause = cause.getCause())
         {
-            root = root.getCause();
-            words = null == root.getMessage() ? words : root.getMessage();
+            if (null != cause.getMessage())
+            {
+                message = (cause instanceof UnknownHostException ? "unknown host " : "") + cause.getMessage();
+            }
         }
 
-        if (root instanceof UnresolvedAddressException)
-        {
-            return new RetryableException("the name of the server is not known");
-        }
-
-        return new RetryableException(null == words ? "no connection could be made" : "the connection failed (" + words + ')');
+        return message.replaceAll("\\p{Cc}+", " ").strip();
     }
 }

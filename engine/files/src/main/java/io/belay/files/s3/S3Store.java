@@ -3,37 +3,48 @@ package io.belay.files.s3;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.NoSuchFileException;
-import java.time.Clock;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 
 import io.belay.files.store.Content;
 import io.belay.files.store.SegmentStore;
 import io.belay.files.store.StoredObject;
 
 /**
- * Objects below a prefix of a bucket, which is never made here. The server must honour {@code If-None-Match}. A call of a thread
- * that is interrupted ends with an {@link java.io.InterruptedIOException}, and the thread stays interrupted.
+ * Objects below a prefix of an existing bucket. The server must honour {@code If-None-Match}.
+ * <p>
+ * A transient failure that outlasts the retries is a {@link io.belay.files.store.StoreUnavailableException}, and a permanent
+ * refusal an {@link io.belay.files.store.AccessRefusedException}. An interrupted call throws
+ * {@link java.io.InterruptedIOException} and leaves the thread interrupted; inside a stalled response body that takes until the
+ * read timeout.
  */
 public final class S3Store implements SegmentStore
 {
     private final S3Config config;
-    private final Limits limits;
-    private final S3Client client;
+    private final Requests requests;
 
-    /**
-     * @param config of the bucket, which is not yet asked anything.
-     */
-    public S3Store(final S3Config config)
-    {
-        this(config, Limits.USUAL, Clock.systemUTC());
-    }
-
-    S3Store(final S3Config config, final Limits limits, final Clock clock)
+    S3Store(final S3Config config)
     {
         this.config = config;
-        this.limits = limits;
-        client = new S3Client(config, limits, clock);
+        requests = new Requests(config);
+    }
+
+    /**
+     * The entry point of this package, which is called by reflection. It sends no request.
+     *
+     * @param url         {@code s3://bucket} or {@code s3://bucket/prefix}.
+     * @param settings    the values of {@code belay.files.s3.*}, by their full keys.
+     * @param environment of the process.
+     * @return a source of stores that share their credentials.
+     * @throws IllegalArgumentException that says what is wrong, and what to do.
+     */
+    public static Supplier<SegmentStore> factory(
+        final String url, final Map<String, String> settings, final Map<String, String> environment)
+    {
+        final S3Config config = S3Config.of(url, settings, environment, Limits.USUAL);
+
+        return () -> new S3Store(config);
     }
 
     @Override
@@ -46,13 +57,13 @@ public final class S3Store implements SegmentStore
     @Override
     public void init() throws IOException
     {
-        new Listing(client, config, "", 1).page(Map.of());
+        new Listing(requests, "", 1).page(null, null);
     }
 
     @Override
     public List<StoredObject> list(final String prefix, final String after) throws IOException
     {
-        return new Listing(client, config, prefix, limits.pageKeys()).behind(after);
+        return new Listing(requests, prefix, config.limits().pageKeys()).after(after);
     }
 
     @Override
@@ -63,24 +74,26 @@ public final class S3Store implements SegmentStore
             throw new IllegalArgumentException("offset " + offset + " and length " + length + " may not be negative");
         }
 
-        return new Download(client, key(name), offset, length);
+        return new Download(requests, key(name), offset, length);
     }
 
     @Override
     public boolean write(final String name, final Content content) throws IOException
     {
-        return new Upload(client, key(name), content).run(limits.partBytes());
+        return new Upload(requests, key(name), content).run();
     }
 
     @Override
     public void delete(final String name) throws IOException
     {
-        client.call(Request.of("DELETE", key(name), Map.of()), Answer::isMissing);
+        final String key = key(name);
+        requests.retries(Action.DELETE, key).run(() -> requests.attempt(Action.DELETE, key, Refusal::isMissing,
+            (s3) -> s3.deleteObject((request) -> request.bucket(config.bucket()).key(key))));
     }
 
     private String key(final String name) throws IOException
     {
-        client.refuseIfClosed();
+        requests.refuseIfClosed();
         if (!SegmentStore.isName(name))
         {
             throw new NoSuchFileException(name, null, "is no name of an object");
@@ -92,7 +105,7 @@ public final class S3Store implements SegmentStore
     @Override
     public void close()
     {
-        client.close();
+        requests.close();
     }
 
     @Override

@@ -1,76 +1,135 @@
 package io.belay.files.s3;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.io.IOException;
-import java.util.Map;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 
 import io.belay.files.store.Content;
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.CompleteMultipartUploadResponse;
+import software.amazon.awssdk.services.s3.model.CompletedPart;
+import software.amazon.awssdk.services.s3.model.CreateMultipartUploadResponse;
 
 /** Writes one object unless its key is taken. */
-record Upload(S3Client client, String key, Content content)
+record Upload(Requests requests, String key, Content content)
 {
-    private static final Map<String, String> IF_FREE = Map.of("if-none-match", "*");
-    private static final Map<String, String> XML_IF_FREE = Map.of("if-none-match", "*", "content-type", "application/xml");
     private static final int PART_COUNT_MAX = 10_000;
     /**
-     * A server that refuses a longer body may hang up before it has all, and the HTTP client then loses the answer. So a short
-     * request goes first, which also learns of old keys, and saves sending what is there.
+     * A server that refuses a longer body may close the connection before it has all of it, and the HTTP client then loses the
+     * response. So a short request goes first. It also detects expired keys, and avoids sending an object that exists.
      */
-    private static final int UNASKED_BYTES_MAX = 64 * 1024;
+    private static final int SMALL_BYTES_MAX = 64 * 1024;
+    private static final Duration ABORT_TIMEOUT_AFTER_INTERRUPT = Duration.ofSeconds(1);
 
-    boolean run(final long partBytes) throws IOException
+    boolean run() throws IOException
     {
         final long length = content.length();
+        final long partBytes = requests.config().limits().partBytes();
         if (length > partBytes)
         {
-            final Request begin = Request.of("POST", key, Map.of("uploads", ""));
-            final long stepBytes = Math.max(partBytes, (length - 1) / PART_COUNT_MAX + 1);
-
-            return client.retries(begin).run(() -> !isThere() && inParts(begin, stepBytes));
+            return retries().run(() -> !exists() && inParts(Math.max(partBytes, (length - 1) / PART_COUNT_MAX + 1)));
         }
 
-        final Request put = new Request("PUT", key, Map.of(), IF_FREE, Payload.of(content, 0, length));
-
-        return client.retries(put).run(
-            () -> (length <= UNASKED_BYTES_MAX || !isThere()) && client.attempt(put, Answer::isTaken).isSuccess());
-    }
-
-    private boolean isThere() throws IOException
-    {
-        final Answer answer = client.attempt(Request.range(key, 0, "0"), (other) -> other.isMissing() || other.isBehindTheEnd());
-        if (null != answer.body())
+        try (Payload payload = new Payload(content, 0, length))
         {
-            answer.body().close();
-        }
+            final String md5 = payload.md5();
 
-        return !answer.isMissing();
+            return retries().run(() -> length <= SMALL_BYTES_MAX ? put(payload, md5) : !exists() && putLarge(payload, md5));
+        }
     }
 
-    private boolean inParts(final Request begin, final long partBytes) throws IOException
+    private Retries retries()
     {
-        final String id = client.document(begin, "InitiateMultipartUploadResult").text("UploadId");
+        return requests.retries(Action.WRITE, key);
+    }
+
+    private String bucket()
+    {
+        return requests.config().bucket();
+    }
+
+    private boolean exists() throws IOException
+    {
+        final var result = requests.get(key, "bytes=0-0");
+        if (null != result.response())
+        {
+            Requests.discard(result.response());
+        }
+
+        return !result.isRefused(Refusal::isMissing);
+    }
+
+    private boolean put(final Payload payload, final String md5) throws IOException
+    {
+        final S3Config config = requests.config();
+
+        return null != payload.sentBy(() -> requests.attempt(Action.WRITE, key, Refusal::isTaken, (s3) -> s3.putObject(
+            (request) -> request.bucket(bucket()).key(key).ifNoneMatch("*").contentMD5(md5)
+                .serverSideEncryption(config.encryption()).ssekmsKeyId(config.kmsKey()),
+            payload.body()))).response();
+    }
+
+    private boolean putLarge(final Payload payload, final String md5) throws IOException
+    {
+        try
+        {
+            return put(payload, md5);
+        }
+        catch (final RetryableException ex)
+        {
+            if (ex.isOfConnection())
+            {
+                throwIfForbidden();
+            }
+
+            throw ex;
+        }
+    }
+
+    /** Recovers the reason of a lost refusal: starting a multipart upload needs the same permissions, and has no body. */
+    private void throwIfForbidden() throws IOException
+    {
+        try
+        {
+            final var result = requests.attempt(Action.WRITE, key, (refusal) -> !refusal.isForbidden(), this::create);
+            if (null != result.response())
+            {
+                abort(result.response().uploadId());
+            }
+        }
+        catch (final RetryableException ignore)
+        {
+            // The first failure is reported.
+        }
+    }
+
+    private CreateMultipartUploadResponse create(final S3Client s3)
+    {
+        final S3Config config = requests.config();
+
+        return s3.createMultipartUpload((request) -> request.bucket(bucket()).key(key).contentType("application/octet-stream")
+            .serverSideEncryption(config.encryption()).ssekmsKeyId(config.kmsKey()));
+    }
+
+    private boolean inParts(final long partBytes) throws IOException
+    {
+        final String id = AwsEnvironment.first(requests.call(Action.WRITE, key, this::create).uploadId());
         if (id.isEmpty())
         {
-            // To abort an upload without a name might be taken for deleting the object.
-            throw client.failure(begin, "the server gives an upload in parts no name");
+            throw new RetryableException("the server does not answer as S3 does: a multipart upload has no id");
         }
 
         boolean isWritten = false;
         try
         {
-            final StringBuilder parts = new StringBuilder("<CompleteMultipartUpload>");
-            int number = 1;
-            for (long offset = 0; offset < content.length(); offset += partBytes, number++)
+            final List<CompletedPart> parts = new ArrayList<>();
+            for (long offset = 0; offset < content.length(); offset += partBytes)
             {
-                final Payload part = Payload.of(content, offset, Math.min(partBytes, content.length() - offset));
-                final Map<String, String> query = Map.of("partNumber", Integer.toString(number), "uploadId", id);
-                final String etag = client.call(new Request("PUT", key, query, Map.of(), part)).header("etag");
-                parts.append("<Part><PartNumber>").append(number).append("</PartNumber><ETag>").append(Xml.escape(etag))
-                    .append("</ETag></Part>");
+                parts.add(putPart(id, parts.size() + 1, offset, Math.min(partBytes, content.length() - offset)));
             }
 
-            isWritten = complete(id, parts.append("</CompleteMultipartUpload>").toString().getBytes(UTF_8));
+            isWritten = complete(id, parts);
 
             return isWritten;
         }
@@ -78,33 +137,75 @@ record Upload(S3Client client, String key, Content content)
         {
             if (!isWritten)
             {
-                client.tidy(Request.of("DELETE", key, Map.of("uploadId", id)));
+                abort(id);
             }
         }
     }
 
-    private boolean complete(final String id, final byte[] parts) throws IOException
+    private CompletedPart putPart(final String id, final int number, final long offset, final long length) throws IOException
     {
-        final Request request =
-            new Request("POST", key, Map.of("uploadId", id), XML_IF_FREE, Payload.of(Content.of(parts), 0, parts.length));
-        final Answer answer = client.retries(request).run(() ->
+        try (Payload payload = new Payload(content, offset, length))
         {
-            final Answer attempt = client.attempt(
-                request, (other) -> other.isTaken() || other.isConflict() || "NoSuchUpload".equals(other.code()));
-            if (attempt.isSuccess() && !attempt.xml().is("CompleteMultipartUploadResult"))
+            final String md5 = payload.md5();
+            final var result = retries().run(() -> payload.sentBy(() ->
+                requests.attempt(Action.WRITE, key, (refusal) -> false, (s3) -> s3.uploadPart(
+                    (request) -> request.bucket(bucket()).key(key).uploadId(id).partNumber(number).contentMD5(md5),
+                    payload.body()))));
+
+            return CompletedPart.builder().partNumber(number).eTag(result.response().eTag()).build();
+        }
+    }
+
+    private boolean complete(final String id, final List<CompletedPart> parts) throws IOException
+    {
+        final Requests.Result<CompleteMultipartUploadResponse> result = retries().run(() ->
+        {
+            final Requests.Result<CompleteMultipartUploadResponse> attempt = requests.attempt(
+                Action.WRITE, key, (refusal) -> refusal.isTaken() || refusal.isUploadGone(),
+                (s3) -> s3.completeMultipartUpload((request) -> request.bucket(bucket()).key(key).uploadId(id).ifNoneMatch("*")
+                    .multipartUpload((upload) -> upload.parts(parts))));
+            if (null != attempt.response() && null == attempt.response().eTag() && null == attempt.response().key())
             {
-                throw new RetryableException("the server did not say whether it has joined the parts");
+                throw new RetryableException("the server did not say whether it has completed the upload");
             }
 
             return attempt;
         });
 
-        // After a conflict S3 wants all parts anew. An upload is also gone when it was completed and that answer was lost.
-        if (!answer.isSuccess() && !answer.isTaken() && !isThere())
+        // After a conflict S3 wants all parts again. An upload is also gone if it was completed and that response was lost.
+        if (result.isRefused(Refusal::isUploadGone) && !exists())
         {
-            throw new RetryableException("the server answers " + answer.status() + ' ' + answer.code());
+            throw new RetryableException("the server answers " + result.refusal().reason());
         }
 
-        return answer.isSuccess();
+        return null != result.response();
+    }
+
+    /** One attempt, even on an interrupted thread. The bucket's lifecycle rule removes what remains. */
+    private void abort(final String id)
+    {
+        if (AwsEnvironment.first(id).isEmpty())
+        {
+            return; // Without an id, the request could be taken for one that deletes the object.
+        }
+
+        final boolean isInterrupted = Thread.interrupted();
+        try
+        {
+            requests.attempt(Action.WRITE, key, (refusal) -> true, (s3) -> s3.abortMultipartUpload((request) ->
+                request.bucket(bucket()).key(key).uploadId(id).overrideConfiguration(
+                    (override) -> override.apiCallTimeout(isInterrupted ? ABORT_TIMEOUT_AFTER_INTERRUPT : null))));
+        }
+        catch (final IOException ignore)
+        {
+            // The failure that led here is reported.
+        }
+        finally
+        {
+            if (isInterrupted)
+            {
+                Thread.currentThread().interrupt();
+            }
+        }
     }
 }

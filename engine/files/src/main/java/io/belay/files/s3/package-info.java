@@ -1,8 +1,9 @@
 /**
- * A store in a bucket of S3, or of a server that speaks like it, with a client of its own. It talks to that one server, and takes
- * keys only from a file or the environment.
+ * A store in an S3 bucket, on the AWS SDK. No other package may refer to these classes: {@code S3Loader} loads them together with
+ * the SDK, which is not on the class path of a node.
  * <p>
- * Where to begin: {@link io.belay.files.s3.S3Store}. Below it {@code S3Client} signs and repeats a request, {@code Exchange}
- * sends it once, and {@code Refusal} puts into words why it failed.
+ * Where to begin: {@link io.belay.files.s3.S3Store}. {@code Requests} sends its requests, and {@code Refusal} explains
+ * an error response. {@code AwsEnvironment} and {@code CredentialChain} replace the SDK's default chains for the region and the
+ * credentials, because those query the instance metadata service.
  */
 package io.belay.files.s3;

@@ -40,13 +40,11 @@ class DownloadTest extends FaultRig
     void shouldFailRatherThanEndEarly() throws IOException
     {
         written(1000);
-        proxy.plan("GET", cut(10, HANG_UP), cut(10, HANG_UP), cut(10, HANG_UP), cut(10, HANG_UP));
-        assertFails("could not read " + config.url() + "/a", this::read);
+        proxy.plan("GET", cut(10, HANG_UP), cut(0, HANG_UP), cut(0, HANG_UP), cut(0, HANG_UP));
+        assertUnavailable("could not read " + url + "/a", this::read);
         assertEquals(4, proxy.heads("GET").size());
 
-        // The HTTP client may hide the head of an answer that is cut at once.
-        store = store(config, 1, SHORT_STALL_MS);
-        proxy.plan("GET", cut(10, SILENCE), error(416, "InvalidRange"));
+        proxy.plan("GET", cut(10, HANG_UP), error(416, "InvalidRange"));
         assertFails("replaced", this::read);
     }
 
@@ -54,8 +52,8 @@ class DownloadTest extends FaultRig
     void shouldNotJoinTheBytesOfTwoObjects() throws IOException
     {
         written(1000);
-        proxy.plan("GET", cut(10, SILENCE));
-        try (InputStream in = store(config, 1, SHORT_STALL_MS).open("a", 0, 1000))
+        proxy.plan("GET", cut(10, HANG_UP));
+        try (InputStream in = store.open("a", 0, 1000))
         {
             store.delete("a");
             written(1001);
@@ -81,7 +79,7 @@ class DownloadTest extends FaultRig
     {
         written(1000);
         proxy.plan("GET", cut(10, SILENCE));
-        try (InputStream in = store.open("a", 0, 1000))
+        try (InputStream in = store(1, SHORT_STALL_MS).open("a", 0, 1000))
         {
             assertInterrupted("GET", 1, in::readAllBytes);
         }
@@ -91,11 +89,24 @@ class DownloadTest extends FaultRig
     void shouldGoOnWhereAnAnswerWasCutOrHasStalled() throws IOException
     {
         final byte[] bytes = written(1_000_000);
-        store = store(config, 1, SHORT_STALL_MS);
+        store = store(1, SHORT_STALL_MS);
         proxy.plan("GET", cut(100_000, SILENCE), error(503, "SlowDown"), cut(200_000, HANG_UP));
 
         assertArrayEquals(Arrays.copyOfRange(bytes, 7, 900_007), read(7, 900_000));
         assertTrue(proxy.heads("GET").stream().anyMatch((head) -> head.contains("bytes=100007-900006")));
+    }
+
+    @Test
+    void shouldResumeAnyNumberOfTimesWhileItMakesProgress() throws IOException
+    {
+        final byte[] bytes = written(1000);
+        for (int i = 0; i < 9; i++)
+        {
+            proxy.plan("GET", cut(100, HANG_UP));
+        }
+
+        assertArrayEquals(bytes, read());
+        assertEquals(10, proxy.heads("GET").size());
     }
 
     @Test
@@ -115,7 +126,7 @@ class DownloadTest extends FaultRig
     @Test
     void shouldWaitForASlowAnswerThatMakesProgress() throws IOException
     {
-        store = store(config, 1, SHORT_STALL_MS);
+        store = store(1, SHORT_STALL_MS);
         proxy.plan("", (call) ->
         {
             call.send(OK + "Content-Length: 15\r\n\r\n");

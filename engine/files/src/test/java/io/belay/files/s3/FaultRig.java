@@ -1,5 +1,6 @@
 package io.belay.files.s3;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -8,7 +9,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.nio.file.Path;
-import java.time.Clock;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
@@ -20,8 +22,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
+import io.belay.files.store.AccessRefusedException;
 import io.belay.files.store.Content;
 import io.belay.files.store.SegmentStore;
+import io.belay.files.store.StoreUnavailableException;
 import io.belay.transport.Await;
 
 /** A store whose requests go through a {@link FaultyProxy} to an empty bucket. */
@@ -34,7 +38,7 @@ abstract class FaultRig
     static S3Proxy server;
 
     FaultyProxy proxy;
-    S3Config config;
+    String url;
     S3Store store;
 
     @BeforeAll
@@ -53,8 +57,8 @@ abstract class FaultRig
     void open() throws IOException
     {
         proxy = new FaultyProxy(server.endpoint());
-        config = S3Config.of(server.newBucket(), proxy.endpoint(), "", null, server.environment());
-        store = store(config, 1, Limits.USUAL.stallMs());
+        url = server.newBucket();
+        store = store(1, Limits.USUAL.stallMs());
     }
 
     @AfterEach
@@ -64,9 +68,17 @@ abstract class FaultRig
         proxy.close();
     }
 
-    static S3Store store(final S3Config config, final long backOffMs, final long stallMs)
+    S3Store store(final long backOffMs, final long stallMs)
     {
-        return new S3Store(config, new Limits(backOffMs, stallMs, PART_BYTES, 1000), Clock.systemUTC());
+        return store(new Limits(backOffMs, stallMs, PART_BYTES, 1000), Map.of());
+    }
+
+    S3Store store(final Limits limits, final Map<String, String> settings)
+    {
+        final Map<String, String> all = new HashMap<>(settings);
+        all.put(AwsEnvironment.ENDPOINT, proxy.endpoint());
+
+        return new S3Store(S3Config.of(url, all, server.environment(), limits));
     }
 
     static byte[] bytes(final int length)
@@ -99,11 +111,26 @@ abstract class FaultRig
         return read(0, SegmentStore.TO_THE_END);
     }
 
+    static void assertRefused(final String words, final Executable call)
+    {
+        assertFails(AccessRefusedException.class, words, call);
+    }
+
+    static void assertUnavailable(final String words, final Executable call)
+    {
+        assertFails(StoreUnavailableException.class, words, call);
+    }
+
     static void assertFails(final String words, final Executable call)
+    {
+        assertFails(IOException.class, words, call);
+    }
+
+    private static void assertFails(final Class<? extends IOException> type, final String words, final Executable call)
     {
         final IOException failure = assertThrows(IOException.class, call);
 
-        assertFalse(failure instanceof RetryableException);
+        assertEquals(type, failure.getClass(), failure::getMessage);
         assertTrue(failure.getMessage().contains(words), failure.getMessage());
         assertFalse(failure.getMessage().contains(S3Proxy.ID) || failure.getMessage().contains(S3Proxy.SECRET));
     }
@@ -119,7 +146,7 @@ abstract class FaultRig
         });
         final Thread thread = new Thread(task);
         thread.start();
-        Await.until("it waits", () -> proxy.heads(line).size() >= count && Thread.State.TIMED_WAITING == thread.getState());
+        Await.until("it waits", () -> proxy.heads(line).size() >= count);
         thread.interrupt();
 
         assertTrue(task.get(Limits.USUAL.stallMs() / 2, TimeUnit.MILLISECONDS));

@@ -224,6 +224,29 @@ final class FaultyProxy implements AutoCloseable
             }
         }
 
+        /** Answers CONNECT, whichever host it names, with a tunnel to the server. */
+        void tunnel() throws IOException
+        {
+            try (Socket upstream = new Socket(server.getHost(), server.getPort()))
+            {
+                send("HTTP/1.1 200 OK\r\n\r\n");
+                spawn(() -> relay(upstream));
+                in.transferTo(upstream.getOutputStream());
+            }
+        }
+
+        private void relay(final Socket upstream)
+        {
+            try
+            {
+                upstream.getInputStream().transferTo(socket.getOutputStream());
+            }
+            catch (final IOException ignore)
+            {
+                // One side has closed the tunnel.
+            }
+        }
+
         void send(final String text) throws IOException
         {
             socket.getOutputStream().write(text.getBytes(ISO_8859_1));

@@ -18,11 +18,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.auth.credentials.AwsCredentials;
+import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
+import software.amazon.awssdk.services.s3.S3Client;
+
 class S3ConfigTest
 {
     private static final String URL = "s3://cold";
     private static final String LINES = "aws_access_key_id = HUSH1\naws_secret_access_key = HUSH2\n";
 
+    private final Map<String, String> settings = new HashMap<>();
     private final Map<String, String> environment =
         new HashMap<>(Map.of("AWS_ACCESS_KEY_ID", "HUSH3", "AWS_SECRET_ACCESS_KEY", "HUSH4"));
 
@@ -31,18 +37,36 @@ class S3ConfigTest
 
     private S3Config config(final String url, final String endpoint, final String region)
     {
-        return S3Config.of(url, endpoint, region, null, environment);
+        settings.putAll(Map.of(AwsEnvironment.ENDPOINT, endpoint, AwsEnvironment.REGION, region));
+
+        return S3Config.of(url, settings, environment, Limits.USUAL);
     }
 
-    private Credentials keys(final String text, final String permissions) throws IOException
+    /** Sends no request. */
+    private String address(final String url, final String endpoint, final String region)
+    {
+        final S3Config config = config(url, endpoint, region);
+        try (S3Client s3 = config.clients().s3(config.credentials()::resolve, config.isPathStyle()))
+        {
+            return s3.utilities().getUrl((request) -> request.bucket(config.bucket()).key("a")).toString();
+        }
+    }
+
+    private AwsCredentials keys(final Path file)
+    {
+        settings.put(AwsEnvironment.KEYS_FILE, file.toString());
+
+        return config(URL, "", "").credentials().resolve();
+    }
+
+    private AwsCredentials keys(final String text, final String permissions) throws IOException
     {
         final Path file = Files.writeString(folder.resolve("keys"), text);
-        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString(permissions));
 
-        return S3Config.of(URL, "", "", file, environment).keys().current();
+        return keys(Files.setPosixFilePermissions(file, PosixFilePermissions.fromString(permissions)));
     }
 
-    private Credentials keys(final String text) throws IOException
+    private AwsCredentials keys(final String text) throws IOException
     {
         return keys(text, "rw-r-----");
     }
@@ -78,6 +102,18 @@ class S3ConfigTest
     }
 
     @Test
+    void shouldRefuseInvalidSettings()
+    {
+        for (final String key : List.of(AwsEnvironment.ROLE, AwsEnvironment.ADDRESSING, AwsEnvironment.ENCRYPTION,
+            AwsEnvironment.KMS_KEY, AwsEnvironment.CA_FILE))
+        {
+            settings.put(key, "odd");
+            assertRefused(key, () -> config(URL, "", ""));
+            settings.remove(key);
+        }
+    }
+
+    @Test
     void shouldRefuseAnEnvironmentWithoutUsableKeys()
     {
         environment.put("AWS_SESSION_TOKEN", "HUSH\nHUSH");
@@ -90,8 +126,8 @@ class S3ConfigTest
     @Test
     void shouldRefuseAFileOfKeysRatherThanTakeThoseOfTheEnvironment()
     {
-        assertRefused("is not there", () -> S3Config.of(URL, "", "", folder.resolve("none"), environment));
-        assertRefused("no ordinary file", () -> S3Config.of(URL, "", "", folder, environment));
+        assertRefused("is not there", () -> keys(folder.resolve("none")));
+        assertRefused("no ordinary file", () -> keys(folder));
         assertRefused("chmod o=", () -> keys(LINES, "rw-r--r--"));
         assertRefused("'aws_access_key_id = ...'", () -> keys(""));
         assertRefused("'aws_secret_access_key = ...'", () -> keys("aws_access_key_id = HUSH"));
@@ -103,36 +139,83 @@ class S3ConfigTest
     @Test
     void shouldReadTheOnlySectionOrElseTheDefault() throws IOException
     {
-        final Credentials expected = new Credentials("HUSH1", "HUSH2", "");
+        final AwsCredentials expected = AwsBasicCredentials.create("HUSH1", "HUSH2");
 
         assertEquals(expected, keys(LINES));
         assertEquals(expected, keys("\uFEFF[mine]\r\n# note\r\n" + LINES.replace("\n", "\r\n")));
         assertEquals(expected, keys("[a]\naws_session_token=a\n[default]\n" + LINES + "[b]\naws_access_key_id=b"));
-        assertEquals("a==", keys(LINES + "aws_session_token=a==").token());
+        assertEquals("a==", ((AwsSessionCredentials)keys(LINES + "aws_session_token=a==")).sessionToken());
+        assertEquals(expected, keys("export AWS_ACCESS_KEY_ID=\"HUSH1\"\nexport  AWS_SECRET_ACCESS_KEY='HUSH2'\n"));
+    }
+
+    @Test
+    void shouldReadTheSectionOfTheNamedProfileAndNoOther() throws IOException
+    {
+        environment.put("AWS_PROFILE", "belay");
+        final String other = "[default]\naws_access_key_id=other\naws_secret_access_key=other\n";
+
+        assertRefused("has no section [belay]", () -> keys(other));
+        assertEquals("HUSH1", keys(other + "[belay]\n" + LINES).accessKeyId());
+        assertEquals("HUSH1", keys(LINES).accessKeyId());
+
+        settings.put(AwsEnvironment.PROFILE, "default");
+        assertEquals("other", keys(other + "[belay]\n" + LINES).accessKeyId());
     }
 
     @Test
     void shouldTakeFromTheEnvironmentWhatIsNotSet()
     {
-        assertEquals("us-east-1", config(URL, null, null).region());
-        assertNull(config(URL, null, null).endpoint());
+        assertEquals("us-east-1", config(URL, "", "").clients().region());
 
         environment.putAll(Map.of("AWS_DEFAULT_REGION", "c", "AWS_ENDPOINT_URL", "http://c", "AWS_REGION", ""));
-        assertEquals("http://c c", config(URL, "", "").endpoint() + " " + config(URL, "", "").region());
+        assertEquals("http://c/cold/a c", address(URL, "", "") + ' ' + config(URL, "", "").clients().region());
 
         environment.putAll(Map.of("AWS_REGION", "b", "AWS_ENDPOINT_URL_S3", "http://b"));
-        assertEquals("http://b b", config(URL, "", "").endpoint() + " " + config(URL, "", "").region());
-        assertEquals("http://a a", config(URL, "http://a", "a").endpoint() + " " + config(URL, "http://a", "a").region());
+        assertEquals("http://b/cold/a b", address(URL, "", "") + ' ' + config(URL, "", "").clients().region());
+        assertEquals("http://a/cold/a a", address(URL, "http://a", "a") + ' ' + config(URL, "http://a", "a").clients().region());
+    }
+
+    /** A configuration with static keys must not move to another server because somebody has set up the AWS CLI. */
+    @Test
+    void shouldApplyAProfileToStaticKeysOnlyIfItIsNamed() throws IOException
+    {
+        Files.writeString(Files.createDirectory(folder.resolve(".aws")).resolve("config"), """
+            [default]
+            region = eu-west-3
+            endpoint_url = http://d
+            [profile p]
+            services = own
+            s3 =
+              addressing_style = virtual
+            [services own]
+            s3 =
+              endpoint_url = http://p.example
+            """);
+        environment.put("HOME", folder.toString());
+        assertEquals("https://cold.s3.eu-west-1.amazonaws.com/a", address(URL, "", "eu-west-1"));
+        assertEquals("us-east-1", config(URL, "", "").clients().region());
+
+        environment.put("AWS_PROFILE", "default");
+        assertEquals("http://d/cold/a eu-west-3", address(URL, "", "") + ' ' + config(URL, "", "").clients().region());
+
+        environment.put("AWS_PROFILE", "p");
+        assertEquals("http://cold.p.example/a", address(URL, "", ""));
     }
 
     @Test
-    void shouldPutTheBucketIntoTheHostOnlyForAws()
+    void shouldPutTheBucketIntoTheHostOnlyForAwsUnlessConfigured()
     {
-        assertEquals("https://cold.s3.eu-west-1.amazonaws.com/a%20b/c", config(URL, "", "eu-west-1").address("a b/c"));
-        assertEquals("https://cold.s3.cn-north-1.amazonaws.com.cn/", config(URL, "", "cn-north-1").address(""));
-        assertEquals("https://s3.us-east-1.amazonaws.com/co.ld/a", config("s3://co.ld", "", "").address("a"));
-        assertEquals("http://host:9000/cold/a", config(URL, "http://host:9000/", "").address("a"));
-        assertEquals("https://host/s3/cold", config(URL, "https://host:443/s3", "").address(""));
+        assertEquals("https://cold.s3.eu-west-1.amazonaws.com/a", address(URL, "", "eu-west-1"));
+        assertEquals("https://cold.s3.cn-north-1.amazonaws.com.cn/a", address(URL, "", "cn-north-1"));
+        assertEquals("https://cold.s3.eusc-de-east-1.amazonaws.eu/a", address(URL, "", "eusc-de-east-1"));
+        assertEquals("https://s3.eu-west-1.amazonaws.com/co.ld/a", address("s3://co.ld", "", "eu-west-1"));
+        assertEquals("http://host:9000/cold/a", address(URL, "http://host:9000/", ""));
+        assertEquals("https://host/s3/cold/a", address(URL, "https://host/s3", ""));
+
+        settings.put(AwsEnvironment.ADDRESSING, "VIRTUAL");
+        assertEquals("http://cold.host:9000/a", address(URL, "http://host:9000", ""));
+        settings.put(AwsEnvironment.ADDRESSING, "PATH");
+        assertEquals("https://s3.eu-west-1.amazonaws.com/cold/a", address(URL, "", "eu-west-1"));
     }
 
     @Test
@@ -142,6 +225,6 @@ class S3ConfigTest
 
         assertEquals("a/b", config.prefix());
         assertEquals("s3://cold/a/b", new S3Store(config).toString());
-        assertFalse((config + " " + config.keys().current()).contains("HUSH"));
+        assertFalse((config + " " + config.credentials()).contains("HUSH"));
     }
 }

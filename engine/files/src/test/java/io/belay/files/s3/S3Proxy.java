@@ -9,7 +9,6 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.time.Clock;
 import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -17,6 +16,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 import io.belay.transport.Await;
+import software.amazon.awssdk.services.s3.S3Client;
 
 /** A real S3 server for tests: s3proxy as a process on loopback, with its objects on disk. It takes signed requests only. */
 public final class S3Proxy implements AutoCloseable
@@ -131,24 +131,28 @@ public final class S3Proxy implements AutoCloseable
     {
         return Map.of(
             "AWS_ACCESS_KEY_ID", ID, "AWS_SECRET_ACCESS_KEY", SECRET, "AWS_SESSION_TOKEN", "", "AWS_REGION", "us-east-1",
-            "AWS_ENDPOINT_URL", endpoint.toString(), "AWS_ENDPOINT_URL_S3", endpoint.toString());
+            "AWS_ENDPOINT_URL", endpoint.toString(), "AWS_ENDPOINT_URL_S3", endpoint.toString(),
+            "AWS_EC2_METADATA_DISABLED", "true", "no_proxy", "*");
     }
 
     /** The s3:// url of an empty bucket. */
     public String newBucket()
     {
         final String url = "s3://bucket-" + buckets.incrementAndGet();
-        try
+        try (S3Client s3 = client())
         {
-            new S3Client(S3Config.of(url, null, null, null, environment()), Limits.USUAL, Clock.systemUTC())
-                .call(Request.of("PUT", "", Map.of()));
+            s3.createBucket((request) -> request.bucket(url.substring("s3://".length())));
+        }
 
-            return url;
-        }
-        catch (final IOException ex)
-        {
-            throw new UncheckedIOException(ex);
-        }
+        return url;
+    }
+
+    /** For what a store does not do. */
+    S3Client client()
+    {
+        final S3Config config = S3Config.of("s3://any", Map.of(), environment(), Limits.USUAL);
+
+        return config.clients().s3(config.credentials()::resolve, true);
     }
 
     @Override

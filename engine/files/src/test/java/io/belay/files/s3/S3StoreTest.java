@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.time.Clock;
 import java.util.List;
 import java.util.Map;
 
@@ -21,6 +20,8 @@ import io.belay.files.store.AccessRefusedException;
 import io.belay.files.store.SegmentStore;
 import io.belay.files.store.StoreContract;
 import io.belay.files.store.StoredObject;
+import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.services.s3.S3Client;
 
 class S3StoreTest extends StoreContract
 {
@@ -40,7 +41,7 @@ class S3StoreTest extends StoreContract
 
     private static S3Config config(final String url)
     {
-        return S3Config.of(url, "", "", null, server.environment());
+        return S3Config.of(url, Map.of(), server.environment(), new Limits(1, Limits.USUAL.stallMs(), 1 << 20, 2));
     }
 
     @Override
@@ -59,7 +60,7 @@ class S3StoreTest extends StoreContract
         {
             final IOException failure = assertThrows(IOException.class, call);
             assertEquals(AccessRefusedException.class, failure.getClass());
-            assertTrue(failure.getMessage().contains("there is no bucket missing: make it"), failure.getMessage());
+            assertTrue(failure.getMessage().contains("there is no bucket missing: create it"), failure.getMessage());
         }
     }
 
@@ -67,16 +68,28 @@ class S3StoreTest extends StoreContract
     void shouldListPageByPageAndPassOverWhatIsNotItsOwn() throws IOException
     {
         final S3Config config = config(server.newBucket() + "/p");
-        final S3Client stranger = new S3Client(config, Limits.USUAL, Clock.systemUTC());
-        for (final String key : List.of("o", "p/.a", "p/1", "p/2 a", "p/2 b", "p/2+c", "p/2+d", "p/3", "p/4/5", "p/6", "p2/7"))
+        try (S3Client stranger = server.client())
         {
-            stranger.call(Request.of("PUT", key, Map.of()));
+            for (final String key : "o,p/.a,p/1,p/2 a,p/2 b,p/2+c,p/2+d,p/3,p/4/5,p/6,p2/7".split(",", -1))
+            {
+                stranger.putObject((request) -> request.bucket(config.bucket()).key(key), RequestBody.empty());
+            }
         }
 
-        store = new S3Store(config, new Limits(1, Limits.USUAL.stallMs(), 1 << 20, 2), Clock.systemUTC());
+        store = new S3Store(config);
 
         assertEquals(List.of("1", "3", "4/5", "6"), store.list("", "").stream().map(StoredObject::name).toList());
         assertEquals(List.of("4/5", "6"), store.list("", "3").stream().map(StoredObject::name).toList());
+    }
+
+    @Test
+    void shouldListWhenAnObjectWasWritten() throws IOException
+    {
+        final long beforeMs = System.currentTimeMillis();
+        write("a", "0123");
+        final long modifiedMs = store.list("", "").get(0).modifiedMs();
+
+        assertTrue(modifiedMs > beforeMs - 2000 && modifiedMs <= System.currentTimeMillis(), () -> beforeMs + " " + modifiedMs);
     }
 
     @Test

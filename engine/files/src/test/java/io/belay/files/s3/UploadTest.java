@@ -13,7 +13,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.time.Clock;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -23,6 +22,7 @@ import org.junit.jupiter.api.Test;
 
 import io.belay.files.store.Content;
 import io.belay.transport.Await;
+import software.amazon.awssdk.services.s3.S3Client;
 
 class UploadTest extends FaultRig
 {
@@ -58,11 +58,11 @@ class UploadTest extends FaultRig
 
     private void assertNothingIsLeft() throws IOException
     {
-        final Xml uploads =
-            new S3Client(config, Limits.USUAL, Clock.systemUTC()).call(Request.of("GET", "", Map.of("uploads", ""))).xml();
+        try (S3Client s3 = server.client())
+        {
+            assertEquals(List.of(), s3.listMultipartUploads((request) -> request.bucket(url.substring(5))).uploads());
+        }
 
-        assertTrue(uploads.is("ListMultipartUploadsResult"));
-        assertEquals(0, uploads.children("Upload").size());
         assertEquals(List.of(), store.list("", ""));
     }
 
@@ -70,7 +70,7 @@ class UploadTest extends FaultRig
     void shouldNotRepeatWhenTheContentFailsOrHasAnotherLength() throws IOException
     {
         assertFails("ends before", () -> store.write("a", content(10, (opens) -> zeros(9))));
-        assertFails("goes on behind", () -> store.write("a", content(10, (opens) -> zeros(11))));
+        assertFails("is longer than", () -> store.write("a", content(10, (opens) -> zeros(11))));
         assertFails("ends before", () -> store.write("a", content(200_000, (opens) -> zeros(2 == opens ? 150_000 : 200_000))));
         assertNothingIsLeft();
     }
@@ -78,32 +78,59 @@ class UploadTest extends FaultRig
     @Test
     void shouldBeRefusedWhenTheContentChangesBehindItsHash() throws IOException
     {
-        assertFails("400",
+        assertRefused("400",
             () -> store.write("a", content(1, (opens) -> new ByteArrayInputStream(new byte[]{opens.byteValue()}))));
         assertNothingIsLeft();
     }
 
     @Test
-    void shouldNameTheRightWhenTheServerRefusesBeforeItHasAll()
+    void shouldKeepTheReasonWhenTheServerRefusesBeforeItHasTheBody()
     {
-        store = new S3Store(config, new Limits(1, Limits.USUAL.stallMs(), Long.MAX_VALUE, 1000), Clock.systemUTC());
-        for (int i = 0; i < 4; i++)
+        store = store(new Limits(1, Limits.USUAL.stallMs(), Long.MAX_VALUE, 1000), Map.of());
+        final String error = "<Error><Code>AccessDenied</Code><Message>no kms:GenerateDataKey</Message></Error>";
+        proxy.plan("PUT", (call) -> call.send("HTTP/1.1 403 X\r\nContent-Length: " + error.length() + "\r\n\r\n" + error));
+        proxy.plan("POST", answer(403, "", error));
+
+        assertRefused("403 AccessDenied (no kms:GenerateDataKey)", () -> written(20 << 20));
+    }
+
+    /** Object Lock needs a checksum. Many servers other than AWS reject the SDK's default, or store its trailer as data. */
+    @Test
+    void shouldSendContentMd5AndNoOtherChecksum() throws IOException
+    {
+        for (final int length : List.of(0, 10, LARGE))
         {
-            proxy.plan("PUT", (call) -> call.send("HTTP/1.1 403 Forbidden\r\nContent-Length: 0\r\n\r\n"));
+            store.delete("a");
+            assertArrayEquals(written(length), read());
         }
 
-        assertFails("s3:PutObject", () -> written(20 << 20));
+        assertEquals(4, proxy.heads("PUT").stream().filter((head) -> head.matches("(?is).*\r\ncontent-md5: .*")).count());
+        assertEquals(List.of(), proxy.heads("").stream()
+            .filter((head) -> head.matches("(?is).*\r\n(x-amz-(sdk-)?checksum|x-amz-trailer|x-amz-te:|expect:).*")).toList());
+    }
+
+    @Test
+    void shouldAskForEncryptionInSingleAndMultipartUploads()
+    {
+        store = store(new Limits(1, Limits.USUAL.stallMs(), PART_BYTES, 1000),
+            Map.of(AwsEnvironment.ENCRYPTION, "aws:kms", AwsEnvironment.KMS_KEY, "alias/belay"));
+        proxy.plan("PUT|POST", error(400, "KMS.NotFoundException"), error(400, "KMS.NotFoundException"));
+
+        assertRefused("KMS.NotFoundException", () -> written(10));
+        assertRefused("KMS.NotFoundException", () -> written(LARGE));
+        assertEquals(2, proxy.heads("PUT|POST").stream().filter((head) -> head.contains("server-side-encryption: aws:kms\r") &&
+            head.contains("server-side-encryption-aws-kms-key-id: alias/belay\r")).count());
     }
 
     @Test
     void shouldAbortWhenAPartOrTheCompletionFails() throws IOException
     {
         proxy.plan(PART, PASS, error(403, "AccessDenied"));
-        assertFails("s3:PutObject", () -> written(LARGE));
+        assertRefused("s3:PutObject", () -> written(LARGE));
         assertNothingIsLeft();
 
         proxy.plan(COMPLETE, error(200, "InvalidPart"));
-        assertFails("200 InvalidPart", () -> written(LARGE));
+        assertRefused("InvalidPart", () -> written(LARGE));
         assertNothingIsLeft();
     }
 
@@ -185,9 +212,10 @@ class UploadTest extends FaultRig
     @Test
     void shouldGiveUpAnUploadThatStallsButNotOneThatIsSlow() throws IOException
     {
-        store = new S3Store(config, new Limits(1, SHORT_STALL_MS, Long.MAX_VALUE, 1000), Clock.systemUTC());
+        store = store(new Limits(1, SHORT_STALL_MS, Long.MAX_VALUE, 1000), Map.of());
         proxy.plan("GET", error(404, "NoSuchKey"));
         proxy.plan("PUT", SILENCE);
+        proxy.plan("POST", error(503, "SlowDown"));
         proxy.plan("GET", error(404, "NoSuchKey"));
         proxy.plan("PUT", (call) ->
         {

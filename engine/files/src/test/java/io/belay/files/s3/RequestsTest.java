@@ -7,24 +7,27 @@ import static io.belay.files.s3.FaultyProxy.cut;
 import static io.belay.files.s3.FaultyProxy.error;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Clock;
-import java.time.Duration;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import io.belay.files.store.AccessRefusedException;
 import io.belay.files.store.StoredObject;
 
-class S3ClientTest extends FaultRig
+class RequestsTest extends FaultRig
 {
     @TempDir
     private Path folder;
@@ -39,7 +42,7 @@ class S3ClientTest extends FaultRig
 
     private void useSecret(final String secret) throws IOException
     {
-        store = store(S3Config.of(config.url(), proxy.endpoint(), "", keysFile(secret), Map.of()), 1, Limits.USUAL.stallMs());
+        store = store(Limits.USUAL, Map.of(AwsEnvironment.KEYS_FILE, keysFile(secret).toString()));
     }
 
     @Test
@@ -47,20 +50,20 @@ class S3ClientTest extends FaultRig
     {
         useSecret("wrong");
 
-        assertFails("the keys in " + folder.resolve("keys") + " are wrong", store::init);
-        assertFails("are wrong", () -> written(PART_BYTES));
+        assertRefused("the keys in " + folder.resolve("keys") + " are wrong", store::init);
+        assertRefused("are wrong", () -> written(PART_BYTES));
         assertEquals(2, proxy.heads("").size());
 
         Files.delete(folder.resolve("keys"));
-        assertFails("is not there", store::init);
+        assertRefused("is not there", store::init);
     }
 
     @Test
     void shouldSayWhenItIsTheClock()
     {
-        store = new S3Store(config, Limits.USUAL, Clock.offset(Clock.systemUTC(), Duration.ofMinutes(-20)));
+        proxy.plan("", error(403, "RequestTimeTooSkewed"));
 
-        assertFails("the clock of this machine", store::init);
+        assertRefused("the clock of this machine", store::init);
     }
 
     @Test
@@ -68,9 +71,34 @@ class S3ClientTest extends FaultRig
     {
         proxy.plan("", error(403, "AccessDenied"), error(403, "AccessDenied"), error(403, "AccessDenied"));
 
-        assertFails("grant them s3:ListBucket", store::init);
-        assertFails("grant them s3:PutObject", () -> written(1));
-        assertFails("grant them s3:DeleteObject", () -> store.delete("a"));
+        assertRefused("have s3:ListBucket", store::init);
+        assertRefused("have s3:PutObject", () -> written(1));
+        assertRefused("have s3:DeleteObject", () -> store.delete("a"));
+    }
+
+    @Test
+    void shouldPassOnTheReasonOfA403AndBlameNoOtherPermission()
+    {
+        final String reason = "User: arn:aws:sts::0:assumed-role/" + "r".repeat(200) + " may not perform kms:GenerateDataKey";
+        proxy.plan("",
+            answer(403, "", "<Error><Code>AccessDenied</Code><Message>" + reason + "</Message></Error>"),
+            answer(403, "", "<Error><Code>InvalidObjectState</Code><Message>it is archived</Message></Error>"));
+
+        final String write = assertThrows(AccessRefusedException.class, () -> written(1)).getMessage();
+        final String read = assertThrows(AccessRefusedException.class, this::read).getMessage();
+
+        assertTrue(write.endsWith("403 AccessDenied (" + reason + ')'), write);
+        assertTrue(read.contains("403 InvalidObjectState (it is archived): restore"), read);
+        assertFalse(read.contains("s3:GetObject"), read);
+    }
+
+    @Test
+    void shouldSpreadThePausesOverHalfOfTheirLimit()
+    {
+        final LongSummaryStatistics pauses = LongStream.range(0, 1000).map((i) -> Retries.pauseMs(400, 2)).summaryStatistics();
+
+        assertTrue(pauses.getMin() >= 800 && pauses.getMin() < 1000, pauses::toString);
+        assertTrue(pauses.getMax() > 1400 && pauses.getMax() <= 1600, pauses::toString);
     }
 
     @Test
@@ -79,12 +107,12 @@ class S3ClientTest extends FaultRig
         final String location = "Location: " + proxy.endpoint() + "/elsewhere\r\n";
         proxy.plan("",
             answer(301, location + "x-amz-bucket-region: eu-west-1\r\n", ""),
-            answer(400, "", "<Error><Code>AuthorizationHeaderMalformed</Code><Region>eu-west-2</Region></Error>"),
+            answer(400, "", "<Error><Code>AuthorizationHeaderMalformed</Code><Message>expecting 'eu-west-2'</Message></Error>"),
             answer(307, location, ""));
 
-        assertFails("set belay.files.s3.region to eu-west-1", store::init);
-        assertFails("set belay.files.s3.region to eu-west-2", store::init);
-        assertFails("not followed", store::init);
+        assertRefused("set belay.files.s3.region to eu-west-1", store::init);
+        assertRefused("set belay.files.s3.region to eu-west-2", store::init);
+        assertRefused("not followed", store::init);
         assertEquals(3, proxy.heads("").size());
     }
 
@@ -93,7 +121,7 @@ class S3ClientTest extends FaultRig
     {
         proxy.plan("", answer(400, "", "<Error><Code>Odd</Code><Message>" + S3Proxy.ID + " is odd</Message></Error>"));
 
-        assertFails("400 Odd (*** is odd)", store::init);
+        assertRefused("400 Odd (*** is odd)", store::init);
     }
 
     @Test
@@ -101,21 +129,21 @@ class S3ClientTest extends FaultRig
     {
         final FaultyProxy.Fault page = answer(200, "", "<html>Welcome");
         final FaultyProxy.Fault dtd = answer(200, "", "<!DOCTYPE a [<!ENTITY b \"c\">]><ListBucketResult>&b;</ListBucketResult>");
-        proxy.plan("", page, dtd, page, dtd, answer(404, "", "Not found"));
+        proxy.plan("", page, dtd, answer(200, "", "<html><body/></html>"), answer(200, "", ""), answer(404, "", "Not found"));
 
-        assertFails("as S3 does", store::init);
-        assertFails("as S3 does", this::read);
+        assertUnavailable("as S3 does", () -> store.list("", ""));
+        assertRefused("as S3 does", this::read);
     }
 
     @Test
     void shouldGiveUpAfterThreeRepetitionsWithPausesThatDouble()
     {
-        store = store(config, 40, Limits.USUAL.stallMs());
+        store = store(40, Limits.USUAL.stallMs());
         proxy.plan("", error(500, "InternalError"), answer(502, "", "<html>"), error(503, "SlowDown"), error(503, "SlowDown"));
         final long startNs = System.nanoTime();
 
-        assertFails("in 4 attempts: the server answers 503 SlowDown", store::init);
-        assertTrue(System.nanoTime() - startNs >= TimeUnit.MILLISECONDS.toNanos(40 + 80 + 160));
+        assertUnavailable("in 4 attempts: the server answers 503 SlowDown", store::init);
+        assertTrue(System.nanoTime() - startNs >= TimeUnit.MILLISECONDS.toNanos(20 + 40 + 80));
         assertEquals(4, proxy.heads("").size());
     }
 
@@ -124,7 +152,7 @@ class S3ClientTest extends FaultRig
     {
         proxy.plan("", HANG_UP, HANG_UP, HANG_UP, HANG_UP);
 
-        assertFails("at " + config.endpoint().getAuthority() + " in 4 attempts: the connection failed", () -> written(1));
+        assertUnavailable("at " + proxy.endpoint().substring(7) + " in 4 attempts: the connection failed", () -> written(1));
     }
 
     @Test
@@ -133,7 +161,7 @@ class S3ClientTest extends FaultRig
         proxy.plan("", SILENCE, error(500, "InternalError"));
         assertInterrupted("", 1, store::init);
 
-        store = store(config, TimeUnit.HOURS.toMillis(1), Limits.USUAL.stallMs());
+        store = store(TimeUnit.HOURS.toMillis(1), Limits.USUAL.stallMs());
         assertInterrupted("", 2, store::init);
     }
 
@@ -155,7 +183,7 @@ class S3ClientTest extends FaultRig
             answer(200, "", "<ListBucketResult><Contents><Key>b</Key><Size>7</Size></Contents></ListBucketResult>"));
 
         assertEquals(List.of(new StoredObject("b", 7)), store.list("", ""));
-        assertEquals(1, proxy.heads("continuation-token=t%3D&").size());
+        assertEquals(1, proxy.heads("continuation-token=t%3D").size());
     }
 
     @Test
@@ -175,12 +203,12 @@ class S3ClientTest extends FaultRig
     void shouldListWhenAnAnswerIsCutStallsOrDoesNotCome() throws IOException
     {
         written(10);
-        store = store(config, 1, SHORT_STALL_MS);
+        store = store(1, SHORT_STALL_MS);
 
         for (final FaultyProxy.Fault fault : List.of(cut(20, HANG_UP), cut(20, SILENCE), SILENCE))
         {
             proxy.plan("", fault);
-            assertEquals(List.of(new StoredObject("a", 10)), store.list("", ""));
+            assertEquals(List.of(10L), store.list("", "").stream().map(StoredObject::length).toList());
         }
     }
 }

@@ -1,0 +1,261 @@
+package io.belay.files.s3;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.security.cert.CertificateException;
+import java.time.Duration;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import javax.net.ssl.SSLPeerUnverifiedException;
+
+import io.belay.files.store.AccessRefusedException;
+import software.amazon.awssdk.auth.credentials.AwsCredentials;
+import software.amazon.awssdk.awscore.exception.AwsServiceException;
+import software.amazon.awssdk.core.ResponseInputStream;
+import software.amazon.awssdk.core.exception.SdkException;
+import software.amazon.awssdk.core.interceptor.Context;
+import software.amazon.awssdk.core.interceptor.ExecutionAttributes;
+import software.amazon.awssdk.core.interceptor.ExecutionInterceptor;
+import software.amazon.awssdk.core.sync.ResponseTransformer;
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.GetObjectResponse;
+
+/** Sends the requests of one store through the SDK, and translates the SDK's exceptions. */
+final class Requests
+{
+    private final S3Config config;
+    private S3Client s3;
+    /** Where the last request went, for messages. */
+    private String route = "";
+    private AwsCredentials credentials;
+    private boolean isClosed;
+
+    /**
+     * @param response null if the request was refused.
+     * @param refusal  one that the caller expects, or null.
+     */
+    record Result<T>(T response, Refusal refusal)
+    {
+        boolean isRefused(final Predicate<Refusal> reason)
+        {
+            return null != refusal && reason.test(refusal);
+        }
+    }
+
+    private final class RouteRecorder implements ExecutionInterceptor
+    {
+        @Override
+        public void beforeTransmission(final Context.BeforeTransmission context, final ExecutionAttributes attributes)
+        {
+            route = " at " + config.clients().route(context.httpRequest().getUri());
+        }
+    }
+
+    Requests(final S3Config config)
+    {
+        this.config = config;
+    }
+
+    S3Config config()
+    {
+        return config;
+    }
+
+    Retries retries(final Action action, final String key)
+    {
+        return new Retries(() -> failed(action, key) + route, config.limits().backOffMs());
+    }
+
+    /** Sends a request until it succeeds, is refused, or has used up its retries. */
+    <T> T call(final Action action, final String key, final Function<S3Client, T> request) throws IOException
+    {
+        return retries(action, key).run(() -> attempt(action, key, (refusal) -> false, request).response());
+    }
+
+    /** One attempt to read a range. It is refused if the object is missing or ends before the range. */
+    Result<ResponseInputStream<GetObjectResponse>> get(final String key, final String range) throws IOException
+    {
+        return attempt(Action.READ, key, (refusal) -> refusal.isMissing() || refusal.isBeyondTheEnd(), (client) ->
+            client.getObject((request) -> request.bucket(config.bucket()).key(key).range(range),
+                ResponseTransformer.toInputStream(Duration.ZERO)));
+    }
+
+    /**
+     * Sends a request once, and once more if its credentials were refused and have changed since.
+     *
+     * @param isExpected selects the refusals that are returned instead of thrown.
+     * @throws RetryableException when another attempt may succeed.
+     */
+    <T> Result<T> attempt(
+        final Action action, final String key, final Predicate<Refusal> isExpected, final Function<S3Client, T> request)
+        throws IOException
+    {
+        final String failed = failed(action, key);
+        open(failed);
+        credentials = resolveCredentials(failed);
+        for (boolean isReloaded = false; ; isReloaded = true)
+        {
+            try
+            {
+                return new Result<>(request.apply(s3), null);
+            }
+            catch (final AwsServiceException ex)
+            {
+                final Refusal refusal = new Refusal(ex, credentials);
+                if (isExpected.test(refusal))
+                {
+                    return new Result<>(null, refusal);
+                }
+
+                if (refusal.isTransient())
+                {
+                    throw new RetryableException("the server answers " + refusal.reason());
+                }
+
+                final String message = failed + ": the server answers " + refusal.reason() + refusal.advice(config, action);
+                if (isReloaded || !reloadCredentials(refusal, failed, message))
+                {
+                    throw new AccessRefusedException(message);
+                }
+            }
+            catch (final SdkException | UncheckedIOException ex)
+            {
+                throw connectionFailure(failed + route, ex);
+            }
+            catch (final IllegalArgumentException ex)
+            {
+                throw new IOException(failed + ": " + ex.getMessage()); // An invalid proxy.
+            }
+        }
+    }
+
+    private void open(final String failed) throws IOException
+    {
+        refuseIfClosed();
+        Retries.refuseIfInterrupted();
+        try
+        {
+            if (null == s3)
+            {
+                s3 = config.clients().s3(() -> credentials, config.isPathStyle(), new RouteRecorder());
+            }
+        }
+        catch (final SdkException | IllegalArgumentException | IllegalStateException ex)
+        {
+            throw new IOException(failed + ": " + ex.getMessage());
+        }
+    }
+
+    private AwsCredentials resolveCredentials(final String failed) throws IOException
+    {
+        final String what = "cannot obtain " + config.credentials();
+        try
+        {
+            return config.credentials().resolve();
+        }
+        catch (final AwsServiceException ex)
+        {
+            final Refusal refusal = new Refusal(ex, null);
+            final String why = what + ": STS answers " + refusal.reason();
+
+            throw refusal.isTransient() ? new RetryableException(why) : new AccessRefusedException(failed + ": " + why);
+        }
+        catch (final SdkException | UncheckedIOException | IllegalArgumentException | IllegalStateException ex)
+        {
+            Retries.refuseIfInterrupted();
+            if (null == cause(ex, IOException.class))
+            {
+                throw new AccessRefusedException(failed + ": " + what + ": " + RetryableException.rootMessage(ex));
+            }
+
+            final IOException failure = connectionFailure(failed + ": " + what, ex);
+
+            throw failure instanceof RetryableException ? new RetryableException(what + ": " + failure.getMessage()) : failure;
+        }
+    }
+
+    /** Returns whether there are now other credentials than those that were refused. */
+    private boolean reloadCredentials(final Refusal refusal, final String failed, final String message) throws IOException
+    {
+        if (!refusal.isOfCredentials() && !(refusal.isForbidden() && config.credentials().areStatic()))
+        {
+            return false;
+        }
+
+        try
+        {
+            config.credentials().reload();
+        }
+        catch (final IllegalArgumentException ex)
+        {
+            throw new AccessRefusedException(message + "; " + ex.getMessage());
+        }
+
+        final AwsCredentials refused = credentials;
+        credentials = resolveCredentials(failed);
+
+        return !credentials.equals(refused);
+    }
+
+    private static IOException connectionFailure(final String failed, final RuntimeException failure)
+    {
+        if (Thread.currentThread().isInterrupted())
+        {
+            return Retries.interrupted();
+        }
+
+        if (null != cause(failure, CertificateException.class) || null != cause(failure, SSLPeerUnverifiedException.class))
+        {
+            return new AccessRefusedException(failed + ": the server's certificate is not trusted (" +
+                RetryableException.rootMessage(failure) + "): check its host name and dates, and name the PEM file of a " +
+                "private CA in " + TlsSockets.CA_SOURCES);
+        }
+
+        return null == cause(failure, IOException.class) ?
+            new RetryableException("the server does not answer as S3 does (" + RetryableException.rootMessage(failure) + ')') :
+            RetryableException.of(failure);
+    }
+
+    private static Throwable cause(final Throwable failure, final Class<? extends Throwable> type)
+    {
+        return null == failure || type.isInstance(failure) ? failure : cause(failure.getCause(), type);
+    }
+
+    /** Closes a response body that is no longer needed. */
+    static void discard(final InputStream body)
+    {
+        try
+        {
+            body.close();
+        }
+        catch (final IOException | SdkException ignore)
+        {
+            // No data depends on it.
+        }
+    }
+
+    /** The beginning of an error message. */
+    String failed(final Action action, final String key)
+    {
+        return "could not " + action.verb + ' ' + config.url(key);
+    }
+
+    void refuseIfClosed() throws IOException
+    {
+        if (isClosed)
+        {
+            throw new IOException(config.url() + " is closed");
+        }
+    }
+
+    void close()
+    {
+        isClosed = true;
+        if (null != s3)
+        {
+            s3.close();
+            s3 = null;
+        }
+    }
+}
