@@ -10,6 +10,9 @@ import java.net.PasswordAuthentication;
 import java.net.Proxy;
 import java.net.URI;
 import java.util.Base64;
+import java.util.Collections;
+import java.util.Set;
+import java.util.WeakHashMap;
 
 /** The proxy in one environment variable. An invalid value is an error only when the proxy is needed. */
 final class HttpProxy extends Authenticator
@@ -17,6 +20,8 @@ final class HttpProxy extends Authenticator
     private final String variable;
     private final boolean isSet;
     private final URI uri;
+    /** Java would repeat a rejected password 20 times for each request, which can lock the account. */
+    private final Set<Thread> answered = Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
 
     /**
      * @param value {@code [http://][user:password@]host[:port]}, or empty.
@@ -58,6 +63,7 @@ final class HttpProxy extends Authenticator
             .openConnection(new Proxy(Proxy.Type.HTTP, InetSocketAddress.createUnresolved(uri.getHost(), port)));
         if (null != uri.getUserInfo() && "https".equals(server.getScheme()))
         {
+            answered.remove(Thread.currentThread());
             connection.setAuthenticator(this); // A header would go through the tunnel to the server.
         }
         else if (null != uri.getUserInfo())
@@ -74,7 +80,7 @@ final class HttpProxy extends Authenticator
     {
         final String[] parts = uri.getUserInfo().split(":", 2);
 
-        return RequestorType.PROXY == getRequestorType() ?
+        return RequestorType.PROXY == getRequestorType() && answered.add(Thread.currentThread()) ?
             new PasswordAuthentication(parts[0], (parts.length > 1 ? parts[1] : "").toCharArray()) : null;
     }
 }

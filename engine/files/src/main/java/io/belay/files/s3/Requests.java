@@ -212,6 +212,12 @@ final class Requests
                 "private CA in " + TlsSockets.CA_SOURCES);
         }
 
+        // HttpURLConnection has only this text for a proxy's response to CONNECT.
+        if (RetryableException.rootMessage(failure).matches("Unable to tunnel.* 407\\b.*"))
+        {
+            return new AccessRefusedException(failed + ": the proxy answers 407: check the user and password in HTTPS_PROXY");
+        }
+
         return null == cause(failure, IOException.class) ?
             new RetryableException("the server does not answer as S3 does (" + RetryableException.rootMessage(failure) + ')') :
             RetryableException.of(failure);

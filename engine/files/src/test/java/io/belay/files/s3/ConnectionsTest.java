@@ -4,11 +4,14 @@ import static io.belay.files.s3.FaultRig.assertFails;
 import static io.belay.files.s3.FaultRig.assertRefused;
 import static io.belay.files.s3.FaultRig.assertUnavailable;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.net.Authenticator.RequestorType;
 import java.net.InetAddress;
+import java.net.PasswordAuthentication;
 import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Files;
@@ -19,6 +22,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.FutureTask;
+import java.util.function.Function;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
@@ -139,6 +143,25 @@ class ConnectionsTest
         }
 
         assertUnavailable("through the proxy " + address, this::list);
+    }
+
+    @Test
+    void shouldOfferTheProxyPasswordOncePerRequestAndOnlyToTheProxy() throws IOException
+    {
+        final HttpProxy https = new HttpProxy("HTTPS_PROXY", proxy.endpoint().replace("//", "//a:b%40c@"));
+        final Function<RequestorType, PasswordAuthentication> ask =
+            (type) -> https.requestPasswordAuthenticationInstance(null, null, 0, "http", "", "basic", null, type);
+        for (int i = 0; i < 2; i++)
+        {
+            https.open(URI.create(aws.endpoint()));
+            assertNull(ask.apply(RequestorType.SERVER));
+            assertEquals("b@c", new String(ask.apply(RequestorType.PROXY).getPassword()));
+            assertNull(ask.apply(RequestorType.PROXY));
+        }
+
+        environment.put("HTTPS_PROXY", proxy.endpoint());
+        proxy.plan("CONNECT", FaultyProxy.answer(407, "Proxy-Authenticate: Basic realm=\"firm\"\r\n", ""));
+        assertRefused("check the user and password in HTTPS_PROXY", this::list);
     }
 
     @Test
