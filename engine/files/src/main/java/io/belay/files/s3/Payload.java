@@ -10,8 +10,8 @@ import io.belay.files.store.Content;
 import software.amazon.awssdk.core.sync.RequestBody;
 
 /**
- * The body of a request: a range of a content, which is read once for its checksum and once for each attempt. It remembers a
- * failure of the content, which the SDK would report as one of the network.
+ * The body of a request: a range of a content, which is read once for its checksum and once for each attempt (twice
+ * without TLS, where the SDK signs it). It remembers a failure of the content, which the SDK would report as one of the network.
  */
 final class Payload implements AutoCloseable
 {

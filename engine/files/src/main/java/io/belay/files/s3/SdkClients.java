@@ -31,8 +31,8 @@ final class SdkClients
     }
 
     /**
-     * Uploads carry Content-MD5 instead of the SDK's trailing checksums, which many other servers reject. They do not send
-     * {@code Expect: 100-continue}, because HttpURLConnection then discards the body of an error response.
+     * Uploads carry Content-MD5 instead of the SDK's trailing checksums and chunked encoding, which many other servers reject.
+     * They do not send {@code Expect: 100-continue}, because HttpURLConnection then discards the body of an error response.
      */
     S3Client s3(final AwsCredentialsProvider credentials, final boolean isPathStyle, final ExecutionInterceptor... hooks)
     {
@@ -41,7 +41,7 @@ final class SdkClients
             .forcePathStyle(isPathStyle)
             .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
             .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
-            .serviceConfiguration((s3) -> s3.expectContinueEnabled(false))
+            .serviceConfiguration((s3) -> s3.chunkedEncodingEnabled(false).expectContinueEnabled(false))
             .build();
     }
 

@@ -106,7 +106,8 @@ class UploadTest extends FaultRig
 
         assertEquals(4, proxy.heads("PUT").stream().filter((head) -> head.matches("(?is).*\r\ncontent-md5: .*")).count());
         assertEquals(List.of(), proxy.heads("").stream()
-            .filter((head) -> head.matches("(?is).*\r\n(x-amz-(sdk-)?checksum|x-amz-trailer|x-amz-te:|expect:).*")).toList());
+            .filter((head) -> head.matches("(?is).*\r\n(x-amz-(sdk-)?checksum|x-amz-trailer|x-amz-te:|x-amz-decoded|expect:).*"))
+            .toList());
     }
 
     @Test
