@@ -130,7 +130,7 @@ class ReadCommandTest
         final List<String> lines = first.out().lines().toList();
         assertEquals(2, lines.size(), first::toString);
         assertTrue(lines.get(0).contains("\"txid\":1,") && lines.get(0).contains("\"bytes\":\"first\""), first::toString);
-        assertTrue(lines.get(1).contains("\"bytes\":\"\\\"quoted\\\"\\tand accented: caf\\u00e9\""), first::toString);
+        assertTrue(lines.get(1).contains("\"bytes\":\"\\\"quoted\\\"\\tand accented: café\""), first::toString);
 
         append("later");
         final CommandRun second = read("--limit", "2", "--resume", file);

@@ -1,13 +1,11 @@
 package io.belay.journal.tools.base;
 
 /**
- * Escapes text as JSON wants it. All that is not ASCII is escaped too, so that no character set of a terminal or a pipe
- * can harm it.
+ * Quotes text as a JSON string. Text stays as it is, except for characters that could control a terminal, break or reorder a
+ * line, or have no UTF-8 encoding.
  */
 public final class JsonText
 {
-    private static final char FIRST_PRINTABLE = ' ';
-    private static final char LAST_PRINTABLE = '~';
     private static final String HEX_DIGITS = "0123456789abcdef";
 
     private JsonText()
@@ -37,15 +35,27 @@ public final class JsonText
     public static void quote(final StringBuilder out, final CharSequence text)
     {
         out.append('"');
-        for (int i = 0; i < text.length(); i++)
+        int index = 0;
+        while (index < text.length())
         {
-            escape(out, text.charAt(i));
+            final int codePoint = Character.codePointAt(text, index);
+            escape(out, codePoint);
+            index += Character.charCount(codePoint);
         }
 
         out.append('"');
     }
 
-    private static void escape(final StringBuilder out, final char character)
+    /** All of these are in the Basic Multilingual Plane. */
+    private static boolean isUnprintable(final int character)
+    {
+        return Character.isISOControl(character) ||
+            (character >= 0x2028 && character <= 0x202E) || // Line separators, and directional embeddings and overrides.
+            (character >= 0x2066 && character <= 0x2069) || // Directional isolates.
+            (character >= Character.MIN_SURROGATE && character <= Character.MAX_SURROGATE);
+    }
+
+    private static void escape(final StringBuilder out, final int character)
     {
         switch (character)
         {
@@ -56,9 +66,9 @@ public final class JsonText
             case '\t' -> out.append("\\t");
             default ->
             {
-                if (character >= FIRST_PRINTABLE && character <= LAST_PRINTABLE)
+                if (!isUnprintable(character))
                 {
-                    out.append(character);
+                    out.appendCodePoint(character);
                 }
                 else
                 {

@@ -9,12 +9,13 @@ class JsonLineTest
     private final JsonLine line = new JsonLine();
 
     @Test
-    void shouldEscapeAllThatIsNotPlainAscii()
+    void shouldEscapeOnlyWhatCannotBePrinted()
     {
-        line.text("a\"b", "\"\\\n\r\t\u0000\u001f\u007f\u00e9\u20ac\ud83d\ude00");
+        line.text("a\"b", "\"\\\n\r\t\u0000\u001f\u007f\u009b\u2028\u202e\u2066\ud83dé€\ud83d\ude00");
 
         assertEquals(
-            "{\"a\\\"b\":\"\\\"\\\\\\n\\r\\t\\u0000\\u001f\\u007f\\u00e9\\u20ac\\ud83d\\ude00\"}", line.take());
+            "{\"a\\\"b\":\"\\\"\\\\\\n\\r\\t\\u0000\\u001f\\u007f\\u009b\\u2028\\u202e\\u2066\\ud83dé€\ud83d\ude00\"}",
+            line.take());
     }
 
     @Test
