@@ -20,6 +20,7 @@ import io.belay.files.peer.Peer;
 import io.belay.files.pull.Announcement;
 import io.belay.files.pull.FolderShelf;
 import io.belay.files.pull.Manifest;
+import io.belay.files.pull.PullConfig;
 import io.belay.files.pull.Puller;
 import io.belay.files.store.Pace;
 import io.belay.journal.Sha256;
@@ -163,7 +164,8 @@ final class SimPulls implements AutoCloseable
             final List<Peer> peers = machines.stream().filter((other) -> other != this).map((other) ->
                 new Peer(other.toString(), send(other.endpoint(0)), listen(endpoint(other.id)), endpoint(other.id))).toList();
             server = new FileServer(listen(endpoint(0)), this::send, shelf::open, Pace.NONE, this::onTrouble);
-            puller = new Puller(new Manifest(), shelf, toString(), () -> peers, dice::nextLong, this::onTrouble);
+            puller = new Puller(new Manifest(), shelf, toString(), new Puller.Sources(PullConfig.DEFAULT, () -> peers, null),
+                dice::nextLong, this::onTrouble);
             log.forEach(puller::onAnnouncement);
             readCount = log.size();
             puller.walk();

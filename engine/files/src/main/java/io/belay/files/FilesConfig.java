@@ -5,6 +5,7 @@ import java.util.Map;
 
 import io.belay.fanout.BelayReader;
 import io.belay.files.cold.ColdConfig;
+import io.belay.files.pull.PullConfig;
 
 /**
  * What the process for files does on one machine.
@@ -18,6 +19,8 @@ import io.belay.files.cold.ColdConfig;
  * @param cold           how that is written.
  * @param bytesPerSecond that all threads move together; 0 for no limit.
  * @param mtuBytes       of the datagrams that are served.
+ * @param pull           how announced files are pulled.
+ * @param pullFrom       the cold tier from which announced files are pulled if no peer has them; null for none.
  */
 public record FilesConfig(
     String name,
@@ -28,8 +31,16 @@ public record FilesConfig(
     ColdTier coldTier,
     ColdConfig cold,
     long bytesPerSecond,
-    int mtuBytes)
+    int mtuBytes,
+    PullConfig pull,
+    ColdTier pullFrom)
 {
+    /** Returns a configuration that pulls from the cold tier, but neither writes nor serves it. */
+    public FilesConfig withReadOnlyColdTier()
+    {
+        return new FilesConfig(name, folder, market, from, addresses, null, cold, bytesPerSecond, mtuBytes, pull, pullFrom);
+    }
+
     /** Null when this one serves nobody. */
     public String address()
     {

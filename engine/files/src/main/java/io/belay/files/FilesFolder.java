@@ -26,7 +26,12 @@ public final class FilesFolder
     public static final String CAUGHT_UP = "caughtUp";
     /** Key of a state: whether each announced file is here. */
     public static final String COMPLETE = "complete";
+    /** Key of a state: how many files wait for a worker. */
+    public static final String QUEUE_DEPTH = "queue_depth";
 
+    /** In a node's directory: the default folder, and the file that names the folder if it is elsewhere. */
+    private static final String DEFAULT = "files";
+    private static final String POINTER = "files.path";
     private static final LifeLocks LOCKS = new LifeLocks();
     /** Longer than a command looks at the lock. */
     private static final long LOCK_WAIT_NS = TimeUnit.MILLISECONDS.toNanos(200);
@@ -41,6 +46,32 @@ public final class FilesFolder
     {
         this.folder = folder;
         own = folder.resolve(Announcement.OWN_FOLDER);
+    }
+
+    /** Returns the folder that the puller on a node's machine last used. */
+    public static FilesFolder ofNode(final Path nodeDirectory) throws IOException
+    {
+        final Path pointer = nodeDirectory.resolve(POINTER);
+
+        return new FilesFolder(nodeDirectory.resolve(Files.notExists(pointer) ? DEFAULT : Files.readString(pointer)));
+    }
+
+    /** Lets {@link #ofNode} find this folder. */
+    void register(final Path nodeDirectory) throws IOException
+    {
+        if (folder.equals(nodeDirectory.resolve(DEFAULT)))
+        {
+            Files.deleteIfExists(nodeDirectory.resolve(POINTER));
+        }
+        else
+        {
+            Files.writeString(nodeDirectory.resolve(POINTER), folder.toAbsolutePath().toString());
+        }
+    }
+
+    public Path path()
+    {
+        return folder;
     }
 
     /** Makes the folder, and keeps other processes out of it. */

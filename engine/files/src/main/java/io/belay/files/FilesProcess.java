@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
+import io.belay.files.pull.AnnouncedBackup;
 import io.belay.files.store.Pace;
 import io.belay.files.store.SegmentStore;
 import io.belay.files.store.StoreUnavailableException;
@@ -19,6 +20,7 @@ public final class FilesProcess implements AutoCloseable
     private final List<Duty> duties = new ArrayList<>();
     private final LifeLocks.Held lock;
     private final SegmentStore store;
+    private final AnnouncedBackup announced = new AnnouncedBackup();
     private ColdWriter coldWriter;
 
     /**
@@ -61,7 +63,12 @@ public final class FilesProcess implements AutoCloseable
 
         if (!config.market().isEmpty())
         {
-            duties.add(new Duty("puller", new PullSession(config, driverDirectory, pace), words));
+            duties.add(new Duty("puller", new PullSession(config, node, driverDirectory, pace, announced), words));
+        }
+
+        if (null != coldWriter && !config.market().isEmpty())
+        {
+            duties.add(new Duty("uploader", new UploadSession(config, announced, pace, coldWriter::mayWrite), words));
         }
 
         if (null != config.address())

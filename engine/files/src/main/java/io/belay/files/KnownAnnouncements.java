@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.security.SecureRandom;
@@ -20,16 +21,24 @@ import io.belay.files.pull.Announcement;
 import io.belay.files.pull.AnnouncementLog;
 import io.belay.files.pull.Manifest;
 import io.belay.files.pull.Puller;
+import io.belay.journal.SnapshotException;
+import io.belay.journal.SnapshotFiles;
+import io.belay.journal.StoredSnapshot;
 import io.belay.transfer.ReceiverConfig;
 import io.belay.wire.Entry;
+import io.belay.wire.MarketId;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.MutableLong;
 
-/** The announcements that this machine knows. Those that its node has deleted before they were read come from a peer. */
+/**
+ * The announcements that this machine knows. Those that retention deleted before they were read come from the market's snapshot,
+ * or from a peer.
+ */
 final class KnownAnnouncements implements AutoCloseable
 {
     final Manifest manifest = new Manifest();
 
+    private final Path logFile;
     private final FilesFolder folder;
     private final AnnouncementLog log;
     private long count;
@@ -37,6 +46,7 @@ final class KnownAnnouncements implements AutoCloseable
     KnownAnnouncements(final Path folder) throws IOException
     {
         this.folder = new FilesFolder(folder);
+        logFile = AnnouncementLog.fileIn(folder);
         log = new AnnouncementLog(folder, (entry) ->
         {
             count++;
@@ -60,7 +70,11 @@ final class KnownAnnouncements implements AutoCloseable
     {
         if (Entry.txid(frame, 0) > log.position().txid())
         {
-            puller.onAnnouncement(Announcement.of(frame));
+            if (Entry.frameBytesLength(frame, 0) > 0) // An empty frame only gives a snapshot its txid.
+            {
+                puller.onAnnouncement(Announcement.of(frame));
+            }
+
             append(frame);
         }
     }
@@ -95,9 +109,43 @@ final class KnownAnnouncements implements AutoCloseable
             return false; // Another peer may have it.
         }
 
+        return adoptScratch(count, puller);
+    }
+
+    /** Like {@link #adopt}, from the market's newest snapshot in a node's directory. The frames after it are then read again. */
+    boolean adoptSnapshot(final Path nodeDirectory, final String market, final Puller puller) throws IOException
+    {
+        final SnapshotFiles snapshots = new SnapshotFiles(nodeDirectory.resolve(SnapshotFiles.FOLDER));
+        final StoredSnapshot snapshot;
+        try
+        {
+            snapshot = snapshots.newest(MarketId.of(market));
+            if (null == snapshot || (0 == missingCount() && snapshot.txid() <= count))
+            {
+                return false;
+            }
+
+            snapshots.copy(snapshot, folder.scratch());
+        }
+        catch (final SnapshotException | NoSuchFileException ex)
+        {
+            return false; // It is corrupt or was just replaced. A peer may have the announcements.
+        }
+
+        final MutableLong covered = new MutableLong();
+        try (InputStream in = Files.newInputStream(logFile))
+        {
+            AnnouncementLog.read(in, (frame) -> covered.addAndGet(Entry.txid(frame, 0) <= snapshot.txid() ? 1 : 0));
+        }
+
+        return adoptScratch(covered.get(), puller);
+    }
+
+    private boolean adoptScratch(final long countToExceed, final Puller puller) throws IOException
+    {
         final MutableLong theirs = new MutableLong();
         readScratch((frame) -> theirs.increment());
-        final boolean hasMore = theirs.get() > count;
+        final boolean hasMore = theirs.get() > countToExceed;
         if (hasMore)
         {
             readScratch((frame) -> add(frame, puller));

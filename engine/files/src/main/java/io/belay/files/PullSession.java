@@ -3,7 +3,7 @@ package io.belay.files;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.LinkedHashMap;
-import java.util.Locale;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -14,6 +14,8 @@ import io.belay.fanout.ReadPosition;
 import io.belay.fanout.ReaderException;
 import io.belay.files.peer.Peer;
 import io.belay.files.peer.PeerStreams;
+import io.belay.files.pull.AnnouncedBackup;
+import io.belay.files.pull.ColdSource;
 import io.belay.files.pull.FolderShelf;
 import io.belay.files.pull.PullCount;
 import io.belay.files.pull.Puller;
@@ -26,11 +28,14 @@ final class PullSession implements Duty.Session
     private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final long SHOW_NS = TimeUnit.MILLISECONDS.toNanos(200);
     private static final long PEERS_HEARD_NS = TimeUnit.SECONDS.toNanos(2);
+    private static final long QUIET_NS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final long ADOPT_NS_MAX = TimeUnit.MINUTES.toNanos(5);
     private static final long SWEEP_NS = TimeUnit.HOURS.toNanos(1);
 
     private final FilesConfig config;
+    private final NodeHere node;
     private final String driverDirectory;
+    private final AnnouncedBackup backup;
     private final FilesFolder folder;
     private final FolderShelf shelf;
     private boolean isRetired;
@@ -38,15 +43,29 @@ final class PullSession implements Duty.Session
     private Puller puller;
     /** Up to which announcements are read before the next walk; negative while none is owed. */
     private long goalTxid;
+    private long goalPosition;
     private long asked;
     private long answered;
     private long heardNs;
     private long sweptNs = System.nanoTime();
     private Map<String, Long> shown = Map.of();
+    /** The txid as of which the backup knows the files; negative while it knows none. */
+    private long publishedTxid = -1;
 
-    PullSession(final FilesConfig config, final String driverDirectory, final Pace pace)
+    /**
+     * @param node   null on a machine without one.
+     * @param backup receives the list of announced files.
+     */
+    PullSession(
+        final FilesConfig config,
+        final NodeHere node,
+        final String driverDirectory,
+        final Pace pace,
+        final AnnouncedBackup backup)
     {
         this.config = config;
+        this.node = node;
+        this.backup = backup;
         this.driverDirectory = driverDirectory;
         folder = new FilesFolder(config.folder());
         shelf = new FolderShelf(config.folder(), pace);
@@ -79,6 +98,13 @@ final class PullSession implements Duty.Session
                 }
             }
         }
+        finally
+        {
+            if (!duty.isToEnd())
+            {
+                publish(-1);
+            }
+        }
     }
 
     private BelayReader.Context reader()
@@ -89,15 +115,36 @@ final class PullSession implements Duty.Session
     private void pull(final Duty duty) throws IOException
     {
         aimAt(folder.asked());
+        register(duty);
         final BelayReader.Context context = reader().name(config.name().isEmpty() ? "" : "announced-" + config.name())
             .positions(Map.of(config.market(), isRetired ? ReadPosition.BEGINNING : known.position()));
         try (BelayReader reader = BelayReader.connect(context);
             PeerStreams streams = new PeerStreams(driverDirectory, (error) -> duty.say(error.getMessage()));
             Peers peers = new Peers(config, streams, duty::say);
-            Puller made = new Puller(known.manifest, shelf, config.name(), peers, new SecureRandom()::nextLong, duty::say))
+            ColdSource cold = null == config.pullFrom() ? null : new ColdSource(config.pullFrom()::open, shelf);
+            Puller made = new Puller(known.manifest, shelf, config.name(), new Puller.Sources(config.pull(), peers, cold),
+                new SecureRandom()::nextLong, duty::say))
         {
             puller = made;
-            follow(reader, streams, peers, duty);
+            if (!adoptSnapshot())
+            {
+                follow(reader, streams, peers, duty);
+            }
+        }
+    }
+
+    private void register(final Duty duty)
+    {
+        try
+        {
+            if (null != node)
+            {
+                folder.register(node.directory());
+            }
+        }
+        catch (final IOException ex)
+        {
+            duty.say("'belay metrics' will not find this puller: " + ex);
         }
     }
 
@@ -106,7 +153,9 @@ final class PullSession implements Duty.Session
     {
         try (BelayReader look = BelayReader.connect(reader().liveOnly(true)))
         {
-            goalTxid = look.positions().get(config.market()).txid();
+            final ReadPosition goal = look.positions().get(config.market());
+            goalTxid = goal.txid();
+            goalPosition = goal.position();
         }
 
         asked = request;
@@ -117,6 +166,7 @@ final class PullSession implements Duty.Session
         throws IOException
     {
         long showNs = System.nanoTime();
+        heardNs = showNs;
         long adoptPauseNs = PEERS_HEARD_NS;
         long adoptNs = showNs + adoptPauseNs;
         while (!duty.isToEnd())
@@ -125,7 +175,8 @@ final class PullSession implements Duty.Session
             peers.doWork(nowNs);
             final int read = goalTxid >= 0 && !puller.isCaughtUp() ?
                 reader.await(this::onFrame, BATCH, POLL_NS) : reader.poll(this::onFrame, BATCH);
-            if (goalTxid >= 0 && known.position().txid() >= goalTxid)
+            final boolean hasAskedPeers = adoptPauseNs > PEERS_HEARD_NS;
+            if (goalTxid >= 0 && hasReadToGoal(nowNs) && (0 == known.missingCount() || hasAskedPeers))
             {
                 goalTxid = -1;
                 puller.walk();
@@ -153,6 +204,16 @@ final class PullSession implements Duty.Session
         }
     }
 
+    /**
+     * On the owner, the committed txid is only a lower bound. The committed position is exact, but may be that of a control
+     * entry, which this reader does not receive. In that case the goal is reached when no more frames arrive.
+     */
+    private boolean hasReadToGoal(final long nowNs)
+    {
+        return known.position().txid() >= goalTxid &&
+            (known.position().position() >= goalPosition || nowNs - heardNs >= QUIET_NS);
+    }
+
     private void onFrame(final CommittedFrame frame)
     {
         heardNs = System.nanoTime();
@@ -160,8 +221,21 @@ final class PullSession implements Duty.Session
         known.add(frame.entry(), puller);
     }
 
+    private boolean adoptSnapshot() throws IOException
+    {
+        final boolean isAdopted = null != node && known.adoptSnapshot(node.directory(), config.market(), puller);
+        isRetired &= !isAdopted;
+
+        return isAdopted;
+    }
+
     private boolean adopt(final PeerStreams streams, final Peers peers, final Duty duty) throws IOException
     {
+        if (adoptSnapshot())
+        {
+            return true;
+        }
+
         for (final Peer peer : peers.get())
         {
             if (peer.isThere() && known.adopt(peer, streams, puller))
@@ -181,16 +255,26 @@ final class PullSession implements Duty.Session
         return false;
     }
 
+    private void publish(final long txid)
+    {
+        if (txid != publishedTxid)
+        {
+            publishedTxid = txid;
+            backup.onFiles(txid < 0 ? null : List.copyOf(known.manifest.all()), txid >= 0 && 0 == known.missingCount());
+        }
+    }
+
     private void lookAround(final long nowNs) throws IOException
     {
+        publish(puller.isCaughtUp() ? known.position().txid() : -1);
         final boolean isSettled = goalTxid < 0 && puller.isSettled();
         answered = isSettled ? asked : answered;
         final Map<String, Long> state = new LinkedHashMap<>();
         state.put(FilesFolder.ANSWERED, answered);
         state.put(FilesFolder.CAUGHT_UP, puller.isCaughtUp() ? 1L : 0);
         state.put(FilesFolder.COMPLETE, isSettled && puller.isComplete() && 0 == known.missingCount() ? 1L : 0);
-        state.put("queue_depth", (long)puller.queueLength());
-        Stream.of(PullCount.values()).forEach((count) -> state.put(count.name().toLowerCase(Locale.ROOT), puller.count(count)));
+        state.put(FilesFolder.QUEUE_DEPTH, (long)puller.queueLength());
+        Stream.of(PullCount.values()).forEach((count) -> state.put(count.key(), puller.count(count)));
         if (!state.equals(shown))
         {
             folder.show(state);

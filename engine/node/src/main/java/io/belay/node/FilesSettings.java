@@ -16,6 +16,7 @@ import io.belay.files.ColdTier;
 import io.belay.files.FilesConfig;
 import io.belay.files.NodeHere;
 import io.belay.files.cold.ColdConfig;
+import io.belay.files.pull.PullConfig;
 import io.belay.wire.MarketId;
 
 /** The keys {@code belay.files.*}. A node checks them too, for it shares its file with {@code belay files}. */
@@ -40,6 +41,7 @@ public final class FilesSettings
     private final String place;
     private final ColdConfig cold;
     private final long bytesPerSecond;
+    private final PullConfig pull;
     private final Map<String, String> addresses = new TreeMap<>();
     private NodeConfig ownNode;
 
@@ -63,6 +65,7 @@ public final class FilesSettings
         bytesPerSecond = settings.sizeBytes(PREFIX + "rate", "32m", 0, Long.MAX_VALUE);
         settings.text(DIRECTORY, "");
         S3Settings.check(settings);
+        pull = PullSettings.from(settings);
         Stream.of(".id", ADDRESS).flatMap((suffix) -> settings.between(NODES, suffix).stream()).forEach(this::readAddress);
         if (!from.isEmpty() && !Stream.of(from.split(",", -1)).allMatch(NodeConfig::isHostAndPort))
         {
@@ -160,7 +163,7 @@ public final class FilesSettings
             settings.path(DIRECTORY) : settings.path("belay.dir").resolve("files");
 
         return new FilesConfig(name, folder, market, isBesideNode ? "" : from, addresses, coldTier, cold, bytesPerSecond,
-            NodeConfig.walMtuBytes(settings));
+            NodeConfig.walMtuBytes(settings), pull, coldTier);
     }
 
     /**
@@ -244,6 +247,19 @@ public final class FilesSettings
     public LinkConfig link()
     {
         return LinkSettings.from(settings);
+    }
+
+    boolean hasRetention()
+    {
+        return null != node() && (node().retentionBytes() > 0 || node().retentionAgeMs() > 0);
+    }
+
+    /**
+     * @return a warning if this machine serves files to other machines without encryption; otherwise null.
+     */
+    public String plaintextWarning()
+    {
+        return PullSettings.plaintextWarning(addresses.get(name), link());
     }
 
     /**

@@ -3,6 +3,8 @@ package io.belay.files.pull;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 import io.belay.files.peer.Wanted;
 import io.belay.journal.Sha256;
@@ -29,14 +31,29 @@ import org.agrona.concurrent.UnsafeBuffer;
  * @param origin    name of the node beside which it was added; may be empty.
  * @param isRemoved whether the name stands for nothing from now on.
  * @param timeMs    of its frame; 0 before that is made.
+ * @param mode      permission bits, or {@link FileMode#DEFAULT}.
  */
-public record Announcement(String name, long length, Sha256 sha256, String origin, boolean isRemoved, long timeMs)
+public record Announcement(String name, long length, Sha256 sha256, String origin, boolean isRemoved, long timeMs, int mode)
 {
     /** In the folder of files: what is not for its users. */
     public static final String OWN_FOLDER = ".belay";
 
     private static final int NAME_BYTES_MAX = 1_024;
     private static final int PART_BYTES_MAX = 255;
+    /** Earlier versions refuse a message with a new field. So the mode is a suffix of the origin, which is only a hint. */
+    private static final Pattern ORIGIN_WITH_MODE = Pattern.compile("(.*);mode=([0-7]{3})");
+
+    /** With the default mode. */
+    public Announcement(
+        final String name,
+        final long length,
+        final Sha256 sha256,
+        final String origin,
+        final boolean isRemoved,
+        final long timeMs)
+    {
+        this(name, length, sha256, origin, isRemoved, timeMs, FileMode.DEFAULT);
+    }
 
     /** That a name stands for nothing any more. */
     public static Announcement removal(final String name, final String origin)
@@ -82,9 +99,15 @@ public record Announcement(String name, long length, Sha256 sha256, String origi
             new FileAnnouncementDecoder().wrapAndApplyHeader(entry, offset, new MessageHeaderDecoder());
         final byte[] sha256 = new byte[Sha256.LENGTH];
         in.getSha256(sha256, 0, Sha256.LENGTH);
+        final String name = in.name();
+        final String origin = in.origin();
+        final Matcher parts = ORIGIN_WITH_MODE.matcher(origin);
+        final boolean hasMode = parts.matches();
 
-        return in.length() < 0 ? null : new Announcement(in.name(), in.length(), Sha256.of(sha256), in.origin().intern(),
-            BooleanType.T == in.removed(), Entry.hlc(entry, 0) >>> HlcText.LOGICAL_BITS);
+        return in.length() < 0 ? null : new Announcement(name, in.length(), Sha256.of(sha256),
+            (hasMode ? parts.group(1) : origin).intern(), BooleanType.T == in.removed(),
+            Entry.hlc(entry, 0) >>> HlcText.LOGICAL_BITS,
+            hasMode ? FileMode.announced(Integer.parseInt(parts.group(2), 8)) : FileMode.DEFAULT);
     }
 
     /** As the bytes of a frame. */
@@ -93,7 +116,7 @@ public record Announcement(String name, long length, Sha256 sha256, String origi
         final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
         final int end = new FileAnnouncementEncoder().wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder())
             .length(length).putSha256(sha256.bytes(), 0, Sha256.LENGTH).removed(isRemoved ? BooleanType.T : BooleanType.F)
-            .name(name).origin(origin).limit();
+            .name(name).origin(FileMode.DEFAULT == mode ? origin : origin + ";mode=" + Integer.toOctalString(mode)).limit();
 
         return new UnsafeBuffer(buffer.byteArray(), 0, end);
     }

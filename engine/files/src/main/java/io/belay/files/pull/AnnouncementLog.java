@@ -10,6 +10,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -21,6 +22,7 @@ import io.belay.wire.Defect;
 import io.belay.wire.Entry;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
+import org.agrona.collections.MutableLong;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -72,6 +74,23 @@ public final class AnnouncementLog implements AutoCloseable
         }
 
         return manifest;
+    }
+
+    /**
+     * Copies the log in a folder while it may be written. The copy may end with an incomplete frame, which readers ignore.
+     *
+     * @return the txid of the last complete frame in the copy; 0 for none.
+     */
+    public static long copy(final Path folder, final Path target) throws IOException
+    {
+        Files.copy(fileIn(folder), target, StandardCopyOption.REPLACE_EXISTING);
+        final MutableLong txid = new MutableLong();
+        try (InputStream in = Files.newInputStream(target))
+        {
+            read(in, (entry) -> txid.set(Entry.txid(entry, 0)));
+        }
+
+        return txid.get();
     }
 
     /** Hands over the frames of such a log, up to the first one that is not whole. */

@@ -1,12 +1,10 @@
 package io.belay.files.pull;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.file.DirectoryStream;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
@@ -14,16 +12,12 @@ import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFileAttributes;
 import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.belay.files.peer.Fetch;
@@ -45,11 +39,9 @@ import org.agrona.IoUtil;
 public final class FolderShelf implements Shelf
 {
     private static final long NANOS_A_MILLISECOND = 1_000_000;
-    private static final long ABANDONED_MS = TimeUnit.DAYS.toMillis(1);
-    private static final int COPY_LENGTH = 1 << 20;
 
     private final Path folder;
-    private final Path parts;
+    private final PartFolder parts;
     private final Pace pace;
 
     /**
@@ -60,7 +52,7 @@ public final class FolderShelf implements Shelf
     {
         this.folder = folder;
         this.pace = pace;
-        parts = folder.resolve(Announcement.OWN_FOLDER).resolve("parts");
+        parts = new PartFolder(folder, pace);
     }
 
     private static FileTime stampOf(final Announcement file)
@@ -97,17 +89,12 @@ public final class FolderShelf implements Shelf
         }
     }
 
-    private Path partOf(final String name, final Sha256 sha256)
-    {
-        return parts.resolve(Sha256.digest(ByteBuffer.wrap((sha256.hex() + name).getBytes(UTF_8))).hex());
-    }
-
     /** Null when no ordinary file is there. */
-    private BasicFileAttributes attributesOf(final String name)
+    private PosixFileAttributes attributesOf(final String name)
     {
         try
         {
-            final BasicFileAttributes attributes = Files.readAttributes(placeOf(name), BasicFileAttributes.class);
+            final PosixFileAttributes attributes = Files.readAttributes(placeOf(name), PosixFileAttributes.class);
 
             return attributes.isRegularFile() ? attributes : null;
         }
@@ -120,16 +107,17 @@ public final class FolderShelf implements Shelf
     @Override
     public boolean has(final Announcement file)
     {
-        final BasicFileAttributes here = attributesOf(file.name());
+        final PosixFileAttributes here = attributesOf(file.name());
 
-        return null != here && here.size() == file.length() && stampOf(file).equals(here.lastModifiedTime());
+        return null != here && here.size() == file.length() && stampOf(file).equals(here.lastModifiedTime()) &&
+            (FileMode.DEFAULT == file.mode() || FileMode.permissions(file.mode()).equals(here.permissions()));
     }
 
     @Override
     public Fetch.Copy candidate(final Announcement file)
     {
-        final Path part = partOf(file.name(), file.sha256());
-        final BasicFileAttributes here = attributesOf(file.name());
+        final Path part = parts.partOf(file.name(), file.sha256());
+        final PosixFileAttributes here = attributesOf(file.name());
         if (part.toFile().length() == file.length())
         {
             return new FileCopy(file, part, true); // An empty file needs no peer.
@@ -141,7 +129,7 @@ public final class FolderShelf implements Shelf
     @Override
     public Fetch.Target target(final Announcement file)
     {
-        final Path part = partOf(file.name(), file.sha256());
+        final Path part = parts.partOf(file.name(), file.sha256());
 
         return new Fetch.Target()
         {
@@ -166,7 +154,7 @@ public final class FolderShelf implements Shelf
     @Override
     public void remove(final Announcement removal)
     {
-        final BasicFileAttributes here = attributesOf(removal.name());
+        final PosixFileAttributes here = attributesOf(removal.name());
         if (null != here && here.lastModifiedTime().toMillis() <= removal.timeMs())
         {
             final Path place = folder.resolve(removal.name());
@@ -195,41 +183,16 @@ public final class FolderShelf implements Shelf
      */
     public Announcement stage(final Path source, final String name, final String origin) throws IOException
     {
-        Folders.make(parts);
-        final Path copy = parts.resolve("adding-" + UUID.randomUUID());
-        try (FileChannel in = FileChannel.open(source);
-            FileChannel out = FileChannel.open(copy, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE))
-        {
-            Folders.requireRoom(parts, in.size());
-            final Sha256 sha256 = digest(in, out);
-            out.force(true);
-            Files.move(copy, partOf(name, sha256), StandardCopyOption.ATOMIC_MOVE);
-            Folders.force(parts);
+        final Announcement file = parts.add(source, name, origin, (count) -> { });
+        parts.force();
 
-            return new Announcement(name, out.size(), sha256, origin, false, 0);
-        }
-        finally
-        {
-            Files.deleteIfExists(copy);
-        }
+        return file;
     }
 
-    private Sha256 digest(final FileChannel in, final FileChannel out) throws IOException
+    /** Makes the content of a stream the {@link #candidate} of a file. Returns false if it has another digest. Thread-safe. */
+    boolean restore(final InputStream in, final Announcement file) throws IOException
     {
-        final Sha256.Running digest = new Sha256.Running();
-        final ByteBuffer bytes = ByteBuffer.allocate((int)Math.min(COPY_LENGTH, in.size() + 1));
-        while (in.read(bytes.clear()) >= 0)
-        {
-            digest.update(bytes.flip());
-            while (null != out && bytes.hasRemaining())
-            {
-                out.write(bytes);
-            }
-
-            pace.take(bytes.limit());
-        }
-
-        return digest.end(ByteBuffer.allocate(0));
+        return parts.restore(in, file);
     }
 
     /** Reads all of a file; one that is damaged is pulled again with the next walk. Null when it is not here. */
@@ -241,27 +204,24 @@ public final class FolderShelf implements Shelf
         }
 
         final Path place = placeOf(file.name());
-        try (FileChannel in = FileChannel.open(place))
+        final boolean isGood = file.sha256().equals(PartFolder.digest(place, pace));
+        if (!isGood && has(file))
         {
-            final boolean isGood = file.sha256().equals(digest(in, null));
-            if (!isGood && has(file))
-            {
-                Files.setLastModifiedTime(place, FileTime.fromMillis(file.timeMs() - 1));
-            }
-
-            return isGood;
+            Files.setLastModifiedTime(place, FileTime.fromMillis(file.timeMs() - 1));
         }
+
+        return isGood;
     }
 
     /** For a peer, which compares the digest. A part is looked for first, since it becomes the file. */
     public Served open(final Wanted wanted) throws IOException
     {
-        for (final Path path : List.of(partOf(wanted.name(), wanted.sha256()), placeOf(wanted.name())))
+        for (final Path path : List.of(parts.partOf(wanted.name(), wanted.sha256()), placeOf(wanted.name())))
         {
             try
             {
                 if (Files.isRegularFile(path) && Files.size(path) == wanted.length() &&
-                    (path.startsWith(parts) || isStamped(path, wanted.sha256())))
+                    (path.startsWith(parts.path) || isStamped(path, wanted.sha256())))
                 {
                     return Served.of(FileChannel.open(path, LinkOption.NOFOLLOW_LINKS), 0, wanted.length());
                 }
@@ -278,23 +238,12 @@ public final class FolderShelf implements Shelf
     /** Deletes parts that nobody has written for a day, and that no announcement names. */
     public void sweep(final Stream<Announcement> missing) throws IOException
     {
-        Folders.make(parts);
-        final Set<Path> needed = missing.map((file) -> partOf(file.name(), file.sha256())).collect(Collectors.toSet());
-        try (DirectoryStream<Path> files = Files.newDirectoryStream(parts, (file) -> !needed.contains(file)))
-        {
-            for (final Path file : files)
-            {
-                Folders.deleteIfOlder(file, ABANDONED_MS);
-            }
-        }
+        parts.sweep(missing);
     }
 
     /** A part, or a file in its place that is only compared. */
     private final class FileCopy implements Fetch.Copy
     {
-        /** What is not yet on the disk is written out in one go at the end, and the node's syncs wait behind it. */
-        private static final long FORCED_LENGTH = 4 << 20;
-
         private final Announcement file;
         private final Path path;
         private final boolean isPart;
@@ -313,9 +262,8 @@ public final class FolderShelf implements Shelf
             this.isPart = isPart;
             try
             {
-                Folders.make(parts);
-                channel = isPart ? FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.READ,
-                    StandardOpenOption.WRITE) : FileChannel.open(path, LinkOption.NOFOLLOW_LINKS);
+                Folders.make(parts.path);
+                channel = isPart ? parts.openToWrite(path, file.mode()) : FileChannel.open(path, LinkOption.NOFOLLOW_LINKS);
                 length = channel.size();
             }
             catch (final IOException ex)
@@ -376,8 +324,8 @@ public final class FolderShelf implements Shelf
             {
                 if (length >= roomLength)
                 {
-                    Folders.requireRoom(parts, file.length() - length);
-                    roomLength = length + FORCED_LENGTH;
+                    Folders.requireRoom(parts.path, file.length() - length);
+                    roomLength = length + PartFolder.FORCED_LENGTH;
                 }
 
                 while (bytes.hasRemaining())
@@ -385,7 +333,7 @@ public final class FolderShelf implements Shelf
                     channel.write(bytes, length + bytes.position());
                 }
 
-                if (length / FORCED_LENGTH != (length + count) / FORCED_LENGTH)
+                if (length / PartFolder.FORCED_LENGTH != (length + count) / PartFolder.FORCED_LENGTH)
                 {
                     channel.force(false);
                 }
@@ -409,6 +357,7 @@ public final class FolderShelf implements Shelf
 
             try
             {
+                parts.setMode(path, file.mode());
                 Files.setLastModifiedTime(path, stampOf(file));
                 if (isPart)
                 {

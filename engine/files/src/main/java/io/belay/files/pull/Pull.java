@@ -1,13 +1,15 @@
 package io.belay.files.pull;
 
 import java.io.UncheckedIOException;
+import java.nio.file.FileSystemException;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -16,19 +18,16 @@ import io.belay.files.peer.Fetch;
 import io.belay.files.peer.Peer;
 import org.agrona.CloseHelper;
 
-/**
- * The way of one file after the other to this machine: what is here is compared first, then peers are asked, in three attempts.
- */
+/** Pulls one file at a time. It checks a local copy first. Each attempt then asks the peers, and after them the cold tier. */
 final class Pull implements AutoCloseable
 {
-    static final int ATTEMPTS = 3;
-    static final long BACKOFF_NS = TimeUnit.MILLISECONDS.toNanos(500);
-
     private static final int COMPARED_AT_ONCE = 1 << 20;
 
     final Fetch fetch;
+    private final PullConfig config;
     private final Shelf shelf;
     private final Supplier<List<Peer>> peers;
+    private final Puller.Fallback fallback;
     private final Consumer<PullCount> counts;
     private final Deque<Peer> untried = new ArrayDeque<>();
     /** Those that have sent something else are asked last: else a damaged origin would keep the file from all. */
@@ -36,19 +35,30 @@ final class Pull implements AutoCloseable
     private Announcement file;
     private Fetch.Copy candidate;
     private Peer asked;
+    private Future<?> download;
+    private boolean isDownloaded;
     private int attempts;
     private long attemptNs;
     private String trouble;
+    private String downloadTrouble;
     private Ending ending;
 
     /** How it has ended. */
     enum Ending
     {
-        FOUND, PULLED, FAILED
+        FOUND, PULLED, RESTORED, FAILED
     }
 
-    Pull(final Fetch fetch, final Shelf shelf, final Supplier<List<Peer>> peers, final Consumer<PullCount> counts)
+    Pull(
+        final PullConfig config,
+        final Fetch fetch,
+        final Shelf shelf,
+        final Supplier<List<Peer>> peers,
+        final Puller.Fallback fallback,
+        final Consumer<PullCount> counts)
     {
+        this.config = config;
+        this.fallback = fallback;
         this.fetch = fetch;
         this.shelf = shelf;
         this.peers = peers;
@@ -75,7 +85,8 @@ final class Pull implements AutoCloseable
     /** Why it has failed. */
     String trouble()
     {
-        return null == trouble ? "no peer answers (belay.node.NAME.files)" : trouble;
+        return (null == trouble ? "no peer answers (belay.node.NAME.files)" : trouble) +
+            (null == downloadTrouble ? "" : "; cold tier: " + downloadTrouble);
     }
 
     void begin(final Announcement next, final long nowNs)
@@ -83,10 +94,16 @@ final class Pull implements AutoCloseable
         file = next;
         attempts = 0;
         trouble = null;
+        downloadTrouble = null;
         attemptNs = nowNs;
+        findCandidate();
+    }
+
+    private void findCandidate()
+    {
         try
         {
-            candidate = shelf.candidate(next);
+            candidate = shelf.candidate(file);
         }
         catch (final UncheckedIOException ignore)
         {
@@ -106,6 +123,11 @@ final class Pull implements AutoCloseable
             compare();
 
             return 1;
+        }
+
+        if (null != download)
+        {
+            return download.isDone() ? endDownload(nowNs) : 0;
         }
 
         return null != asked ? fetch.doWork(nowNs) + follow(nowNs) : nowNs - attemptNs >= 0 ? attempt(nowNs) : 0;
@@ -133,7 +155,7 @@ final class Pull implements AutoCloseable
         {
             if (candidate.commit())
             {
-                ending = Ending.FOUND;
+                ending = isDownloaded ? Ending.RESTORED : Ending.FOUND;
             }
             else
             {
@@ -151,6 +173,13 @@ final class Pull implements AutoCloseable
     /** The origin first. One that does not listen is not waited for. */
     private int attempt(final long nowNs)
     {
+        if (config.attempts() == attempts)
+        {
+            ending = Ending.FAILED; // The last download was lost before it was committed.
+
+            return 1;
+        }
+
         attempts++;
         peers.get().stream().filter(Peer::isThere)
             .sorted(Comparator.comparingInt(this::rank))
@@ -175,16 +204,54 @@ final class Pull implements AutoCloseable
         {
             fetch.start(asked, file.wanted(), shelf.target(file), nowNs);
         }
-        else if (ATTEMPTS == attempts)
+        else if (null != fallback)
+        {
+            fetch.close();
+            download = fallback.fetch(file);
+        }
+        else
+        {
+            endAttempt(nowNs);
+        }
+
+        return 1;
+    }
+
+    private int endDownload(final long nowNs)
+    {
+        try
+        {
+            download.get();
+            isDownloaded = true;
+            downloadTrouble = null;
+            findCandidate();
+        }
+        catch (final ExecutionException ex)
+        {
+            final Throwable cause = ex.getCause();
+            downloadTrouble = cause instanceof FileSystemException ? cause.toString() : cause.getMessage();
+            endAttempt(nowNs);
+        }
+        catch (final InterruptedException ex)
+        {
+            Thread.currentThread().interrupt();
+        }
+
+        download = null;
+
+        return 1;
+    }
+
+    private void endAttempt(final long nowNs)
+    {
+        if (config.attempts() == attempts)
         {
             ending = Ending.FAILED;
         }
         else
         {
-            attemptNs = nowNs + (BACKOFF_NS << (attempts - 1));
+            attemptNs = nowNs + config.backoffNsAfter(attempts);
         }
-
-        return 1;
     }
 
     private int follow(final long nowNs)
@@ -219,6 +286,13 @@ final class Pull implements AutoCloseable
     public void close()
     {
         fetch.close();
+        if (null != download)
+        {
+            download.cancel(true);
+        }
+
+        download = null;
+        isDownloaded = false;
         CloseHelper.close(candidate);
         candidate = null;
         untried.clear();

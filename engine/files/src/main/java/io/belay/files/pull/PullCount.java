@@ -1,29 +1,41 @@
 package io.belay.files.pull;
 
-/** What a puller counts since its start. In JSON each has its name in small letters. */
+import java.util.Locale;
+
+/** What a puller has counted since its start. Each is a key of {@code files list} and a metric. */
 public enum PullCount
 {
-    /** Files that were put into the queue. */
-    ENQUEUED,
-    /** Found here, where they were added. */
-    SKIPPED_SELF,
-    /** Found here, with their length and digest. */
-    SKIPPED_LOCAL,
-    /** In the queue already, or under way. */
-    SKIPPED_DUP,
-    PULLED,
-    /** Not pulled in three attempts; the next walk tries again. */
-    FAILED,
-    /** Found the queue full; a walk finds them. */
-    DROPPED,
-    CHECKSUM_MISMATCH,
-    /** Attempts that found no peer that listens. */
-    PEER_LOOKUP_FAILURE,
-    /** Times that a peer had a file begin from zero. */
-    BAD_OFFSET_SERVER,
-    /** Frames of the market that are no announcement, or of a name that cannot be. */
-    REFUSED,
-    CATCHUP_ENTRIES_WALKED,
-    CATCHUP_ENQUEUED,
-    CATCHUP_SKIPPED_LOCAL
+    ENQUEUED("files that were put into the queue"),
+    SKIPPED_SELF("files that were found on the machine where they were added"),
+    SKIPPED_LOCAL("files that were found locally with the right length and digest"),
+    SKIPPED_DUP("files that were already queued or being pulled"),
+    PULLED("files that were pulled from a peer or from the cold tier"),
+    FROM_COLD_TIER("files that were pulled from the cold tier"),
+    FAILED("files that were not pulled in any attempt; the next walk tries again"),
+    DROPPED("files that found the queue full; a later walk finds them"),
+    CHECKSUM_MISMATCH("transfers from a peer that ended with a wrong digest"),
+    PEER_LOOKUP_FAILURE("attempts that found no peer listening"),
+    BAD_OFFSET_SERVER("transfers that a peer restarted from the first byte"),
+    REFUSED("frames of the market that are not a valid announcement"),
+    CATCHUP_ENTRIES_WALKED("files that walks have checked"),
+    CATCHUP_ENQUEUED("files that walks have put into the queue"),
+    CATCHUP_SKIPPED_LOCAL("files that walks have skipped");
+
+    private final String help;
+
+    PullCount(final String help)
+    {
+        this.help = help;
+    }
+
+    /** Its name in JSON and in the puller's state file. */
+    public String key()
+    {
+        return name().toLowerCase(Locale.ROOT);
+    }
+
+    public String help()
+    {
+        return help;
+    }
 }

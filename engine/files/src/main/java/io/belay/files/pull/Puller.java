@@ -8,6 +8,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -15,27 +16,25 @@ import java.util.function.Supplier;
 
 import io.belay.files.peer.Fetch;
 import io.belay.files.peer.Peer;
-import io.belay.transfer.ReceiverConfig;
 import org.agrona.CloseHelper;
 
 /**
- * Sees to it that a shelf holds each announced file. Announcements go into a queue that never blocks, and four files are pulled
- * at once. A walk over all announced files finds what was dropped, has failed, or was changed here: when the announcements are
- * caught up with, and then each five minutes. Of one thread.
+ * Sees to it that a shelf holds each announced file. Announcements go into a queue that never blocks, and several files are
+ * pulled at once. A walk over all announced files finds what was dropped, has failed, or was changed here: when the
+ * announcements are caught up with, and then each five minutes. Of one thread.
  */
 public final class Puller implements AutoCloseable
 {
-    static final int PULLS = 4;
-    static final int QUEUE_LENGTH = 1_024;
     static final long WALK_INTERVAL_NS = TimeUnit.MINUTES.toNanos(5);
 
-    /** A walk leaves the rest of the queue to new announcements. */
-    private static final int WALK_QUEUE_LENGTH = QUEUE_LENGTH * 4 / 5;
     private static final int WALKED_AT_ONCE = 64;
     private static final int ANSWERS_AT_ONCE = 8;
     /** After a failure the next walk comes so soon, and each further one twice as late. */
     private static final long RETRY_NS = TimeUnit.SECONDS.toNanos(5);
 
+    private final int queueLengthMax;
+    /** A walk leaves the rest of the queue to new announcements. */
+    private final int walkQueueLength;
     private final Manifest manifest;
     private final Shelf shelf;
     private final String self;
@@ -58,11 +57,30 @@ public final class Puller implements AutoCloseable
     private long walkNs;
     private long retryNs = RETRY_NS;
 
+    /** The source of files that no peer delivers. */
+    @FunctionalInterface
+    public interface Fallback
+    {
+        /** Starts a download and returns at once. After a success the shelf has a candidate for the file. */
+        Future<?> fetch(Announcement file);
+    }
+
+    /**
+     * Where files come from, and how they are pulled.
+     *
+     * @param config   of the transfers.
+     * @param peers    as they are now.
+     * @param fallback asked after the peers; null for none.
+     */
+    public record Sources(PullConfig config, Supplier<List<Peer>> peers, Fallback fallback)
+    {
+    }
+
     /**
      * @param manifest that is kept up from now on.
      * @param shelf    of this machine.
      * @param self     name of its node; may be empty.
-     * @param peers    as they are now.
+     * @param sources  of the files.
      * @param askers   random numbers.
      * @param troubles told of each file that has failed.
      */
@@ -70,19 +88,22 @@ public final class Puller implements AutoCloseable
         final Manifest manifest,
         final Shelf shelf,
         final String self,
-        final Supplier<List<Peer>> peers,
+        final Sources sources,
         final LongSupplier askers,
         final Consumer<String> troubles)
     {
         this.manifest = manifest;
         this.shelf = shelf;
         this.self = self;
-        this.peers = peers;
         this.troubles = troubles;
-        for (int i = 0; i < PULLS; i++)
+        peers = sources.peers();
+        final PullConfig config = sources.config();
+        queueLengthMax = config.queueLength();
+        walkQueueLength = Math.max(1, queueLengthMax * 4 / 5);
+        for (int i = 0; i < config.workers(); i++)
         {
-            fetches.add(new Fetch(ReceiverConfig.DEFAULT, askers.getAsLong()));
-            pulls.add(new Pull(fetches.get(i), shelf, peers, this::add));
+            fetches.add(new Fetch(config.receiver(), askers.getAsLong()));
+            pulls.add(new Pull(config, fetches.get(i), shelf, peers, sources.fallback(), this::add));
         }
     }
 
@@ -127,7 +148,7 @@ public final class Puller implements AutoCloseable
         final String name = file.name();
         final PullCount outcome = queue.contains(name) || pulls.stream().anyMatch((pull) -> pull.isOf(name)) ?
             PullCount.SKIPPED_DUP :
-            shelf.has(file) ? PullCount.SKIPPED_LOCAL : queue.size() == QUEUE_LENGTH ? PullCount.DROPPED : PullCount.ENQUEUED;
+            shelf.has(file) ? PullCount.SKIPPED_LOCAL : queue.size() == queueLengthMax ? PullCount.DROPPED : PullCount.ENQUEUED;
         add(outcome);
         missed.remove(name);
         if (PullCount.DROPPED == outcome)
@@ -198,6 +219,11 @@ public final class Puller implements AutoCloseable
         {
             case FOUND -> add(self.equals(file.origin()) ? PullCount.SKIPPED_SELF : PullCount.SKIPPED_LOCAL);
             case PULLED -> add(PullCount.PULLED);
+            case RESTORED ->
+            {
+                add(PullCount.PULLED);
+                add(PullCount.FROM_COLD_TIER);
+            }
             case FAILED ->
             {
                 add(PullCount.FAILED);
@@ -214,7 +240,7 @@ public final class Puller implements AutoCloseable
     private int goOnWalking(final long nowNs)
     {
         int count = 0;
-        while (null != walked && count < WALKED_AT_ONCE && queue.size() < WALK_QUEUE_LENGTH)
+        while (null != walked && count < WALKED_AT_ONCE && queue.size() < walkQueueLength)
         {
             final Announcement file = manifest.after(walked);
             walked = null == file ? null : file.name();

@@ -86,6 +86,27 @@ class AnnouncementLogTest
     }
 
     @Test
+    void shouldCarryAModeInTheLayoutOfEarlierVersions()
+    {
+        final int mode = Integer.parseInt("750", 8);
+        final byte[] bytes = bytesOf(new Announcement("a", 0, Sha256.OF_NOTHING, "alpha", false, 0, mode));
+        final Announcement read = Announcement.of(whole(market.frame(bytes)));
+
+        assertEquals(new Announcement("a", 0, Sha256.OF_NOTHING, "alpha", false, read.timeMs(), mode), read);
+        assertEquals(-1,
+            Arrays.mismatch(bytes, bytesOf(new Announcement("a", 0, Sha256.OF_NOTHING, "alpha;mode=750", false, 0))));
+    }
+
+    @Test
+    void shouldCopyALogThatIsBeingWritten() throws IOException
+    {
+        final byte[] log = append("a", "b", "c");
+        Files.write(AnnouncementLog.fileIn(folder), Arrays.copyOf(log, log.length - 1));
+
+        assertEquals(2, AnnouncementLog.copy(folder, folder.resolve("copy")));
+    }
+
+    @Test
     void shouldTakeNoNameOutOfTheFolderWhateverAFrameHolds()
     {
         final Random random = Noise.random("announcements");

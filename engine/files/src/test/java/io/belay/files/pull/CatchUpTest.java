@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 /** A puller's walks, and what it says of how far it has come. */
 class CatchUpTest
 {
+    private static final int QUEUE_LENGTH = PullConfig.DEFAULT.queueLength();
     private static final byte[] BYTES = Noise.bytes(10);
 
     private final FakeShelf shelf = new FakeShelf();
@@ -99,12 +100,12 @@ class CatchUpTest
     void shouldDropWhatFindsTheQueueFullAndPullItWithAWalk()
     {
         rig.following();
-        announce(0, Puller.QUEUE_LENGTH + 50);
-        announce(Puller.QUEUE_LENGTH, Puller.QUEUE_LENGTH + 1);
+        announce(0, QUEUE_LENGTH + 50);
+        announce(QUEUE_LENGTH, QUEUE_LENGTH + 1);
         assertEquals("[ENQUEUED=1024, DROPPED=51]", rig.counts());
 
         assertEquals(0, rig.until(puller::isComplete));
-        assertEquals(Puller.QUEUE_LENGTH + 50, puller.count(PullCount.PULLED));
+        assertEquals(QUEUE_LENGTH + 50, puller.count(PullCount.PULLED));
     }
 
     @Test
@@ -178,10 +179,10 @@ class CatchUpTest
                 rig.step();
             }
 
-            assertTrue(puller.queueLength() <= Puller.QUEUE_LENGTH);
+            assertTrue(puller.queueLength() <= QUEUE_LENGTH);
         }
 
-        rig.until(() -> puller.isComplete() || puller.queueLength() > Puller.QUEUE_LENGTH);
+        rig.until(() -> puller.isComplete() || puller.queueLength() > QUEUE_LENGTH);
         assertTrue(puller.count(PullCount.DROPPED) > count / 2);
         assertEquals(count, puller.count(PullCount.PULLED));
         assertEquals(count, shelf.files.values().stream().filter((file) -> null != file.shown).count());

@@ -15,6 +15,8 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -336,6 +338,67 @@ class FolderShelfTest
         announce(later(staged, 0));
         assertEquals("[ENQUEUED=1, SKIPPED_SELF=1]", rig.counts());
         assertHere();
+    }
+
+    private static Announcement withMode(final String octal, final long ms)
+    {
+        return new Announcement(
+            NAME, BYTES.length, FILE.sha256(), "alpha", false, FILE.timeMs() + ms, Integer.parseInt(octal, 8));
+    }
+
+    private static String modeOf(final Path file) throws IOException
+    {
+        return PosixFilePermissions.toString(Files.getPosixFilePermissions(file));
+    }
+
+    @Test
+    void shouldKeepAPrivateFilePrivateDuringItsTransferAndResumeAReadOnlyPart() throws IOException
+    {
+        put(there.resolve(NAME), BYTES);
+        rig.alpha.answersLeft = 3;
+        rig.puller.onAnnouncement(withMode("400", 0));
+        rig.until(() -> 0 == rig.step());
+        stop();
+        assertEquals("rw-------", modeOf(parts().get(0)));
+
+        Files.setPosixFilePermissions(parts().get(0), PosixFilePermissions.fromString("r--------"));
+        shelf.target(withMode("400", 0)).resume().close();
+        assertEquals("rw-------", modeOf(parts().get(0)));
+        start(withMode("400", 0));
+        assertEquals("r--------", modeOf(here.resolve(NAME)));
+        assertHere();
+    }
+
+    @Test
+    void shouldApplyAndRepairAModeWithoutATransfer() throws IOException
+    {
+        pull();
+        final String ordinary = modeOf(here.resolve(NAME));
+        announce(withMode("755", 1));
+        assertEquals("rwxr-xr-x", modeOf(here.resolve(NAME)));
+
+        // As a version without modes leaves it.
+        Files.setPosixFilePermissions(here.resolve(NAME), PosixFilePermissions.fromString(ordinary));
+        rig.following();
+        assertEquals("rwxr-xr-x", modeOf(here.resolve(NAME)));
+
+        announce(later(FILE, 2));
+        assertEquals(ordinary, modeOf(here.resolve(NAME)));
+        assertEquals(1, rig.puller.count(PullCount.PULLED));
+    }
+
+    @Test
+    void shouldAnnounceNeitherSpecialBitsNorWriteAccessForOthers() throws IOException
+    {
+        final Path source = put(outside.resolve("source"), new byte[1]);
+        final List<String> announced = new ArrayList<>();
+        for (final String mode : List.of("4777", "666", "644", "640", "500"))
+        {
+            Files.setAttribute(source, "unix:mode", Integer.parseInt(mode, 8));
+            announced.add(Integer.toOctalString(shelf.stage(source, NAME, "self").mode()));
+        }
+
+        assertEquals(List.of("755", "0", "0", "640", "500"), announced);
     }
 
     @Test

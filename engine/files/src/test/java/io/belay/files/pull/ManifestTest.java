@@ -53,6 +53,19 @@ class ManifestTest
     }
 
     @Test
+    void shouldKeepAnnouncedTwinsButFindNewOnes()
+    {
+        assertTrue(add("Rates/a") && add("rates/b") && add("z\u00FCrich/a") && add("Amélie"));
+        final NameSpellings spellings = new NameSpellings(manifest);
+
+        assertTrue(spellings.add("RATES/c").contains("differs only by case"));
+        assertTrue(spellings.add("zu\u0308rich/b").contains("differs only by Unicode normalization"));
+        assertTrue(spellings.add("Ame\u0301lie").contains("'Amélie'"));
+        List.of("Rates/a", "rates/b", "rates/new", "zurich/a", "new/a").forEach((name) -> assertNull(spellings.add(name), name));
+        assertTrue(spellings.add("New/b").contains("'new'"));
+    }
+
+    @Test
     void shouldTakeNamesThatOnlyLookOdd()
     {
         final List<String> names =

@@ -28,7 +28,13 @@ final class PullRig
 
     PullRig(final Shelf shelf)
     {
-        puller = new Puller(new Manifest(), shelf, "self", () -> peers, () -> ++askerCount, troubles::add);
+        this(shelf, PullConfig.DEFAULT, null);
+    }
+
+    PullRig(final Shelf shelf, final PullConfig config, final Puller.Fallback fallback)
+    {
+        puller = new Puller(
+            new Manifest(), shelf, "self", new Puller.Sources(config, () -> peers, fallback), () -> ++askerCount, troubles::add);
     }
 
     static Announcement file(final String name, final byte[] bytes, final String origin)

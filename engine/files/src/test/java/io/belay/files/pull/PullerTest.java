@@ -67,6 +67,24 @@ class PullerTest
     }
 
     @Test
+    void shouldObeyItsSettings()
+    {
+        final PullRig small = new PullRig(shelf, new PullConfig(1, 1, 4, 2_000_000_000L, 3_000_000_000L), null).following();
+        small.announce("a", BYTES);
+        assertEquals(2_000 + 4_000 + 8_000, small.settle());
+        assertEquals(List.of(4, 4, 4), small.asked());
+
+        small.puller.onAnnouncement(Announcement.removal("a", ""));
+        small.alpha.answersLeft = 0;
+        small.announce("b", BYTES, small.alpha, small.beta);
+        small.announce("c", BYTES, small.alpha, small.beta);
+        assertEquals(1, small.puller.count(PullCount.DROPPED));
+        assertEquals(2 * 3_000, small.settle(), "one worker waits for the silent origin twice");
+        assertTrue(small.puller.isComplete());
+        assertEquals(PullConfig.BACKOFF_NS_MAX, PullConfig.DEFAULT.backoffNsAfter(100));
+    }
+
+    @Test
     void shouldCountAFileAsFailedWhenNoPeerListens()
     {
         Stream.of(rig.alpha, rig.beta, rig.gamma).forEach((peer) -> peer.listens(false));

@@ -4,7 +4,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.util.Collection;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -12,6 +14,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 import io.belay.client.BelayClient;
@@ -19,7 +24,11 @@ import io.belay.client.Market;
 import io.belay.client.Outcome;
 import io.belay.files.pull.Announcement;
 import io.belay.files.pull.Manifest;
+import io.belay.files.pull.NameSpellings;
+import io.belay.files.pull.Stager;
+import io.belay.files.store.Pace;
 import io.belay.journal.Sha256;
+import io.belay.journal.tools.base.Progress;
 import io.belay.journal.tools.base.TerminalText;
 import io.belay.node.ConfigException;
 import org.agrona.DirectBuffer;
@@ -32,49 +41,78 @@ import picocli.CommandLine.Parameters;
 abstract class AnnounceCommand extends FilesAction
 {
     private static final long OUTCOME_NS = TimeUnit.SECONDS.toNanos(10);
+    private static final long AWAIT_NS = TimeUnit.MILLISECONDS.toNanos(10);
 
-    /** Makes an announcement when its turn has come. */
-    @FunctionalInterface
-    interface Maker
+    /** The outcomes of the current batch, by client sequence. */
+    private final Map<Long, Outcome> outcomes = new HashMap<>();
+
+    final BelayClient connect()
     {
-        Announcement make(String name) throws IOException;
+        return settings.connect(new BelayClient.Context().clientName("belay-files").outcomeTimeoutNs(OUTCOME_NS)
+            .outcomeHandler((outcome) -> outcomes.put(outcome.clientSequence(), outcome.copy())));
     }
 
-    final int announce(final Collection<String> names, final Maker maker) throws IOException
+    /** Sends a batch without waiting in between, so that it shares the journal's fsyncs. Returns whether all is durable. */
+    final boolean announce(final BelayClient client, final Market market, final List<Announcement> batch)
     {
-        try (BelayClient client =
-            settings.connect(new BelayClient.Context().clientName("belay-files").outcomeTimeoutNs(OUTCOME_NS)))
+        outcomes.clear();
+        // The last one is sent alone, so that its entry tells readers that all the others are committed.
+        final List<Long> sequences =
+            batch.stream().limit(batch.size() - 1L).map((file) -> send(client, market, file.encode())).toList();
+        while (client.inFlight() > 0)
         {
-            final Market market = client.market(config.market());
-            for (final String name : names)
-            {
-                final Announcement file = maker.make(name);
-                final DirectBuffer frame = file.encode();
-                final Outcome outcome = market.appendAndAwait(frame, 0, frame.capacity());
-                if (!outcome.isDurable())
-                {
-                    warn(spec.commandLine().getErr(), "'" + name + "' and those behind it may not be announced: " + outcome +
-                        ". Try again; twice does no harm");
-
-                    return ExitCodes.NOT_DURABLE;
-                }
-
-                print(file.isRemoved() ? "removed" : "added", file);
-            }
+            client.await(AWAIT_NS);
         }
 
-        return ExitCodes.OK;
+        for (int i = 0; i < batch.size(); i++)
+        {
+            final Announcement file = batch.get(i);
+            Outcome outcome = i < sequences.size() ? outcomes.get(sequences.get(i)) : null;
+            if (null == outcome || outcome.isRefused())
+            {
+                final DirectBuffer frame = file.encode();
+                outcome = market.appendAndAwait(frame, 0, frame.capacity()); // This retries while there is no quorum.
+            }
+
+            if (!outcome.isDurable())
+            {
+                warn(spec.commandLine().getErr(), "'" + file.name() + "' and the files after it may not be announced: " +
+                    outcome + ". It is safe to repeat the command");
+
+                return false;
+            }
+
+            print(file.isRemoved() ? "removed" : "added", file);
+        }
+
+        return true;
+    }
+
+    /** Returns the client sequence, or TRY_LATER if no node takes appends now. */
+    private static long send(final BelayClient client, final Market market, final DirectBuffer frame)
+    {
+        long sequence = market.append(frame, 0, frame.capacity());
+        while (Market.TRY_LATER == sequence && client.inFlight() > 0)
+        {
+            client.await(AWAIT_NS);
+            sequence = market.append(frame, 0, frame.capacity());
+        }
+
+        return sequence;
     }
 
     final void check(final Manifest manifest, final Announcement next)
     {
-        final String refusal = manifest.refusalOf(next);
+        refuseIf(next.name(), manifest.refusalOf(next));
+        manifest.apply(next);
+    }
+
+    final void refuseIf(final String name, final String refusal)
+    {
         if (null != refusal)
         {
-            throw new ParameterException(spec.commandLine(), TerminalText.of("'" + next.name() + "' " + refusal));
+            throw new ParameterException(spec.commandLine(), TerminalText.of("'" + name + "' " + refusal));
         }
-
-        manifest.apply(next);
     }
 
     /** Announces files. */
@@ -83,10 +121,16 @@ abstract class AnnounceCommand extends FilesAction
         description = "Copies files into belay.files.dir, and announces them: then each machine pulls them. A name that is " +
             "announced already gets the new bytes.",
         footer = {"Exit codes: 0 announced, 2 wrong command line, name or configuration, 4 no",
-            "node there, 5 not every announcement is durable, 6 a file cannot be copied."},
+            "node there, 5 not every announcement is durable, 6 a file cannot be copied or",
+            "changed during the copy."},
         mixinStandardHelpOptions = true)
     static final class Add extends AnnounceCommand
     {
+        /** For the progress estimate, a file costs as much as copying this many bytes. */
+        private static final long FILE_COST_BYTES = 16 << 10;
+
+        private final List<Path> emptyFolders = new ArrayList<>();
+
         @Parameters(arity = "1..*", paramLabel = "PATH",
             description = "A file, or a folder with all files below it. Its last part is the name; within belay.files.dir, its " +
                 "path there.")
@@ -94,6 +138,9 @@ abstract class AnnounceCommand extends FilesAction
 
         @Option(names = "--as", paramLabel = "NAME", description = "Another name for one PATH, such as rates/eur.csv.")
         private String as;
+
+        @Option(names = "--progress", description = "Prints progress on standard error even if that is not a terminal.")
+        private boolean isProgressShown;
 
         @Override
         int run() throws IOException
@@ -110,20 +157,60 @@ abstract class AnnounceCommand extends FilesAction
             }
 
             folder.requireOwn();
-            final Map<String, Path> sources = new LinkedHashMap<>();
+            final Map<String, Stager.Source> sources = new LinkedHashMap<>();
             for (final Path path : paths)
             {
+                final int before = sources.size();
                 collect(path.toRealPath(), null == as ? nameOf(path.toAbsolutePath().normalize()) : as, sources);
+                refuseIf(path.toString(), sources.size() > before ? null : "contains no files. Nothing was added");
             }
 
-            final Manifest manifest = manifest();
-            sources.keySet().forEach((name) -> check(manifest, new Announcement(name, 0, Sha256.OF_NOTHING, "", false, 0)));
+            checkNames(sources.keySet());
+            emptyFolders.forEach((path) -> warn(spec.commandLine().getErr(), "WARNING skipping the empty directory " + path));
             if (!folder.isTaken())
             {
                 warn(spec.commandLine().getErr(), "WARNING nobody gets these files until 'belay files run' runs here");
             }
 
-            return announce(sources.keySet(), (name) -> shelf.stage(sources.get(name), name, config.name()));
+            return add(List.copyOf(sources.values()));
+        }
+
+        private void checkNames(final Set<String> names) throws IOException
+        {
+            final Manifest manifest = manifest();
+            final NameSpellings spellings = new NameSpellings(manifest);
+            for (final String name : names)
+            {
+                check(manifest, new Announcement(name, 0, Sha256.OF_NOTHING, "", false, 0));
+                refuseIf(name, spellings.add(name));
+            }
+        }
+
+        private int add(final List<Stager.Source> sources) throws IOException
+        {
+            final Progress progress = new Progress(isProgressShown || Progress.isTerminal() ? spec.commandLine().getErr() : null,
+                System::nanoTime, sources.stream().mapToLong((source) -> source.length() + FILE_COST_BYTES).sum(), "files");
+            try (BelayClient client = connect();
+                Stager stager = new Stager(config.folder(), new Pace(config.bytesPerSecond()), config.name()))
+            {
+                final Market market = client.market(config.market());
+                for (final List<Stager.Source> batch : Stager.batches(sources))
+                {
+                    final List<Announcement> staged =
+                        stager.stage(batch, (files, bytes) -> progress.update(bytes + files * FILE_COST_BYTES, files));
+                    progress.end();
+                    if (!announce(client, market, staged))
+                    {
+                        return ExitCodes.NOT_DURABLE;
+                    }
+                }
+            }
+            finally
+            {
+                progress.end();
+            }
+
+            return ExitCodes.OK;
         }
 
         private String nameOf(final Path path)
@@ -133,10 +220,11 @@ abstract class AnnounceCommand extends FilesAction
             return path.startsWith(own) ? own.relativize(path).toString() : Objects.toString(path.getFileName(), "");
         }
 
-        private void collect(final Path path, final String name, final Map<String, Path> sources) throws IOException
+        private void collect(final Path path, final String name, final Map<String, Stager.Source> sources) throws IOException
         {
             if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS))
             {
+                final int before = sources.size() + emptyFolders.size();
                 try (Stream<Path> below = Files.list(path))
                 {
                     for (final Path each : below.filter((file) -> !file.endsWith(Announcement.OWN_FOLDER)).sorted().toList())
@@ -144,12 +232,17 @@ abstract class AnnounceCommand extends FilesAction
                         collect(each, (name.isEmpty() ? "" : name + '/') + each.getFileName(), sources);
                     }
                 }
+
+                if (before == sources.size() + emptyFolders.size())
+                {
+                    emptyFolders.add(path);
+                }
             }
             else if (!Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS) || !Files.isReadable(path))
             {
                 throw new IOException(path + " is a link, no ordinary file, or not to be read. Nothing was added");
             }
-            else if (null != sources.put(name, path))
+            else if (null != sources.put(name, new Stager.Source(name, path, Files.size(path))))
             {
                 throw new ParameterException(spec.commandLine(), "two files would be named '" + name + "': add one with --as");
             }
@@ -165,7 +258,11 @@ abstract class AnnounceCommand extends FilesAction
         mixinStandardHelpOptions = true)
     static final class Remove extends AnnounceCommand
     {
-        @Parameters(arity = "1..*", paramLabel = "NAME", description = "As 'belay files list' shows it, or a folder of such.")
+        /** The escapes that 'files list' prints. They are unambiguous, because no name contains a backslash. */
+        private static final Pattern ESCAPE = Pattern.compile("\\\\(?:\"|u(\\p{XDigit}{4}))");
+
+        @Parameters(arity = "1..*", paramLabel = "NAME",
+            description = "A name as 'belay files list' prints it, or a directory. Put -- before names that begin with a dash.")
         private List<String> names;
 
         @Override
@@ -173,16 +270,37 @@ abstract class AnnounceCommand extends FilesAction
         {
             final Manifest manifest = manifest();
             final Set<String> distinct = new LinkedHashSet<>();
-            for (final String name : names)
+            for (final String typed : names)
             {
-                final List<String> below = null != manifest.get(name) ? List.of() : manifest.all().stream()
-                    .map(Announcement::name).filter((each) -> each.startsWith(name.endsWith("/") ? name : name + '/')).toList();
-                distinct.addAll(below.isEmpty() ? List.of(name) : below);
+                final String name = unescaped(typed);
+                final List<String> exact = null != manifest.get(name) ? List.of(name) : matching(manifest, name, (same) -> same);
+                final List<String> found = exact.isEmpty() ? matching(manifest, name, NameSpellings::normalized) : exact;
+                distinct.addAll(found.isEmpty() ? List.of(name) : found);
             }
 
-            distinct.forEach((name) -> check(manifest, Announcement.removal(name, config.name())));
+            final List<Announcement> removals =
+                distinct.stream().map((name) -> Announcement.removal(name, config.name())).toList();
+            removals.forEach((removal) -> check(manifest, removal));
+            try (BelayClient client = connect())
+            {
+                return announce(client, client.market(config.market()), removals) ? ExitCodes.OK : ExitCodes.NOT_DURABLE;
+            }
+        }
 
-            return announce(distinct, (name) -> Announcement.removal(name, config.name()));
+        private static String unescaped(final String typed)
+        {
+            return ESCAPE.matcher(typed).replaceAll((escape) -> Matcher.quoteReplacement(
+                null == escape.group(1) ? "\"" : Character.toString(HexFormat.fromHexDigits(escape.group(1)))));
+        }
+
+        /** Returns the file of that name, or the files in that directory, comparing names in the given form. */
+        private static List<String> matching(final Manifest manifest, final String name, final UnaryOperator<String> form)
+        {
+            final String file = form.apply(name);
+            final String directory = file.endsWith("/") ? file : file + '/';
+
+            return manifest.all().stream().map(Announcement::name)
+                .filter((each) -> form.apply(each).equals(file) || form.apply(each).startsWith(directory)).toList();
         }
     }
 }

@@ -163,7 +163,8 @@ public final class Belay implements Callable<Integer>
     {
         final CommandLine one = commandLine((name) -> args.length > 0 && name.equals(args[0]) && !HELP.equals(name));
 
-        one.setExpandAtFiles(!one.getSubcommands().containsKey("kv")); // A value may begin with an @.
+        // A value or the name of a file may begin with an @.
+        one.setExpandAtFiles(!one.getSubcommands().containsKey("kv") && !String.join(" ", args).startsWith("files rm "));
 
         return one.getSubcommands().size() > 1 ? one : commandLine(); // One lists exit codes, always.
     }

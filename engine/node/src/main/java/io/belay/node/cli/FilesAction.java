@@ -14,6 +14,7 @@ import io.belay.files.FilesConfig;
 import io.belay.files.FilesFolder;
 import io.belay.files.pull.Announcement;
 import io.belay.files.pull.AnnouncementLog;
+import io.belay.files.pull.FileMode;
 import io.belay.files.pull.FolderShelf;
 import io.belay.files.pull.Manifest;
 import io.belay.files.store.Pace;
@@ -84,6 +85,10 @@ abstract class FilesAction implements Callable<Integer>
             line.number("bytes", file.length());
             line.word("sha256", file.sha256().hex());
             line.text("origin", file.origin());
+            if (FileMode.DEFAULT != file.mode())
+            {
+                line.word("mode", Integer.toOctalString(file.mode()));
+            }
         }
 
         if (0 != file.timeMs())

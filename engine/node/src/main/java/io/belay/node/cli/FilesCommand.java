@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.Collection;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
@@ -18,6 +19,8 @@ import io.belay.files.NodeHere;
 import io.belay.files.peer.PeerStreams;
 import io.belay.files.pull.Announcement;
 import io.belay.journal.tools.base.Stop;
+import io.belay.node.AnnouncementSnapshots;
+import io.belay.node.ConfigException;
 import io.belay.node.FilesSettings;
 import io.belay.transport.DriverNodes;
 import org.agrona.CloseHelper;
@@ -106,13 +109,19 @@ public final class FilesCommand implements Callable<Integer>
             final FilesSettings settings = new FilesSettings(options.settings());
             final FilesConfig config = settings.config();
             final PrintWriter out = spec.commandLine().getOut();
-            try (Stop stop = new Stop(); Running running = new Running(settings, config, spec.commandLine().getErr()))
+            final PrintWriter err = spec.commandLine().getErr();
+            try (Stop stop = new Stop();
+                Running running = new Running(settings, config, err);
+                AnnouncementSnapshots snapshots =
+                    new AnnouncementSnapshots(settings, config, (text) -> FilesAction.warn(err, text)))
             {
+                snapshots.start();
+                Optional.ofNullable(settings.plaintextWarning()).ifPresent((text) -> FilesAction.warn(err, "WARNING " + text));
                 out.println("READY files dir=" + config.folder() + (config.market().isEmpty() ? "" : " market=" +
                     config.market()) + (null == config.address() ? "" : " endpoint=" + config.address()) +
                     (null == config.coldTier() ? "" : " cold=" + config.coldTier()));
                 out.flush();
-                ServiceManager.tellReady(System.getenv(), spec.commandLine().getErr());
+                ServiceManager.tellReady(System.getenv(), err);
                 while (!stop.isAsked())
                 {
                     running.process.check();
@@ -180,8 +189,8 @@ public final class FilesCommand implements Callable<Integer>
     /** Fetches what is missing, now. */
     @Command(
         name = "pull",
-        description = "Fetches all that is announced by now and not here, and ends: through 'belay files run' where that runs, " +
-            "else by itself.",
+        description = "Fetches all missing announced files from the peers or the cold tier, and exits. It uses " +
+            "'belay files run' if that is running.",
         footer = {"Exit codes: 0 all is here, 1 not all, 2 wrong command line or configuration,",
             "4 the announcements cannot be read."},
         mixinStandardHelpOptions = true)
@@ -191,12 +200,27 @@ public final class FilesCommand implements Callable<Integer>
             description = "After which it waits no more (default: ${DEFAULT-VALUE}).")
         private String timeout;
 
+        /** A shell may lack the service's credentials for the cold tier. The peers can be asked without them. */
+        private FilesConfig withColdTier()
+        {
+            try
+            {
+                return settings.config().withReadOnlyColdTier();
+            }
+            catch (final ConfigException ex)
+            {
+                warn(spec.commandLine().getErr(), "WARNING pulling from peers only, not from the cold tier: " + ex.getMessage());
+
+                return config;
+            }
+        }
+
         /** Null where another process runs, also one that has begun just now. */
         private Running runUnlessTaken() throws IOException
         {
             try
             {
-                return folder.isTaken() ? null : new Running(settings, config, spec.commandLine().getErr());
+                return folder.isTaken() ? null : new Running(settings, withColdTier(), spec.commandLine().getErr());
             }
             catch (final IOException ex)
             {

@@ -90,6 +90,7 @@ public final class Metrics
         metrics.markets();
         metrics.readers();
         BackupMetrics.write(metrics.nodes.stream().map(Labelled::seen).toList(), metrics.out);
+        PullerMetrics.write(nodes, metrics.out);
 
         return metrics.out.end();
     }

@@ -1,0 +1,109 @@
+package io.belay.files.pull;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.NoSuchFileException;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.function.Supplier;
+
+import io.belay.files.store.SegmentStore;
+
+/** Downloads announced files from a cold tier, on threads of its own so that a slow store never blocks the puller. */
+public final class ColdSource implements Puller.Fallback, AutoCloseable
+{
+    private final Supplier<SegmentStore> stores;
+    private final FolderShelf shelf;
+    private final Queue<SegmentStore> idle = new ConcurrentLinkedQueue<>();
+    private final ExecutorService threads = Executors.newCachedThreadPool((task) ->
+    {
+        final Thread thread = new Thread(task, "belay-files download");
+        thread.setDaemon(true);
+
+        return thread;
+    });
+
+    /**
+     * @param stores opens the cold tier, once for each concurrent download.
+     * @param shelf  that receives the files as candidates.
+     */
+    public ColdSource(final Supplier<SegmentStore> stores, final FolderShelf shelf)
+    {
+        this.stores = stores;
+        this.shelf = shelf;
+    }
+
+    @Override
+    public Future<?> fetch(final Announcement file)
+    {
+        return threads.submit(() ->
+        {
+            final SegmentStore reused = idle.poll();
+            final SegmentStore store = null == reused ? stores.get() : reused;
+            try
+            {
+                download(store, file);
+
+                return null;
+            }
+            finally
+            {
+                idle.add(store);
+                if (threads.isShutdown())
+                {
+                    closeIdle();
+                }
+            }
+        });
+    }
+
+    private void download(final SegmentStore store, final Announcement file) throws IOException
+    {
+        String corrupt = null;
+        for (final String name : AnnouncedObjects.namesOf(file.sha256()))
+        {
+            try (InputStream in = openIfPresent(store, name, file.length()))
+            {
+                if (null != in && shelf.restore(in, file))
+                {
+                    return;
+                }
+
+                corrupt = null == in ? corrupt : name;
+            }
+        }
+
+        throw new IOException(
+            null == corrupt ? store + " does not have it" : "object " + corrupt + " in " + store + " is corrupt");
+    }
+
+    private static InputStream openIfPresent(final SegmentStore store, final String name, final long length) throws IOException
+    {
+        try
+        {
+            return store.open(name, 0, length);
+        }
+        catch (final NoSuchFileException ex)
+        {
+            return null;
+        }
+    }
+
+    private void closeIdle()
+    {
+        for (SegmentStore store = idle.poll(); null != store; store = idle.poll())
+        {
+            store.close();
+        }
+    }
+
+    @Override
+    public void close()
+    {
+        threads.shutdownNow();
+        closeIdle();
+    }
+}

@@ -1,0 +1,220 @@
+package io.belay.files.pull;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntConsumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+import io.belay.files.store.Folders;
+import io.belay.files.store.Pace;
+import io.belay.journal.Sha256;
+
+/**
+ * The directory {@code .belay/parts}, which holds files until the puller has verified them and moved them into place. A part is
+ * named after the name and the digest of its file. Thread-safe.
+ */
+final class PartFolder
+{
+    /** Unsynced data is written in one burst at the end, and the node's fsyncs would wait behind it. */
+    static final long FORCED_LENGTH = 4 << 20;
+
+    private static final long ABANDONED_MS = TimeUnit.DAYS.toMillis(1);
+    private static final int COPY_LENGTH = 1 << 20;
+    private static final Set<StandardOpenOption> TO_WRITE =
+        Set.of(StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
+
+    final Path path;
+
+    private final Pace pace;
+    private volatile Set<PosixFilePermission> defaultPermissions;
+
+    /** Receives each piece that is read. */
+    @FunctionalInterface
+    interface Sink
+    {
+        void accept(ByteBuffer piece) throws IOException;
+    }
+
+    PartFolder(final Path folder, final Pace pace)
+    {
+        this.pace = pace;
+        path = folder.resolve(Announcement.OWN_FOLDER).resolve("parts");
+    }
+
+    Path partOf(final String name, final Sha256 sha256)
+    {
+        return path.resolve(Sha256.digest(ByteBuffer.wrap((sha256.hex() + name).getBytes(UTF_8))).hex());
+    }
+
+    /** Opens or creates a part. The part of a private file is private from its first byte on. */
+    FileChannel openToWrite(final Path part, final int mode) throws IOException
+    {
+        Folders.make(path);
+        if (Files.exists(part))
+        {
+            setMode(part, FileMode.DEFAULT == mode ? mode : mode | FileMode.OWNER_WRITE);
+        }
+
+        return FileMode.DEFAULT == mode ? FileChannel.open(part, TO_WRITE) : FileChannel.open(
+            part, TO_WRITE, PosixFilePermissions.asFileAttribute(FileMode.permissions(mode | FileMode.OWNER_WRITE)));
+    }
+
+    void setMode(final Path file, final int mode) throws IOException
+    {
+        final Set<PosixFilePermission> wanted = FileMode.DEFAULT == mode ? defaultPermissions() : FileMode.permissions(mode);
+        if (!wanted.equals(Files.getPosixFilePermissions(file)))
+        {
+            Files.setPosixFilePermissions(file, wanted);
+        }
+    }
+
+    /** Those of a new file, which depend on the umask or on a default ACL. */
+    private Set<PosixFilePermission> defaultPermissions() throws IOException
+    {
+        if (null == defaultPermissions)
+        {
+            Folders.make(path);
+            final Path probe = Files.createFile(temporary());
+            defaultPermissions = Files.getPosixFilePermissions(probe);
+            Files.delete(probe);
+        }
+
+        return defaultPermissions;
+    }
+
+    private Path temporary()
+    {
+        return path.resolve("adding-" + UUID.randomUUID());
+    }
+
+    /**
+     * Copies a file into a part. Its content is durable on return, and its name after {@link #force}.
+     *
+     * @param progress receives the length of each piece.
+     * @throws IOException also if the source changes meanwhile.
+     */
+    Announcement add(final Path source, final String name, final String origin, final IntConsumer progress) throws IOException
+    {
+        final SourceFile state = new SourceFile(source);
+        final Path copy = temporary();
+        try (InputStream in = Files.newInputStream(source); FileChannel out = openToWrite(copy, state.mode()))
+        {
+            Folders.requireRoom(path, state.size());
+            final Sha256 sha256 = digest(in, state.size(), pace, (piece) ->
+            {
+                state.requireUnchanged();
+                write(piece, out);
+                progress.accept(piece.limit());
+            });
+            if (state.isRecentlyWritten() && !sha256.equals(digest(source, Pace.NONE)))
+            {
+                throw state.changed();
+            }
+
+            out.force(true);
+            Files.move(copy, partOf(name, sha256), StandardCopyOption.ATOMIC_MOVE);
+
+            return new Announcement(name, out.size(), sha256, origin, false, 0, state.mode());
+        }
+        finally
+        {
+            Files.deleteIfExists(copy);
+        }
+    }
+
+    /** Copies a stream into the part of a file. Returns false, and keeps nothing, if the stream has other content. */
+    boolean restore(final InputStream in, final Announcement file) throws IOException
+    {
+        final Path copy = temporary();
+        try (FileChannel out = openToWrite(copy, file.mode()))
+        {
+            Folders.requireRoom(path, file.length());
+            if (!file.sha256().equals(digest(in, file.length(), pace, (piece) -> write(piece, out))))
+            {
+                return false;
+            }
+
+            Files.move(copy, partOf(file.name(), file.sha256()), StandardCopyOption.ATOMIC_MOVE);
+
+            return true;
+        }
+        finally
+        {
+            Files.deleteIfExists(copy);
+        }
+    }
+
+    private static void write(final ByteBuffer piece, final FileChannel out) throws IOException
+    {
+        while (piece.hasRemaining())
+        {
+            out.write(piece);
+        }
+
+        if (COPY_LENGTH == piece.limit() && 0 == out.position() % FORCED_LENGTH)
+        {
+            out.force(false);
+        }
+    }
+
+    static Sha256 digest(final Path file, final Pace pace) throws IOException
+    {
+        try (InputStream in = Files.newInputStream(file))
+        {
+            return digest(in, Files.size(file), pace, (piece) -> { });
+        }
+    }
+
+    /** Reads a stream to its end. The sink is called at least once, and once after the last read. */
+    private static Sha256 digest(final InputStream in, final long expectedLength, final Pace pace, final Sink sink)
+        throws IOException
+    {
+        final Sha256.Running digest = new Sha256.Running();
+        final byte[] bytes = new byte[(int)Math.min(COPY_LENGTH - 1, expectedLength) + 1];
+        int count = bytes.length;
+        while (count == bytes.length)
+        {
+            count = in.readNBytes(bytes, 0, bytes.length);
+            digest.update(ByteBuffer.wrap(bytes, 0, count));
+            sink.accept(ByteBuffer.wrap(bytes, 0, count));
+            pace.take(count);
+        }
+
+        return digest.end(ByteBuffer.allocate(0));
+    }
+
+    /** Makes the names of all parts durable. */
+    void force() throws IOException
+    {
+        Folders.force(path);
+    }
+
+    /** Deletes the parts that were not written for a day, except those of missing files. */
+    void sweep(final Stream<Announcement> missing) throws IOException
+    {
+        Folders.make(path);
+        final Set<Path> needed = missing.map((file) -> partOf(file.name(), file.sha256())).collect(Collectors.toSet());
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(path, (file) -> !needed.contains(file)))
+        {
+            for (final Path file : files)
+            {
+                Folders.deleteIfOlder(file, ABANDONED_MS);
+            }
+        }
+    }
+}

@@ -1,0 +1,37 @@
+package io.belay.files.pull;
+
+import java.util.concurrent.TimeUnit;
+
+import io.belay.transfer.ReceiverConfig;
+
+/**
+ * The settings {@code belay.files.pull.*}.
+ *
+ * @param workers     how many files are pulled concurrently.
+ * @param queueLength how many files wait for a worker; a later walk finds those that did not fit.
+ * @param attempts    how often all sources are tried before a file counts as failed.
+ * @param backoffNs   the pause after the first attempt; it doubles after each further one.
+ * @param timeoutNs   the time without progress after which a transfer from a peer is abandoned.
+ */
+public record PullConfig(int workers, int queueLength, int attempts, long backoffNs, long timeoutNs)
+{
+    /** The longest pause between two attempts. */
+    public static final long BACKOFF_NS_MAX = TimeUnit.MINUTES.toNanos(5);
+    /** As without any setting. */
+    public static final PullConfig DEFAULT =
+        new PullConfig(4, 1_024, 3, TimeUnit.MILLISECONDS.toNanos(500), TimeUnit.SECONDS.toNanos(20));
+
+    /** Returns the pause after an attempt, counted from 1. */
+    long backoffNsAfter(final int attempt)
+    {
+        return (long)Math.min((double)BACKOFF_NS_MAX, Math.scalb((double)backoffNs, attempt - 1));
+    }
+
+    ReceiverConfig receiver()
+    {
+        final ReceiverConfig base = ReceiverConfig.DEFAULT;
+
+        return new ReceiverConfig(base.chunkLengthMax(), base.windowLength(), base.countedAtOnce(), base.retryNs(),
+            base.retryMaxNs(), timeoutNs, base.damagedMax());
+    }
+}

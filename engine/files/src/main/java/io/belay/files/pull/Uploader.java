@@ -1,0 +1,258 @@
+package io.belay.files.pull;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.channels.FileChannel;
+import java.nio.file.FileSystemException;
+import java.nio.file.LinkOption;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+import io.belay.files.store.Pace;
+import io.belay.files.store.SegmentStore;
+import io.belay.files.store.StoreUnavailableException;
+import io.belay.files.store.StoredObject;
+import io.belay.journal.Sha256;
+
+/**
+ * Uploads the announced files that the cold tier lacks, and never deletes there. A file that was added on this machine is
+ * uploaded at once. Any other is uploaded if it is still missing an interval later, so normally only one machine sends it.
+ * Not thread-safe.
+ */
+public final class Uploader
+{
+    /** While no file is pending, the cold tier is listed once in this many intervals. */
+    static final int IDLE_LISTING_INTERVALS = 10;
+    /** This many consecutive failures suggest that the store refuses all uploads. */
+    private static final int FAILURES_MAX = 8;
+
+    private final AnnouncedBackup backup;
+    private final SegmentStore store;
+    private final FolderShelf shelf;
+    private final Config config;
+    private final Consumer<String> log;
+    /** When the upload of pending content last failed. */
+    private final Map<Sha256, Long> failedNs = new HashMap<>();
+    /** Content that the last listing lacked. */
+    private Set<Sha256> missing = Set.of();
+    /** Content that the last two listings lacked. */
+    private Set<Sha256> overdue = Set.of();
+    private boolean isListed;
+    private long listedNs;
+
+    /**
+     * How files are uploaded.
+     *
+     * @param self       name of this machine.
+     * @param intervalNs {@code belay.files.cold.interval}.
+     * @param pace       that limits the uploads.
+     * @param mayWrite   asked before each upload; false for a cluster that must not write to this cold tier.
+     */
+    public record Config(String self, long intervalNs, Pace pace, BooleanSupplier mayWrite)
+    {
+    }
+
+    /**
+     * @param backup that supplies the files and receives the results.
+     * @param store  the cold tier.
+     * @param shelf  that holds the files.
+     * @param config of the uploads.
+     * @param log    receives problems with single files.
+     */
+    public Uploader(
+        final AnnouncedBackup backup,
+        final SegmentStore store,
+        final FolderShelf shelf,
+        final Config config,
+        final Consumer<String> log)
+    {
+        this.backup = backup;
+        this.store = store;
+        this.shelf = shelf;
+        this.config = config;
+        this.log = log;
+    }
+
+    /**
+     * Lists the cold tier if that is due, and uploads the files that are due.
+     *
+     * @param isToStop asked between files.
+     * @throws IOException if the whole store fails. The failure of one file is logged, and retried after an interval.
+     */
+    public void doWork(final long nowNs, final BooleanSupplier isToStop) throws IOException
+    {
+        final List<Announcement> files = backup.files();
+        if (null == files)
+        {
+            return;
+        }
+
+        if (!isListed || nowNs - listedNs >= config.intervalNs() * (backup.pending().isEmpty() ? IDLE_LISTING_INTERVALS : 1))
+        {
+            list(files, nowNs);
+        }
+
+        // Files that have failed come last, the oldest failure first, so they cannot block the others.
+        final List<Announcement> due = backup.pending().stream().filter((file) -> isDue(file, nowNs))
+            .sorted(Comparator.comparingLong((file) -> -sinceFailureNs(file, nowNs))).toList();
+        int failures = 0;
+        for (int i = 0; i < due.size() && !isToStop.getAsBoolean(); i++)
+        {
+            try
+            {
+                upload(due.get(i));
+                failures = 0;
+            }
+            catch (final IOException ex)
+            {
+                onFailure(due.get(i), ex, ++failures, nowNs);
+            }
+        }
+    }
+
+    private void list(final List<Announcement> files, final long nowNs) throws IOException
+    {
+        final Map<Sha256, Announcement> wanted = new HashMap<>();
+        files.forEach((file) -> wanted.put(file.sha256(), file));
+        final Set<Sha256> stored = new HashSet<>();
+        try
+        {
+            for (final StoredObject object : store.list(AnnouncedObjects.PREFIX, ""))
+            {
+                final Announcement file = wanted.get(AnnouncedObjects.digestOf(object.name()));
+                if (null != file && file.length() == object.length())
+                {
+                    stored.add(file.sha256());
+                    wanted.remove(file.sha256());
+                }
+            }
+        }
+        catch (final IOException ex)
+        {
+            isListed = false;
+            backup.onError("the announced files in " + store + " cannot be listed: " + textOf(ex));
+            backup.onListing(null);
+            throw ex;
+        }
+
+        final long lost = !isListed ? 0 : wanted.keySet().stream().filter(backup::isStored).count();
+        if (lost > 0)
+        {
+            log.accept(store + " has lost " + lost + " announced files; uploading them again");
+        }
+
+        overdue = new HashSet<>(missing);
+        missing = new HashSet<>(wanted.keySet());
+        overdue.retainAll(missing);
+        failedNs.keySet().retainAll(missing);
+        if (failedNs.isEmpty())
+        {
+            backup.onError("");
+        }
+
+        backup.onListing(stored);
+        isListed = true;
+        listedNs = nowNs;
+    }
+
+    private boolean isDue(final Announcement file, final long nowNs)
+    {
+        return (config.self().equals(file.origin()) || overdue.contains(file.sha256())) &&
+            sinceFailureNs(file, nowNs) >= config.intervalNs();
+    }
+
+    private long sinceFailureNs(final Announcement file, final long nowNs)
+    {
+        final Long failed = failedNs.get(file.sha256());
+
+        return null == failed ? Long.MAX_VALUE : nowNs - failed;
+    }
+
+    private void upload(final Announcement file) throws IOException
+    {
+        if (!config.mayWrite().getAsBoolean())
+        {
+            backup.onError("announced files are not uploaded while this cluster may not write to " + store);
+        }
+        else if (backup.isStored(file.sha256()))
+        {
+            failedNs.remove(file.sha256()); // Another name has the same content.
+        }
+        else if (shelf.has(file))
+        {
+            write(file);
+            failedNs.remove(file.sha256());
+            backup.onStored(file.sha256());
+        }
+        else if (overdue.contains(file.sha256()))
+        {
+            backup.onError("'" + file.name() + "' is neither in the cold tier nor on this machine: see 'belay files list'");
+        }
+    }
+
+    /** An object is permanent, so the file is verified before any of it is sent. */
+    private void write(final Announcement file) throws IOException
+    {
+        if (!Boolean.TRUE.equals(shelf.verify(file)))
+        {
+            throw new IOException("the local copy is corrupt, and will be pulled again");
+        }
+
+        final List<String> names = AnnouncedObjects.namesOf(file.sha256());
+        try (FileChannel channel = FileChannel.open(shelf.placeOf(file.name()), LinkOption.NOFOLLOW_LINKS))
+        {
+            for (final String name : names)
+            {
+                if (store.write(name, config.pace().of(new ShelfContent(shelf, file, channel))) || hasLength(name, file.length()))
+                {
+                    return;
+                }
+
+                log.accept("object " + name + " in " + store + ", the content of '" + file.name() + "', has a wrong length");
+            }
+        }
+
+        throw new IOException("delete the corrupt objects " + names.get(0) + "* in " + store);
+    }
+
+    private boolean hasLength(final String name, final long length) throws IOException
+    {
+        try (InputStream tail = store.open(name, length - 1, 2))
+        {
+            return 1 == tail.readAllBytes().length;
+        }
+    }
+
+    private void onFailure(final Announcement file, final IOException failure, final int failures, final long nowNs)
+        throws IOException
+    {
+        final String text = "'" + file.name() + "' was not uploaded: " + textOf(failure);
+        backup.onError(text);
+        if (failure instanceof StoreUnavailableException)
+        {
+            throw failure;
+        }
+
+        final boolean isFirst = null == failedNs.put(file.sha256(), nowNs);
+        if (FAILURES_MAX == failures)
+        {
+            throw failure;
+        }
+
+        if (isFirst)
+        {
+            log.accept(text);
+        }
+    }
+
+    private static String textOf(final IOException failure)
+    {
+        return failure instanceof FileSystemException ? failure.toString() : failure.getMessage();
+    }
+}

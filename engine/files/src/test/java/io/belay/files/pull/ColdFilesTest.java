@@ -1,0 +1,293 @@
+package io.belay.files.pull;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+
+import io.belay.files.cold.MemoryStore;
+import io.belay.files.peer.Fetch;
+import io.belay.files.peer.Noise;
+import io.belay.files.pull.AnnouncedBackup.Status;
+import io.belay.files.store.Pace;
+import io.belay.transport.Await;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Announced files on their way into a cold tier and back. */
+class ColdFilesTest
+{
+    private static final long INTERVAL_NS = 60_000_000_000L;
+    private static final byte[] BYTES = Noise.bytes(20_000);
+    private static final Announcement FILE = PullRig.file("a", BYTES, "self");
+    private static final String OBJECT = "announced/" + FILE.sha256().hex();
+    private static final Status COMPLETE = new Status(true, 0, 0, "");
+
+    private final MemoryStore store = new MemoryStore();
+    private final AnnouncedBackup backup = new AnnouncedBackup();
+    private final List<Announcement> files = new ArrayList<>();
+    private final List<String> log = new ArrayList<>();
+    @TempDir
+    private Path root;
+    private FolderShelf shelf;
+    private Uploader uploader;
+    private boolean mayWrite = true;
+    private long nowNs = Long.MAX_VALUE - INTERVAL_NS;
+
+    @BeforeEach
+    void start()
+    {
+        shelf = new FolderShelf(root.resolve("here"), Pace.NONE);
+        uploader =
+            new Uploader(backup, store, shelf, new Uploader.Config("self", INTERVAL_NS, Pace.NONE, () -> mayWrite), log::add);
+    }
+
+    private void add(final String name, final byte[] bytes, final String origin) throws IOException
+    {
+        final Announcement file = PullRig.file(name, bytes, origin);
+        shelf.stage(Files.write(root.resolve("source"), bytes), name, origin);
+        try (Fetch.Copy copy = shelf.candidate(file))
+        {
+            copy.rehash(bytes.length);
+            assertTrue(copy.commit());
+        }
+
+        files.add(file);
+        backup.onFiles(List.copyOf(files), true);
+    }
+
+    private void workAfter(final int intervals) throws IOException
+    {
+        nowNs += intervals * INTERVAL_NS;
+        uploader.doWork(nowNs, () -> false);
+    }
+
+    private void assertPending(final long count, final String error)
+    {
+        final Status status = backup.status();
+        assertEquals(new Status(true, count, FILE.timeMs(), status.error()), status);
+        assertTrue(status.error().contains(error), status::toString);
+    }
+
+    @Test
+    void shouldReportUnknownUntilItHasListedAndWhileListingFails() throws IOException
+    {
+        workAfter(0);
+        assertFalse(backup.status().isKnown());
+        add("a", BYTES, "self");
+        assertFalse(backup.status().isKnown());
+        workAfter(0);
+        assertEquals(COMPLETE, backup.status());
+
+        store.failWhen(() -> true);
+        assertThrows(IOException.class, () -> workAfter(Uploader.IDLE_LISTING_INTERVALS));
+        assertFalse(backup.status().isKnown());
+        assertTrue(backup.status().error().contains("does not answer"));
+
+        store.failWhen(() -> false);
+        workAfter(0);
+        assertEquals(COMPLETE, backup.status());
+    }
+
+    @Test
+    void shouldUploadTheKnownFilesButReportUnknownWhileAnnouncementsAreMissing() throws IOException
+    {
+        add("a", BYTES, "self");
+        backup.onFiles(List.copyOf(files), false);
+        workAfter(0);
+
+        assertEquals(List.of(OBJECT), store.written);
+        assertFalse(backup.status().isKnown());
+    }
+
+    @Test
+    void shouldWriteNothingWithoutPermission() throws IOException
+    {
+        mayWrite = false;
+        add("a", BYTES, "self");
+        workAfter(0);
+        workAfter(1);
+        assertEquals(List.of(), store.written);
+        assertPending(1, "may not write");
+
+        mayWrite = true;
+        workAfter(0);
+        assertEquals(COMPLETE, backup.status());
+    }
+
+    @Test
+    void shouldNotUploadACorruptLocalCopyAndContinueWithTheOthers() throws IOException
+    {
+        add("a", BYTES, "self");
+        add("b", Noise.bytes(5), "self");
+        final Path place = shelf.placeOf("a");
+        final FileTime stamp = Files.getLastModifiedTime(place);
+        Files.setLastModifiedTime(Files.write(place, Noise.spoilt(BYTES)), stamp);
+        workAfter(0);
+
+        assertEquals(AnnouncedObjects.namesOf(files.get(1).sha256()).subList(0, 1), store.written);
+        assertPending(1, "'a' was not uploaded: the local copy is corrupt");
+        assertFalse(shelf.has(FILE), "the next walk pulls it again");
+    }
+
+    @Test
+    void shouldAbortTheUploadOfAFileThatIsEditedAfterItsVerification() throws IOException
+    {
+        backup.onFiles(List.of(), true);
+        workAfter(0);
+        add("a", BYTES, "self");
+        final Path place = shelf.placeOf("a");
+        store.failWhen(() -> !place.toFile().setLastModified(1));
+        workAfter(0);
+
+        assertEquals(List.of(), store.written);
+        assertPending(1, "changed during its upload");
+    }
+
+    @Test
+    void shouldStopAfterAFewRefusalsAndTryTheOtherFilesFirstThen() throws IOException
+    {
+        backup.onFiles(List.of(), true);
+        workAfter(0);
+        for (int i = 1; i <= 9; i++)
+        {
+            add("f" + i, new byte[i], "self");
+        }
+
+        store.failWhen(() -> true);
+        assertThrows(IOException.class, () -> workAfter(0));
+        assertPending(9, "'f8' was not uploaded");
+
+        store.failWhen(() -> false);
+        workAfter(1);
+        assertEquals(1, store.objects.get(store.written.get(1)).length);
+        assertEquals(9, store.objects.get(store.written.get(0)).length);
+        assertEquals(COMPLETE, backup.status());
+    }
+
+    @Test
+    void shouldStoreEqualContentOnceAndKeepItAfterARemoval() throws IOException
+    {
+        add("a", BYTES, "self");
+        add("copy", BYTES, "self");
+        add("empty", new byte[0], "self");
+        workAfter(0);
+        assertEquals(COMPLETE, backup.status());
+        backup.onFiles(List.of(), true);
+        workAfter(Uploader.IDLE_LISTING_INTERVALS);
+
+        assertEquals(Set.of(OBJECT), store.objects.keySet());
+        assertArrayEquals(BYTES, store.objects.get(OBJECT));
+    }
+
+    @Test
+    void shouldLeaveAFileToItsOriginForAnInterval() throws IOException
+    {
+        add("a", BYTES, "alpha");
+        workAfter(0);
+        assertPending(1, "");
+
+        workAfter(1);
+        assertEquals(List.of(OBJECT), store.written);
+    }
+
+    @Test
+    void shouldUploadALostObjectAgain() throws IOException
+    {
+        add("a", BYTES, "self");
+        workAfter(0);
+        store.objects.clear();
+        workAfter(Uploader.IDLE_LISTING_INTERVALS);
+
+        assertArrayEquals(BYTES, store.objects.get(OBJECT));
+        assertEquals(List.of("a store in memory has lost 1 announced files; uploading them again"), log);
+    }
+
+    @Test
+    void shouldNotTakeATruncatedObjectAsStoredAndRestoreFromItsReplacement() throws IOException
+    {
+        store.objects.put(OBJECT, new byte[7]);
+        add("a", BYTES, "self");
+        workAfter(0);
+        workAfter(Uploader.IDLE_LISTING_INTERVALS);
+        assertEquals(List.of(OBJECT + ".1"), store.written);
+        assertEquals(COMPLETE, backup.status());
+
+        assertEquals("[ENQUEUED=1, PULLED=1, FROM_COLD_TIER=1]", pullOnNewMachine(false).counts());
+        assertArrayEquals(BYTES, Files.readAllBytes(root.resolve("new/a")));
+    }
+
+    private PullRig pullOnNewMachine(final boolean isAtPeer)
+    {
+        final FolderShelf empty = new FolderShelf(root.resolve("new"), Pace.NONE);
+        try (ColdSource cold = new ColdSource(() -> store, empty))
+        {
+            final PullRig rig = new PullRig(empty, PullConfig.DEFAULT, (file) ->
+            {
+                final Future<?> download = cold.fetch(file);
+                Await.until("the download ends", download::isDone); // The rig's clock is simulated.
+
+                return download;
+            }).following();
+            if (isAtPeer)
+            {
+                rig.gamma.files.put("a", BYTES);
+            }
+
+            rig.puller.onAnnouncement(FILE);
+            rig.settle();
+            rig.puller.close();
+
+            return rig;
+        }
+    }
+
+    @Test
+    void shouldSayWhyTheColdTierDoesNotDeliver()
+    {
+        final String lead = "'a' was not pulled: peer alpha does not have it; cold tier: ";
+        assertEquals(List.of(lead + "a store in memory does not have it"), pullOnNewMachine(false).troubles);
+
+        store.objects.put(OBJECT, Noise.spoilt(BYTES));
+        assertEquals(List.of(lead + "object " + OBJECT + " in a store in memory is corrupt"), pullOnNewMachine(false).troubles);
+
+        store.failWhen(() -> true);
+        assertEquals(List.of(lead + "a store in memory does not answer"), pullOnNewMachine(false).troubles);
+        assertFalse(Files.exists(root.resolve("new/a")));
+    }
+
+    @Test
+    void shouldPreferAnyPeerToTheColdTier()
+    {
+        store.objects.put(OBJECT, BYTES);
+
+        assertEquals("[ENQUEUED=1, PULLED=1]", pullOnNewMachine(true).counts());
+    }
+
+    @Test
+    void shouldPullOtherFilesDuringADownloadAndCancelItOnRemoval()
+    {
+        final CompletableFuture<Void> stalled = new CompletableFuture<>();
+        final PullRig rig = new PullRig(new FakeShelf(), PullConfig.DEFAULT, (file) -> stalled).following();
+        rig.announce("a", BYTES);
+        rig.until(() -> 0 == rig.step());
+        rig.announce("b", BYTES, rig.beta);
+        rig.until(() -> 1 == rig.puller.count(PullCount.PULLED));
+        assertFalse(rig.puller.isSettled());
+
+        rig.puller.onAnnouncement(Announcement.removal("a", ""));
+        assertTrue(stalled.isCancelled() && rig.puller.isComplete());
+    }
+}

@@ -1,0 +1,159 @@
+package io.belay.files.pull;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.MappedByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileTime;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+
+import io.belay.files.peer.Noise;
+import io.belay.files.peer.Served;
+import io.belay.files.store.Pace;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Copying files for {@code files add}. */
+class StagerTest
+{
+    private static final int LENGTH = 3 << 20;
+
+    @TempDir
+    private Path root;
+    private Path source;
+    private PartFolder parts;
+
+    private interface Change
+    {
+        void apply() throws IOException;
+    }
+
+    @BeforeEach
+    void writeSource() throws IOException
+    {
+        source = Files.write(root.resolve("source"), new byte[LENGTH]);
+        parts = new PartFolder(root.resolve("files"), Pace.NONE);
+    }
+
+    /** Applies the change after the first piece is copied. */
+    private void assertRefused(final Change change) throws IOException
+    {
+        final AtomicBoolean isChanged = new AtomicBoolean();
+        final IOException refusal = assertThrows(IOException.class, () -> parts.add(source, "a", "", (count) ->
+        {
+            try
+            {
+                if (!isChanged.getAndSet(true))
+                {
+                    change.apply();
+                }
+            }
+            catch (final IOException ex)
+            {
+                throw new UncheckedIOException(ex);
+            }
+        }));
+
+        assertTrue(refusal.getMessage().startsWith(source + " changed while"), refusal::toString);
+        try (Stream<Path> left = Files.list(parts.path))
+        {
+            assertEquals(List.of(), left.toList());
+        }
+    }
+
+    @Test
+    void shouldRefuseAFileThatIsRewrittenThoughItsTimeIsRestored() throws IOException
+    {
+        final FileTime time = Files.getLastModifiedTime(source);
+
+        assertRefused(() -> Files.setLastModifiedTime(Files.write(source, Noise.bytes(LENGTH), StandardOpenOption.WRITE), time));
+    }
+
+    @Test
+    void shouldRefuseAFileThatGrowsShrinksIsReplacedOrIsDeleted() throws IOException
+    {
+        assertRefused(() -> Files.write(source, new byte[1], StandardOpenOption.APPEND));
+        assertRefused(() ->
+            Files.move(Files.write(root.resolve("next"), new byte[LENGTH]), source, StandardCopyOption.ATOMIC_MOVE));
+        assertRefused(() -> Files.write(source, new byte[LENGTH / 2]));
+        assertRefused(() -> Files.delete(source));
+    }
+
+    @Test
+    void shouldRefuseAFileThatIsWrittenThroughAMappingWithoutANewTimestamp() throws IOException
+    {
+        try (FileChannel channel = FileChannel.open(source, StandardOpenOption.READ, StandardOpenOption.WRITE))
+        {
+            final MappedByteBuffer mapped = channel.map(FileChannel.MapMode.READ_WRITE, 0, LENGTH);
+            mapped.put(0, (byte)1).put(LENGTH - 1, (byte)1);
+
+            assertRefused(() -> mapped.put(0, (byte)2).put(LENGTH - 1, (byte)2));
+        }
+    }
+
+    @Test
+    void shouldFailTheBatchWithTheErrorOfItsFile()
+    {
+        final Path absent = root.resolve("absent");
+        try (Stager stager = new Stager(root.resolve("files"), Pace.NONE, "alpha"))
+        {
+            assertEquals(absent.toString(), assertThrows(IOException.class, () -> stager.stage(
+                List.of(new Stager.Source("a", source, LENGTH), new Stager.Source("b", absent, 1)), (files, bytes) -> { }))
+                .getMessage());
+        }
+    }
+
+    @Test
+    void shouldStageABatchInOrderAndReportProgress() throws IOException
+    {
+        final List<Stager.Source> batch = new ArrayList<>();
+        for (int i = 0; i < 100; i++)
+        {
+            batch.add(new Stager.Source("f" + i, Files.write(root.resolve("f" + i), Noise.bytes(i)), i));
+        }
+
+        final List<String> progress = new ArrayList<>();
+        try (Stager stager = new Stager(root.resolve("files"), Pace.NONE, "alpha"))
+        {
+            final List<Announcement> staged = stager.stage(batch, (files, bytes) -> progress.add(files + " " + bytes));
+            for (int i = 0; i < batch.size(); i++)
+            {
+                final byte[] bytes = Files.readAllBytes(batch.get(i).path());
+                assertEquals(PullRig.file("f" + i, bytes, "alpha").wanted(), staged.get(i).wanted());
+                try (Served served = new FolderShelf(root.resolve("files"), Pace.NONE).open(staged.get(i).wanted()))
+                {
+                    assertEquals(i, served.length());
+                }
+            }
+        }
+
+        assertEquals("100 4950", progress.get(progress.size() - 1));
+    }
+
+    @Test
+    void shouldLimitBatchesByCountAndByLength()
+    {
+        assertEquals(List.of(1_000, 1_000, 1), sizes(Collections.nCopies(2_001, new Stager.Source("a", source, 1))));
+        assertEquals(List.of(2, 1, 2), sizes(LongStream.of(1, 1, 1L << 30, 8 << 20, 8 << 20)
+            .mapToObj((length) -> new Stager.Source("a", source, length)).toList()));
+    }
+
+    private static List<Integer> sizes(final List<Stager.Source> sources)
+    {
+        return Stager.batches(sources).stream().map(List::size).toList();
+    }
+}
