@@ -14,10 +14,10 @@ import io.belay.bench.process.JavaCommand;
  *
  * @param directory that contains {@code belay.jar} and {@code lib}.
  */
-record Baseline(Path directory)
+public record Baseline(Path directory)
 {
     /** Finds the build in a directory, which may also be the root of a built clone. */
-    static Baseline in(final Path named)
+    public static Baseline in(final Path named)
     {
         if (named.toString().isEmpty()) // It would mean the current directory, which may hold this very build.
         {
@@ -38,7 +38,7 @@ record Baseline(Path directory)
     }
 
     /** Returns the command for its nodes and driver. */
-    JavaCommand nodes()
+    public JavaCommand nodes()
     {
         return JavaCommand.ofThisProcess().with(List.of(), directory.resolve("belay.jar").toString());
     }

@@ -1,9 +1,11 @@
 package io.belay.bench.files;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
 
+import io.belay.bench.compare.Baseline;
 import io.belay.bench.load.LoadException;
 import io.belay.bench.process.RunException;
 import io.belay.bench.run.Duration;
@@ -26,6 +28,7 @@ import picocli.CommandLine.Option;
         "pull: one file from a peer, against cp, sync and sha256sum.",
         "acks: 5,000 appends a second while the pair's journal is packed and uploaded and a file is pulled, against none of it.",
         "many: small files are announced, and looked for at the other node. Once.",
+        "add: 'belay files add' of small files, against the build that --baseline names.",
         "rebuild: order events from a cold tier, against a copy of its objects and 'belay verify'."},
     footerHeading = "%nExit codes:%n",
     footer = {
@@ -34,11 +37,16 @@ import picocli.CommandLine.Option;
     })
 public final class FilesCommand implements Callable<Integer>
 {
-    private static final List<String> PARTS = List.of("pull", "acks", "many", "rebuild");
+    private static final List<String> PARTS = List.of("pull", "acks", "many", "add", "rebuild");
     private static final int HEAP_MEBIBYTES_MIN = 32;
 
-    @Option(names = "--only", split = ",", paramLabel = "PART", description = "pull, acks, many or rebuild. Default: all.")
-    private List<String> only = PARTS;
+    @Option(names = "--only", split = ",", paramLabel = "PART",
+        description = "pull, acks, many, add or rebuild. Default: all, but add only with --baseline.")
+    private List<String> only;
+
+    @Option(names = "--baseline", paramLabel = "DIR",
+        description = "add: another build of Belay to compare with. In a git clone, scripts/baseline builds the last release.")
+    private Path baseline;
 
     @Option(names = "--cold", paramLabel = "PLACE",
         description = "s3://bucket/prefix, with keys and endpoint in AWS_* variables, or a folder. A new prefix below it is " +
@@ -70,6 +78,10 @@ public final class FilesCommand implements Callable<Integer>
         description = "many: the most heap of each 'belay files'. Default: ${DEFAULT-VALUE}.")
     private int heapMebibytes;
 
+    @Option(names = "--added", paramLabel = "N", defaultValue = "5000",
+        description = "add: how many files are added. Default: ${DEFAULT-VALUE}.")
+    private int added;
+
     @Option(names = "--frames", paramLabel = "N", defaultValue = "10000000",
         description = "rebuild: how many the market has. Default: ${DEFAULT-VALUE}.")
     private int frames;
@@ -85,15 +97,21 @@ public final class FilesCommand implements Callable<Integer>
 
     private int measure(final Findings found) throws RunException, IOException, InterruptedException
     {
-        if (mebibytes < 1 || files < 1 || frames < 1 || 0 == warmup.ns() || 0 == duration.ns() ||
+        if (mebibytes < 1 || files < 1 || added < 1 || frames < 1 || 0 == warmup.ns() || 0 == duration.ns() ||
             heapMebibytes < HEAP_MEBIBYTES_MIN)
         {
             throw new LoadException("counts and times must be above 0, and --heap-mib at least " + HEAP_MEBIBYTES_MIN);
         }
 
         final ColdPlaces places = new ColdPlaces(cold);
+        final List<String> named =
+            null != only ? only : PARTS.stream().filter((name) -> null != baseline || !"add".equals(name)).toList();
+        if (null == baseline && named.contains("add"))
+        {
+            throw new LoadException("--only: 'add' needs --baseline DIR");
+        }
 
-        return parts.measure(found, Parts.chosen(PARTS, only).stream().map((name) -> part(name, places)).toList(),
+        return parts.measure(found, Parts.chosen(PARTS, named).stream().map((name) -> part(name, places)).toList(),
             (site, settings) -> new Machines(site, settings.advised()));
     }
 
@@ -104,6 +122,7 @@ public final class FilesCommand implements Callable<Integer>
             case "pull" -> new PullPart(mebibytes);
             case "acks" -> new AcksPart(places, rate, warmup.ns(), duration.ns());
             case "many" -> new ManyPart(files, heapMebibytes);
+            case "add" -> new AddPart(added, Baseline.in(baseline).nodes());
             default -> new RebuildPart(places, frames);
         };
     }

@@ -64,7 +64,14 @@ final class Machines
     {
         final JavaCommand java = JavaCommand.ofThisProcess();
         final List<String> flags = List.of("-Xms" + mebibytes + "m", "-Xmx" + mebibytes + "m", "-XX:+ExitOnOutOfMemoryError");
-        commands = new RunProcesses(java.with(flags, java.classPath()), site.directories());
+
+        return use(java.with(flags, java.classPath()));
+    }
+
+    /** Runs later commands with this JVM and build. The caller closes the result, which stops them. */
+    RunProcesses use(final JavaCommand java)
+    {
+        commands = new RunProcesses(java, site.directories());
 
         return commands;
     }

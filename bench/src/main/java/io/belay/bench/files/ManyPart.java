@@ -25,9 +25,10 @@ import io.belay.files.FilesFolder;
 /** Many small files, with processes that end when their heap is full. There is no ratio in it, so it is done once. */
 record ManyPart(int count, int heapMebibytes) implements Part<Machines>
 {
+    static final int ROOM_BYTES_A_FILE = 16 << 10;
+
     private static final String FOLDER = "many";
     private static final int FILES_A_FOLDER = 1000;
-    private static final int ROOM_BYTES_A_FILE = 16 << 10;
     private static final Pattern TOTAL = Pattern.compile("Total +\\d+ +(\\d+)");
 
     @Override
@@ -42,14 +43,7 @@ record ManyPart(int count, int heapMebibytes) implements Part<Machines>
     {
         machines.start((long)count * ROOM_BYTES_A_FILE);
         notes.found().describe(name(), machines.settings.describe());
-        final Path source = machines.scratch(FOLDER);
-        for (int i = 0; i < count; i++)
-        {
-            Files.createDirectories(placeOf(source, i).getParent());
-            Files.writeString(placeOf(source, i), textOf(i));
-        }
-
-        machines.tool("sync", "--file-system", source.toString());
+        final Path source = writeFiles(machines, count);
         try (RunProcesses limited = machines.limitHeap(heapMebibytes))
         {
             final ChildProcess origin = machines.runFiles(NodeFile.OWNER);
@@ -72,7 +66,22 @@ record ManyPart(int count, int heapMebibytes) implements Part<Machines>
         }
     }
 
-    private static Path placeOf(final Path folder, final int index)
+    /** Returns a directory with this many files of about 1 KB, synced to the disk. */
+    static Path writeFiles(final Machines machines, final int count) throws RunException, IOException, InterruptedException
+    {
+        final Path source = machines.scratch(FOLDER);
+        for (int i = 0; i < count; i++)
+        {
+            Files.createDirectories(placeOf(source, i).getParent());
+            Files.writeString(placeOf(source, i), textOf(i));
+        }
+
+        machines.tool("sync", "--file-system", source.toString());
+
+        return source;
+    }
+
+    static Path placeOf(final Path folder, final int index)
     {
         return folder.resolve(String.format(Locale.ROOT, "%04d/rates-%07d.csv", index / FILES_A_FOLDER, index));
     }

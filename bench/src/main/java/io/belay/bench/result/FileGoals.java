@@ -23,6 +23,10 @@ public final class FileGoals
     public static final String REBUILD = "rebuild.time";
     /** Figure: seconds of a copy of its objects, and of a verification of its journal. */
     public static final String REBUILD_FLOOR = "rebuild.floor";
+    /** Figure: files per second of {@code files add}. */
+    public static final String ADD = "add.rate";
+    /** Figure: the same for the baseline. */
+    public static final String ADD_BASELINE = "add.baseline";
 
     private static final String UNKNOWN = "not measured";
 
@@ -49,6 +53,13 @@ public final class FileGoals
     {
         return Goals.goal(String.format(Locale.ROOT, "missing of %,d announced files, in a heap of %d MiB", count, heapMebibytes),
             "", new Bounds(0, 0, true), figure(all, MISSING), UNKNOWN);
+    }
+
+    /** The row of adding this many small files. */
+    public static Goal add(final List<Figure> all, final int count)
+    {
+        return Goals.goal(String.format(Locale.ROOT, "files/s of files add, %,d small files, against the baseline", count),
+            "x", new Bounds(3, 10, false), figure(all, ADD).dividedBy(figure(all, ADD_BASELINE)), UNKNOWN);
     }
 
     /** The row of a rebuild from that kind of store. */

@@ -63,7 +63,8 @@ class FilesCommandTest
     @Test
     void shouldRefuseWrongOptionsBeforeAnythingIsStarted()
     {
-        for (final String options : List.of("--only push", "--rounds 0", "--heap-mib 1", "--rate fast", "--cold ftp://there"))
+        for (final String options : List.of("--only push", "--rounds 0", "--heap-mib 1", "--rate fast", "--cold ftp://there",
+            "--only add", "--baseline absent"))
         {
             assertEquals(2, bench(options), said::toString);
         }

@@ -1,0 +1,73 @@
+package io.belay.bench.files;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+import io.belay.bench.process.ChildProcess;
+import io.belay.bench.process.JavaCommand;
+import io.belay.bench.process.NodeFile;
+import io.belay.bench.process.RunException;
+import io.belay.bench.process.RunProcesses;
+import io.belay.bench.result.FileGoals;
+import io.belay.bench.result.Goal;
+import io.belay.bench.run.Findings;
+import io.belay.bench.run.Notes;
+import io.belay.bench.run.Part;
+
+/**
+ * Times {@code files add} of many small files, including the start of its JVM, against another build. Each build runs with
+ * its own {@code files run} at the owner. Both use the same pair of nodes.
+ */
+record AddPart(int count, JavaCommand baseline) implements Part<Machines>
+{
+    @Override
+    public String name()
+    {
+        return "add";
+    }
+
+    @Override
+    public void measure(final Machines machines, final Notes notes, final int rounds)
+        throws RunException, IOException, InterruptedException
+    {
+        machines.start((1L + 2L * rounds) * count * ManyPart.ROOM_BYTES_A_FILE);
+        notes.found().describe(name(), machines.settings.describe());
+        final Path source = ManyPart.writeFiles(machines, count);
+        for (int round = 1; round <= rounds; round++)
+        {
+            for (final boolean isBaseline : List.of(0 == round % 2, 1 == round % 2))
+            {
+                final double seconds = add(machines, isBaseline ? baseline : JavaCommand.ofThisProcess(), source,
+                    (isBaseline ? "baseline-" : "belay-") + round);
+                notes.figure(isBaseline ? FileGoals.ADD_BASELINE : FileGoals.ADD, round, count / seconds, "files/s",
+                    isBaseline ? "files add of the baseline" : "files add");
+            }
+        }
+    }
+
+    private double add(final Machines machines, final JavaCommand build, final Path source, final String name)
+        throws RunException, IOException, InterruptedException
+    {
+        try (RunProcesses processes = machines.use(build))
+        {
+            final ChildProcess puller = machines.runFiles(NodeFile.OWNER);
+            machines.run("pull", machines.files(NodeFile.OWNER, "pull"));
+            machines.awaitQuietDisk();
+            final double seconds = machines.run("add", machines.files(NodeFile.OWNER, "add", source.toString(), "--as", name));
+            final Path last = ManyPart.placeOf(machines.folder(NodeFile.OWNER).resolve(name), count - 1);
+            machines.await("the files have not arrived", 100, () -> Files.exists(last), puller);
+            machines.run("pull", machines.files(NodeFile.OWNER, "pull")); // It fails unless every file is in place.
+            processes.requireAlive(puller);
+
+            return seconds;
+        }
+    }
+
+    @Override
+    public List<Goal> goals(final Findings found)
+    {
+        return List.of(FileGoals.add(found.figures(), count));
+    }
+}
