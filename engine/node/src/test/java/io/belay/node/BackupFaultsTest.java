@@ -1,9 +1,11 @@
 package io.belay.node;
 
 import static io.belay.node.Cluster.ALPHA;
+import static io.belay.node.Cluster.BETA;
 import static io.belay.node.Site.BTC;
 import static io.belay.node.Site.belay;
 import static io.belay.node.Site.expect;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -12,6 +14,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -182,6 +185,33 @@ class BackupFaultsTest
         awaitStored(BTC, last);
         site.awaitRetired(site.alpha, 4);
         expect(0, "ok BTC-USD firstTxid=1 ", check());
+    }
+
+    @Test
+    void shouldKeepARehearsalOnBothNodesOutOfProductionsPlaceAndLetItUseItsOwn() throws IOException
+    {
+        site.startNodes();
+        site.runFiles(ALPHA);
+        awaitStored(BTC, site.append(ALPHA, 10, 100));
+        awaitStored(QUIET, 0);
+        try (Site drill = new Site(Files.createDirectory(directory.resolve("drill"))))
+        {
+            drill.cluster.with(FilesSettings.COLD, cold.toString()).with("belay.markets", BTC + "," + QUIET);
+            expect(0, "", belay("rebuild", drill.cluster.directoryOf(ALPHA), "--from", cold, "--rehearsal", "--node-id", 1));
+            drill.startNodes();
+            assertEquals(60, drill.append(ALPHA, 50, 100));
+            for (final String node : List.of(ALPHA, BETA))
+            {
+                drill.runFiles(node).awaitLine("belay: cold tier: waits: this cluster is a rehearsal").terminate();
+            }
+
+            awaitStored(BTC, site.append(ALPHA, 5, 100));
+            expect(0, "ok BTC-USD firstTxid=1 lastTxid=15 ", check("--deep"));
+
+            cold = Files.createDirectory(directory.resolve("own"));
+            drill.runFiles(ALPHA, "-Dbelay.files.cold=" + cold);
+            awaitSound(60);
+        }
     }
 
     @Test

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 import io.belay.files.store.SegmentStore;
 import io.belay.files.store.StoredObject;
@@ -19,6 +20,14 @@ record Listing(Requests requests, String prefix, int pageKeys)
     List<StoredObject> after(final String after) throws IOException
     {
         final SortedMap<String, StoredObject> found = new TreeMap<>();
+        scan(after, (object) -> found.put(object.name(), object));
+
+        return List.copyOf(found.values());
+    }
+
+    /** Holds one page at a time. */
+    void scan(final String after, final Consumer<StoredObject> found) throws IOException
+    {
         final Set<String> visited = new HashSet<>();
         String startAfter = after.isEmpty() ? null : requests.config().key(after);
         String token = null;
@@ -33,7 +42,7 @@ record Listing(Requests requests, String prefix, int pageKeys)
 
             if (!Boolean.TRUE.equals(page.isTruncated()))
             {
-                return List.copyOf(found.values());
+                return;
             }
 
             // Among many deleted versions a page may be empty, and still not be the last.
@@ -65,8 +74,7 @@ record Listing(Requests requests, String prefix, int pageKeys)
         });
     }
 
-    private void collect(final S3Object object, final String after, final SortedMap<String, StoredObject> found)
-        throws IOException
+    private void collect(final S3Object object, final String after, final Consumer<StoredObject> found) throws IOException
     {
         if (null == object.key() || null == object.size())
         {
@@ -77,7 +85,7 @@ record Listing(Requests requests, String prefix, int pageKeys)
         final String name = object.key().startsWith(config.key(prefix)) ? object.key().substring(config.key("").length()) : "";
         if (SegmentStore.isName(name) && name.compareTo(after) > 0)
         {
-            found.put(name,
+            found.accept(
                 new StoredObject(name, object.size(), null == object.lastModified() ? 0 : object.lastModified().toEpochMilli()));
         }
     }

@@ -5,6 +5,7 @@ import java.io.InputStream;
 import java.nio.file.NoSuchFileException;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 import io.belay.files.store.Content;
@@ -64,6 +65,12 @@ public final class S3Store implements SegmentStore
     public List<StoredObject> list(final String prefix, final String after) throws IOException
     {
         return new Listing(requests, prefix, config.limits().pageKeys()).after(after);
+    }
+
+    @Override
+    public void scan(final String prefix, final Consumer<StoredObject> consumer) throws IOException
+    {
+        new Listing(requests, prefix, config.limits().pageKeys()).scan("", consumer);
     }
 
     @Override
