@@ -3,11 +3,15 @@ package io.belay.files;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.LongStream;
 
 import io.belay.files.cold.ColdTierStatus;
 import io.belay.files.cold.Rebuild;
+import io.belay.files.cold.RecoveryPoint;
+import io.belay.files.pull.AnnouncedBackup;
 import io.belay.files.store.Pace;
 import io.belay.files.store.SegmentStore;
 import org.agrona.IoUtil;
@@ -19,6 +23,7 @@ final class ColdWriter implements AutoCloseable
     private static final int NAMED_MARKETS_MAX = 10;
 
     private final ColdContext context;
+    private final AnnouncedBackup announced;
     private final SegmentStore checkStore;
     private final List<Duty> duties;
 
@@ -29,11 +34,13 @@ final class ColdWriter implements AutoCloseable
         final String driverDirectory,
         final SegmentStore store,
         final Pace pace,
+        final AnnouncedBackup announced,
         final Consumer<String> log)
     {
         IoUtil.delete(new FilesFolder(config.folder()).spools().toFile(), true);
         context = new ColdContext(
             config, node, driverDirectory, pace, new BackupState(), (text) -> log.accept("cold tier: " + text));
+        this.announced = announced;
         checkStore = config.coldTier().open();
         duties = List.of(
             new Duty("cold tier", new ColdSession(context, store), log),
@@ -64,17 +71,27 @@ final class ColdWriter implements AutoCloseable
     }
 
     /** Until the node has made its directory there is nobody to tell. */
-    private synchronized ColdTierStatus write(final boolean isRunning) throws IOException
+    private synchronized void write(final boolean isRunning) throws IOException
     {
         final long nowMs = System.currentTimeMillis();
-        final ColdTierStatus status = new ColdTierStatus(nowMs, TimeUnit.NANOSECONDS.toMillis(context.config().cold().restNs()),
-            isRunning, context.state().problem, context.state().recoveryPoints(nowMs));
+        final Map<String, RecoveryPoint> points = context.state().recoveryPoints(nowMs);
+        points.computeIfPresent(context.config().market(), (name, point) -> withFiles(point, announced.status()));
         if (Files.isDirectory(context.node().directory().resolve(Rebuild.JOURNAL)))
         {
-            status.write(context.node().directory());
+            new ColdTierStatus(nowMs, TimeUnit.NANOSECONDS.toMillis(context.config().cold().restNs()), isRunning,
+                context.state().problem, points).write(context.node().directory());
         }
+    }
 
-        return status;
+    /** The files market is backed up only if the files that it announces are. */
+    private static RecoveryPoint withFiles(final RecoveryPoint market, final AnnouncedBackup.Status files)
+    {
+        return new RecoveryPoint(
+            RecoveryPoint.State.OK == market.state() && !files.isKnown() ? RecoveryPoint.State.UNKNOWN : market.state(),
+            market.txid(),
+            market.timeMs(),
+            LongStream.of(market.pendingSinceMs(), files.pendingSinceMs()).filter((ms) -> ms > 0).min().orElse(0),
+            market.reason().isEmpty() ? files.error() : market.reason());
     }
 
     /** After the duties have ended: reports what is not stored. */
@@ -92,6 +109,11 @@ final class ColdWriter implements AutoCloseable
                 String.join(", ", behind.subList(0, Math.min(behind.size(), NAMED_MARKETS_MAX))) +
                 (behind.size() > NAMED_MARKETS_MAX ? " and " + (behind.size() - NAMED_MARKETS_MAX) + " more markets" : "") +
                 ". The next start uploads them if the node still has them");
+        }
+
+        if (announced.status().pendingCount() > 0)
+        {
+            context.log().accept("WARNING stopped before " + announced.status().pendingCount() + " announced files were stored");
         }
 
         try

@@ -57,7 +57,7 @@ public final class FilesProcess implements AutoCloseable
         final Pace pace = new Pace(config.bytesPerSecond());
         if (null != store && null != node)
         {
-            coldWriter = new ColdWriter(config, node, driverDirectory, store, pace, words);
+            coldWriter = new ColdWriter(config, node, driverDirectory, store, pace, announced, words);
             duties.addAll(coldWriter.duties());
         }
 

@@ -21,6 +21,7 @@ import java.util.stream.Stream;
 
 import io.belay.files.cold.ColdTierStatus;
 import io.belay.files.cold.RecoveryPoint;
+import io.belay.journal.Sha256;
 import io.belay.transport.Await;
 import io.belay.wire.MarketId;
 import org.junit.jupiter.api.AfterEach;
@@ -125,6 +126,10 @@ class BackupFaultsTest
         expect(0, "deep=false", check());
         expect(3, rest.getFileName().toString(), check("--deep"));
         expect(0, "ok QUIET", check("--deep", "--market", QUIET));
+
+        final Path announced = Files.createDirectory(cold.resolve("announced"));
+        Files.writeString(announced.resolve(Sha256.OF_NOTHING.hex()), "not empty");
+        expect(3, "corrupt announced object=announced/", check("--deep"));
     }
 
     @Test
@@ -185,6 +190,22 @@ class BackupFaultsTest
         awaitStored(BTC, last);
         site.awaitRetired(site.alpha, 4);
         expect(0, "ok BTC-USD firstTxid=1 ", check());
+    }
+
+    @Test
+    void shouldNotCallTheFilesMarketBackedUpWhileItsFilesAreNot() throws IOException
+    {
+        site.cluster.with(FilesSettings.MARKET, QUIET);
+        final Path obstacle = Files.writeString(cold.resolve("announced"), "a file where their folder belongs");
+        site.startNodes();
+        site.runFiles(ALPHA);
+        expect(0, "", site.files(ALPHA, "add", Files.writeString(directory.resolve("rate"), "1.08")));
+        awaitPoint(QUIET, (point) -> point.txid() > 0);
+        assertEquals(RecoveryPoint.State.UNKNOWN, point(QUIET).state());
+
+        Files.delete(obstacle);
+        awaitPoint(QUIET, (point) -> RecoveryPoint.State.OK == point.state() && 0 == point.pendingSinceMs());
+        assertEquals(1, obstacle.toFile().list().length);
     }
 
     @Test

@@ -76,9 +76,19 @@ public final class ObjectCheck
     {
         final StoredState snapshot = new StoredState(store, name);
         final long stateLength = snapshot.head.bytesLength();
+        if (!snapshot.head.sha256().equals(digest(store, name.toString(), snapshot.length() - stateLength, stateLength)))
+        {
+            throw new DamagedObjectException(store, name, "does not match its SHA-256");
+        }
+    }
+
+    /** Returns the SHA-256 of a range of any object. */
+    public static Sha256 digest(final SegmentStore store, final String name, final long offset, final long length)
+        throws IOException
+    {
         final Sha256.Running digest = new Sha256.Running();
         final byte[] chunk = new byte[CHUNK_LENGTH];
-        try (InputStream in = store.open(name.toString(), snapshot.length() - stateLength, stateLength))
+        try (InputStream in = store.open(name, offset, length))
         {
             for (int count = in.read(chunk); count >= 0; count = in.read(chunk))
             {
@@ -86,10 +96,7 @@ public final class ObjectCheck
             }
         }
 
-        if (!snapshot.head.sha256().equals(digest.end(ByteBuffer.allocate(0))))
-        {
-            throw new DamagedObjectException(store, name, "does not match its SHA-256");
-        }
+        return digest.end(ByteBuffer.allocate(0));
     }
 
     /** Returns the name of the market that an origin object holds. */

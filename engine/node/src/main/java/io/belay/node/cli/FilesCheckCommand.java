@@ -19,9 +19,12 @@ import io.belay.files.cold.MarketCheck;
 import io.belay.files.cold.MarketListing;
 import io.belay.files.cold.ObjectCheck;
 import io.belay.files.cold.RecoveryPoint;
+import io.belay.files.pull.AnnouncedObjects;
 import io.belay.files.segment.ObjectName;
 import io.belay.files.store.SegmentStore;
 import io.belay.files.store.StoreUnavailableException;
+import io.belay.files.store.StoredObject;
+import io.belay.journal.Sha256;
 import io.belay.journal.tools.base.Format;
 import io.belay.journal.tools.base.HlcText;
 import io.belay.journal.tools.base.Line;
@@ -96,6 +99,10 @@ final class FilesCheckCommand implements Callable<Integer>
         {
             store.init();
             checkAll(store, markets.isEmpty() ? files.configuredMarkets() : markets);
+            if (isDeep && markets.isEmpty())
+            {
+                checkAnnouncedFiles(store);
+            }
         }
 
         line.lead("kind", "summary");
@@ -135,6 +142,22 @@ final class FilesCheckCommand implements Callable<Integer>
         progress.end();
     }
 
+    /** Their names are their digests. Which of them should exist, only a running cluster knows. */
+    private void checkAnnouncedFiles(final SegmentStore store) throws IOException
+    {
+        for (final StoredObject object : store.list(AnnouncedObjects.PREFIX, ""))
+        {
+            counts.merge("objects", 1L, Long::sum);
+            counts.merge("bytes", object.length(), Long::sum);
+            final Sha256 expected = AnnouncedObjects.digestOf(object.name());
+            if (null != expected && !expected.equals(ObjectCheck.digest(store, object.name(), 0, SegmentStore.TO_THE_END)))
+            {
+                printDefect("corrupt", "corrupt", "announced", object.name(), "does not match its SHA-256. If a machine still " +
+                    "has the file, delete this object: 'belay files run' uploads it again");
+            }
+        }
+    }
+
     /** Falls back to the id. The check then reports why. */
     private static String nameOf(final SegmentStore store, final long marketId, final MarketListing listing)
     {
@@ -169,7 +192,7 @@ final class FilesCheckCommand implements Callable<Integer>
                 checkedBytes += length;
                 progress.update(checkedBytes, ++checkedObjects);
             });
-            check.corrupt().forEach((name, what) -> printDefect("corrupt", "corrupt", market, name, what));
+            check.corrupt().forEach((name, what) -> printDefect("corrupt", "corrupt", market, name.toString(), what));
             check.gaps().forEach((what) -> printDefect("gap", "gaps", market, null, what));
             point = check.recoveryPoint();
             firstTxid = RecoveryPoint.State.OK == point.state() ? check.firstTxid() : 0;
@@ -186,14 +209,14 @@ final class FilesCheckCommand implements Callable<Integer>
         printMarket(market, point, firstTxid, listing);
     }
 
-    private void printDefect(final String kind, final String count, final String market, final ObjectName name, final String what)
+    private void printDefect(final String kind, final String count, final String market, final String name, final String what)
     {
         counts.merge(count, 1L, Long::sum);
         line.lead("kind", kind);
         line.lead("market", market);
         if (null != name)
         {
-            line.word("object", name.toString());
+            line.word("object", name);
         }
 
         line.text("what", what);
