@@ -145,9 +145,15 @@ public final class MarketPlan
             return "that lies before its first entry there, of " + HlcText.instant(start.firstHlc());
         }
 
-        return null != base || 1 == run.first() || goal.mayLackStart() ? null : (history.runs().get(0).equals(run) ?
-            inWords(0, 0, start) : gaps.get(history.runs().indexOf(run) - 1)) + ", and no snapshot stands for them. " +
-            "--after-gap takes what comes behind; --to ends before";
+        if (!lacksBeginning() || goal.mayLackStart())
+        {
+            return null;
+        }
+
+        final int index = history.runs().indexOf(run);
+
+        return (0 == index ? inWords(0, 0, start) : gaps.get(index - 1)) + ", and no snapshot stands for them. " +
+            "'belay rebuild --after-gap' starts after them" + (0 == index ? "" : ", and --to can end before them");
     }
 
     /** Why it cannot be rebuilt, as the end of a sentence about the market; null when it can. */
