@@ -3,18 +3,25 @@ package io.belay.node;
 import static io.belay.node.Site.BTC;
 import static io.belay.node.Site.belay;
 import static io.belay.node.Site.expect;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
+import com.sun.net.httpserver.HttpServer;
 import io.belay.files.cold.ColdFolder;
 import io.belay.files.cold.Rehearsal;
 import io.belay.files.cold.Story;
@@ -22,6 +29,7 @@ import io.belay.journal.JournalFiles;
 import io.belay.journal.MarketHistory;
 import io.belay.journal.Markets;
 import io.belay.journal.tools.base.HlcText;
+import io.belay.node.cli.Belay;
 import io.belay.wire.Entry;
 import io.belay.wire.Epoch;
 import io.belay.wire.MarketId;
@@ -149,6 +157,39 @@ class RebuildCommandTest
         expect(0, "plan BTC-USD", rebuild("--exclude-market", id, "--dry-run"));
         expect(0, "plan ETH-USD", rebuild("-Dbelay.markets=ETH-USD", "--dry-run"));
         expect(6, "BTC-USD, ETH-USD had no entry yet", rebuild("-Dbelay.markets=ETH-USD", "--to", "2020-01-01"));
+    }
+
+    @Test
+    void shouldOutlastThrottlingThatExhaustsTheClientsOwnRetries() throws IOException
+    {
+        final StringWriter err = new StringWriter();
+        final HttpServer s3 = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        s3.createContext("/", (exchange) ->
+        {
+            final boolean isOver = err.toString().contains("retrying for");
+            final byte[] body = (isOver ? "<ListBucketResult><IsTruncated>false</IsTruncated></ListBucketResult>" :
+                "<Error><Code>SlowDown</Code></Error>").getBytes(UTF_8);
+            exchange.sendResponseHeaders(isOver ? 200 : 503, body.length);
+            exchange.getResponseBody().write(body);
+            exchange.close();
+        });
+        final Path keys = Files.write(directory.resolve("keys"), List.of("aws_access_key_id=id", "aws_secret_access_key=key"));
+        Files.setPosixFilePermissions(keys, PosixFilePermissions.fromString("rw-------"));
+        final String[] args = {
+            "rebuild", target.toString(), "--from", "s3://bucket/site", "--retry-timeout", "1m",
+            "-Dbelay.files.s3.keys.file=" + keys, "-Dbelay.files.s3.region=us-east-1",
+            "-Dbelay.files.s3.endpoint=http://127.0.0.1:" + s3.getAddress().getPort() };
+        s3.start();
+        try
+        {
+            assertEquals(6, Belay.commandLineFor(args).setErr(new PrintWriter(err)).execute(args));
+        }
+        finally
+        {
+            s3.stop(0);
+        }
+
+        assertTrue(err.toString().contains("SlowDown") && err.toString().contains("has no market"), err::toString);
     }
 
     @Test
