@@ -17,6 +17,10 @@
       <artifactId>belay-fanout</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.belay</groupId>
+      <artifactId>belay-clock</artifactId>
+    </dependency>
+    <dependency>
       <groupId>software.amazon.awssdk</groupId>
       <artifactId>s3</artifactId>
     </dependency>
