@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.net.URISyntaxException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -24,10 +25,12 @@ import java.util.regex.Pattern;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonParser;
+import io.belay.client.Market;
 import io.belay.files.cold.RecoveryPoint;
 import io.belay.files.cold.RecoveryPoint.State;
 import io.belay.transport.Await;
 import org.agrona.CloseHelper;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -150,6 +153,30 @@ class BackupStatusTest
         reporter(BETA).report(Map.of(BTC, new RecoveryPoint(State.CONFLICT, 0, 0, 0, "two histories")));
         await(1, "^AT RISK .*\n- BTC-USD: backup CONFLICT: at beta: two histories\n", () -> clusterStatus("--all"));
         await(0, CURRENT_ROW, () -> status(ALPHA));
+    }
+
+    @Test
+    void shouldShowThatARealProcessCannotUploadOnAQuietMarketAndThatItHasStopped() throws IOException
+    {
+        final Path cold = Files.createDirectory(directory.resolve("cold"));
+        final Path away = directory.resolve("unmounted");
+        cluster.with("belay.files.cold.interval", "300ms");
+        startPair();
+        final Child process = Child.belay("files", "run", "--config", cluster.file(ALPHA).toString());
+        closeables.push(process);
+        final Market market = cluster.connect(ALPHA).market(BTC);
+        assertTrue(market.appendAndAwait(new UnsafeBuffer(new byte[8]), 0, 8).isDurable());
+        await(0, "\nOK +BTC-USD +1 +20\\S+Z ", () -> clusterStatus("--all"));
+
+        Files.move(cold, away);
+        assertTrue(market.appendAndAwait(new UnsafeBuffer(new byte[8]), 0, 8).isDurable());
+        await(1, "(?s)- BTC-USD: backup .*" + Pattern.quote(cold.toString()) + ".*\nfiles-alpha [a-z ]+ 1 ",
+            () -> status(ALPHA));
+
+        Files.move(away, cold);
+        await(0, "\nOK +BTC-USD +2 ", () -> status(ALPHA));
+        process.terminate();
+        expect(1, "backup UNKNOWN: 'belay files run' stopped at ", status(ALPHA));
     }
 
     @Test

@@ -14,7 +14,7 @@ import java.util.Properties;
 import java.util.TreeMap;
 
 /**
- * The recovery points that {@code belay files run} publishes in a file in its node's directory, about every two seconds.
+ * The recovery points that {@code belay files run} publishes in a file in its node's directory, about once a second.
  * Nodes forward the file to {@code belay cluster status}, so other versions read it: add keys, and do not change existing ones.
  *
  * @param writtenMs  Unix time at which the file was written. An old file means that the process has stopped or is stuck.
