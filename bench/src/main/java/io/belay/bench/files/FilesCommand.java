@@ -29,7 +29,8 @@ import picocli.CommandLine.Option;
         "acks: 5,000 appends a second while the pair's journal is packed and uploaded and a file is pulled, against none of it.",
         "many: small files are announced, and looked for at the other node. Once.",
         "add: 'belay files add' of small files, against the build that --baseline names.",
-        "rebuild: order events from a cold tier, against a copy of its objects and 'belay verify'."},
+        "rebuild: order events from a cold tier, against a copy of its objects and 'belay verify'.",
+        "check: time and heap of 'belay files check' of a local folder, against one with a tenth of the objects."},
     footerHeading = "%nExit codes:%n",
     footer = {
         "  0 every `must` was met, 1 one was missed or could not be measured, 2 usage,",
@@ -37,11 +38,12 @@ import picocli.CommandLine.Option;
     })
 public final class FilesCommand implements Callable<Integer>
 {
-    private static final List<String> PARTS = List.of("pull", "acks", "many", "add", "rebuild");
+    private static final List<String> PARTS = List.of("pull", "acks", "many", "add", "rebuild", "check");
     private static final int HEAP_MEBIBYTES_MIN = 32;
+    private static final int OBJECTS_MIN = 100;
 
     @Option(names = "--only", split = ",", paramLabel = "PART",
-        description = "pull, acks, many, add or rebuild. Default: all, but add only with --baseline.")
+        description = "pull, acks, many, add, rebuild or check. Default: all, but add only with --baseline.")
     private List<String> only;
 
     @Option(names = "--baseline", paramLabel = "DIR",
@@ -86,6 +88,10 @@ public final class FilesCommand implements Callable<Integer>
         description = "rebuild: how many the market has. Default: ${DEFAULT-VALUE}.")
     private int frames;
 
+    @Option(names = "--objects", paramLabel = "N", defaultValue = "100000",
+        description = "check: how many the larger cold tier has; at least 100. Default: ${DEFAULT-VALUE}.")
+    private int objects;
+
     @Mixin
     private Parts parts;
 
@@ -98,9 +104,10 @@ public final class FilesCommand implements Callable<Integer>
     private int measure(final Findings found) throws RunException, IOException, InterruptedException
     {
         if (mebibytes < 1 || files < 1 || added < 1 || frames < 1 || 0 == warmup.ns() || 0 == duration.ns() ||
-            heapMebibytes < HEAP_MEBIBYTES_MIN)
+            heapMebibytes < HEAP_MEBIBYTES_MIN || objects < OBJECTS_MIN)
         {
-            throw new LoadException("counts and times must be above 0, and --heap-mib at least " + HEAP_MEBIBYTES_MIN);
+            throw new LoadException("counts and times must be above 0, --heap-mib at least " + HEAP_MEBIBYTES_MIN +
+                ", and --objects at least " + OBJECTS_MIN);
         }
 
         final ColdPlaces places = new ColdPlaces(cold);
@@ -123,6 +130,7 @@ public final class FilesCommand implements Callable<Integer>
             case "acks" -> new AcksPart(places, rate, warmup.ns(), duration.ns());
             case "many" -> new ManyPart(files, heapMebibytes);
             case "add" -> new AddPart(added, Baseline.in(baseline).nodes());
+            case "check" -> new CheckPart(objects);
             default -> new RebuildPart(places, frames);
         };
     }

@@ -27,6 +27,14 @@ public final class FileGoals
     public static final String ADD = "add.rate";
     /** Figure: the same for the baseline. */
     public static final String ADD_BASELINE = "add.baseline";
+    /** Figure: seconds of {@code files check} of the large cold tier. */
+    public static final String CHECK = "check.time";
+    /** Figure: the same for the small one. */
+    public static final String CHECK_SMALL = "check.time.small";
+    /** Figure: the least heap, in MiB, with which the large cold tier can be checked. */
+    public static final String CHECK_HEAP = "check.heap";
+    /** Figure: the same for the small one. */
+    public static final String CHECK_HEAP_SMALL = "check.heap.small";
 
     private static final String UNKNOWN = "not measured";
 
@@ -60,6 +68,18 @@ public final class FileGoals
     {
         return Goals.goal(String.format(Locale.ROOT, "files/s of files add, %,d small files, against the baseline", count),
             "x", new Bounds(3, 10, false), figure(all, ADD).dividedBy(figure(all, ADD_BASELINE)), UNKNOWN);
+    }
+
+    /** The rows of checking this many objects, against a cold tier that is smaller by a factor. The time must be linear. */
+    public static List<Goal> check(final List<Figure> all, final int count, final int factor)
+    {
+        final String what = String.format(Locale.ROOT, " of files check, %,d objects against %,d", count, count / factor);
+
+        return List.of(
+            Goals.goal("time" + what, "x", new Bounds(factor, factor, true),
+                figure(all, CHECK).dividedBy(figure(all, CHECK_SMALL)), UNKNOWN),
+            Goals.goal("heap" + what, "x", new Bounds(2, 2, true),
+                figure(all, CHECK_HEAP).dividedBy(figure(all, CHECK_HEAP_SMALL)), UNKNOWN));
     }
 
     /** The row of a rebuild from that kind of store. */

@@ -46,14 +46,15 @@ class FilesCommandTest
         final Path other = Files.writeString(cold.resolve("other"), "not of the benchmark");
 
         final int code = bench("--rounds 1 --mib 2 --rate 256k --warmup 300ms --duration 600ms --files 20 --frames 1000",
-            "--cold", cold.toString(), "--json", json.toString());
+            "--objects", "100", "--cold", cold.toString(), "--json", json.toString());
 
         assertTrue(code <= 1, said::toString);
         final List<Goal> goals = BenchJson.readBench(json).goals();
-        assertEquals(4, goals.size(), said::toString);
+        assertEquals(6, goals.size(), said::toString);
         // In so short a window nothing may be uploaded, and then that round gives no ratio of acks. But the part must not fail.
         assertFalse(said.toString().contains("not measured, acks:"), said::toString);
         assertTrue(goals.get(0).value() > 0 && goals.get(2).isMet() && goals.get(3).value() > 0, said::toString);
+        assertTrue(goals.get(4).value() > 0 && goals.get(5).value() > 0, said::toString);
         try (Stream<Path> left = Files.list(cold))
         {
             assertEquals(List.of(other), left.toList());
@@ -64,7 +65,7 @@ class FilesCommandTest
     void shouldRefuseWrongOptionsBeforeAnythingIsStarted()
     {
         for (final String options : List.of("--only push", "--rounds 0", "--heap-mib 1", "--rate fast", "--cold ftp://there",
-            "--only add", "--baseline absent"))
+            "--only add", "--objects 9", "--baseline absent"))
         {
             assertEquals(2, bench(options), said::toString);
         }

@@ -1,0 +1,165 @@
+package io.belay.bench.files;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.TimeUnit;
+
+import io.belay.bench.process.ChildProcess;
+import io.belay.bench.process.NodeFile;
+import io.belay.bench.process.RunException;
+import io.belay.bench.process.RunProcesses;
+import io.belay.bench.result.FileGoals;
+import io.belay.bench.result.Goal;
+import io.belay.bench.run.Findings;
+import io.belay.bench.run.Notes;
+import io.belay.bench.run.Part;
+import io.belay.fanout.BelayReader;
+import io.belay.files.segment.ObjectName;
+import io.belay.files.segment.PackedSegment;
+import io.belay.files.segment.SegmentHead;
+import io.belay.files.store.Pace;
+import io.belay.node.cli.ExitCodes;
+import io.belay.wire.MarketId;
+import org.agrona.DirectBuffer;
+import org.agrona.collections.MutableInteger;
+
+/**
+ * Compares {@code files check} of a cold tier with that of one a tenth its size. Both are local directories with one market, and
+ * one real entry per segment. The time includes the start of the JVM. The heap is the smallest limit that suffices.
+ */
+record CheckPart(int count) implements Part<Machines>
+{
+    /** The large cold tier has this many times the objects of the small one. */
+    static final int SCALE = 10;
+
+    private static final int ROOM_BYTES_AN_OBJECT = 8 << 10;
+    private static final int HEAP_MEBIBYTES_MIN = 4;
+    private static final int HEAP_MEBIBYTES_MAX = 1_024;
+    private static final double HEAP_PRECISION = 1.1;
+    private static final long TIMEOUT_MS = TimeUnit.MINUTES.toMillis(2);
+
+    @Override
+    public String name()
+    {
+        return "check";
+    }
+
+    @Override
+    public void measure(final Machines machines, final Notes notes, final int rounds)
+        throws RunException, IOException, InterruptedException
+    {
+        machines.start((long)count * ROOM_BYTES_AN_OBJECT);
+        notes.found().describe(name(), machines.settings.describe());
+        Contents.orders(machines.site, count);
+        fill(machines, count);
+        fill(machines, count / SCALE);
+        for (int round = 1; round <= rounds; round++)
+        {
+            for (final boolean isLarge : List.of(1 == round % 2, 0 == round % 2))
+            {
+                final int objects = isLarge ? count : count / SCALE;
+                machines.awaitQuietDisk();
+                notes.figure(isLarge ? FileGoals.CHECK : FileGoals.CHECK_SMALL, round,
+                    machines.run("check", command(machines, objects)), "s", label("files check of", objects));
+            }
+        }
+
+        notes.figure(FileGoals.CHECK_HEAP, 1, leastHeap(machines, count), "MiB", label("least heap for", count));
+        notes.figure(
+            FileGoals.CHECK_HEAP_SMALL, 1, leastHeap(machines, count / SCALE), "MiB", label("least heap for", count / SCALE));
+    }
+
+    private static String label(final String lead, final int objects)
+    {
+        return String.format(Locale.ROOT, "%s %,d objects", lead, objects);
+    }
+
+    private static Path placeOf(final Machines machines, final int objects)
+    {
+        return machines.scratch("cold-" + objects);
+    }
+
+    private static List<String> command(final Machines machines, final int objects)
+    {
+        return List.of("files", "check", "--from", placeOf(machines, objects).toString(), "--market", Machines.ORDERS);
+    }
+
+    /** Writes the market's name, and a segment for each of its first entries. */
+    private static void fill(final Machines machines, final int objects) throws RunException, IOException
+    {
+        final Path place = placeOf(machines, objects);
+        final Path origin =
+            place.resolve(new ObjectName(ObjectName.Kind.ORIGIN, MarketId.of(Machines.ORDERS), 0, 0, 1).toString());
+        Files.createDirectories(origin.getParent());
+        Files.writeString(origin, Machines.ORDERS);
+        final MutableInteger left = new MutableInteger(objects - 1);
+        try (BelayReader reader = BelayReader.connect(new BelayReader.Context().node(NodeFile.OWNER).markets(Machines.ORDERS)
+            .aeronDirectoryName(machines.site.directories().aeron().toString()).wholeEntries(true)))
+        {
+            while (left.get() > 0)
+            {
+                final int read = reader.await(
+                    (frame) -> writeSegment(place, frame.entry()), left.get(), TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MS));
+                if (0 == read)
+                {
+                    throw new RunException(ExitCodes.NOT_DURABLE, "the market lacks " + left + " of the appended entries");
+                }
+
+                left.addAndGet(-read);
+            }
+        }
+    }
+
+    private static void writeSegment(final Path place, final DirectBuffer entry)
+    {
+        final PackedSegment.Builder builder = new PackedSegment.Builder(Pace.NONE);
+        builder.add(entry);
+        final PackedSegment segment = builder.build();
+        final SegmentHead head = segment.head();
+        final ObjectName name =
+            new ObjectName(ObjectName.Kind.SEGMENT, head.marketId(), head.firstPosition(), head.lastPosition(), head.lastEpoch());
+        try (InputStream in = segment.open(0))
+        {
+            Files.copy(in, place.resolve(name.toString()));
+        }
+        catch (final IOException ex)
+        {
+            throw new UncheckedIOException(ex);
+        }
+    }
+
+    private static int leastHeap(final Machines machines, final int objects) throws RunException, InterruptedException
+    {
+        int failed = HEAP_MEBIBYTES_MIN;
+        int enough = HEAP_MEBIBYTES_MAX;
+        while (enough > Math.max(failed + 1, failed * HEAP_PRECISION))
+        {
+            final int mebibytes = Math.max(failed + 1, (int)Math.sqrt((double)failed * enough));
+            try (RunProcesses limited = machines.limitHeap(mebibytes))
+            {
+                final ChildProcess check = limited.start("check-heap", command(machines, objects), "READY", RunProcesses.IGNORE);
+                final boolean isEnough = check.awaitEnd(TIMEOUT_MS) && ExitCodes.OK == check.exitCode();
+                enough = isEnough ? mebibytes : enough;
+                failed = isEnough ? failed : mebibytes;
+            }
+        }
+
+        if (HEAP_MEBIBYTES_MAX == enough)
+        {
+            throw new RunException(ExitCodes.INTERNAL, "files check fails with every heap below " + enough + " MiB");
+        }
+
+        return enough;
+    }
+
+    @Override
+    public List<Goal> goals(final Findings found)
+    {
+        return FileGoals.check(found.figures(), count, SCALE);
+    }
+}
