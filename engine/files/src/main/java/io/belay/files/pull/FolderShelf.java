@@ -183,10 +183,14 @@ public final class FolderShelf implements Shelf
      */
     public Announcement stage(final Path source, final String name, final String origin) throws IOException
     {
-        final Announcement file = parts.add(source, name, origin, (count) -> { });
-        parts.force();
+        try (PartFolder.Copy copy = parts.copy(source, name, origin, (count) -> { }))
+        {
+            copy.sync();
+            copy.publish();
+            parts.force();
 
-        return file;
+            return copy.file();
+        }
     }
 
     /** Makes the content of a stream the {@link #candidate} of a file. Returns false if it has another digest. Thread-safe. */

@@ -50,6 +50,31 @@ final class PartFolder
         void accept(ByteBuffer piece) throws IOException;
     }
 
+    /** A complete copy of a file that is not yet its part. */
+    record Copy(Announcement file, Path temporary, Path part) implements AutoCloseable
+    {
+        void sync() throws IOException
+        {
+            try (FileChannel channel = FileChannel.open(temporary))
+            {
+                channel.force(true);
+            }
+        }
+
+        /** Only after {@link #sync}: it may replace the part of a file that is already announced. */
+        void publish() throws IOException
+        {
+            Files.move(temporary, part, StandardCopyOption.ATOMIC_MOVE);
+        }
+
+        /** Deletes the copy unless it was published. */
+        @Override
+        public void close() throws IOException
+        {
+            Files.deleteIfExists(temporary);
+        }
+    }
+
     PartFolder(final Path folder, final Pace pace)
     {
         this.pace = pace;
@@ -70,6 +95,11 @@ final class PartFolder
             setMode(part, FileMode.DEFAULT == mode ? mode : mode | FileMode.OWNER_WRITE);
         }
 
+        return create(part, mode);
+    }
+
+    private static FileChannel create(final Path part, final int mode) throws IOException
+    {
         return FileMode.DEFAULT == mode ? FileChannel.open(part, TO_WRITE) : FileChannel.open(
             part, TO_WRITE, PosixFilePermissions.asFileAttribute(FileMode.permissions(mode | FileMode.OWNER_WRITE)));
     }
@@ -103,16 +133,17 @@ final class PartFolder
     }
 
     /**
-     * Copies a file into a part. Its content is durable on return, and its name after {@link #force}.
+     * Copies a file to a temporary one. The caller then syncs, publishes and closes the copy, and calls {@link #force}.
      *
      * @param progress receives the length of each piece.
      * @throws IOException also if the source changes meanwhile.
      */
-    Announcement add(final Path source, final String name, final String origin, final IntConsumer progress) throws IOException
+    Copy copy(final Path source, final String name, final String origin, final IntConsumer progress) throws IOException
     {
         final SourceFile state = new SourceFile(source);
+        Folders.make(path);
         final Path copy = temporary();
-        try (InputStream in = Files.newInputStream(source); FileChannel out = openToWrite(copy, state.mode()))
+        try (InputStream in = Files.newInputStream(source); FileChannel out = create(copy, state.mode()))
         {
             Folders.requireRoom(path, state.size());
             final Sha256 sha256 = digest(in, state.size(), pace, (piece) ->
@@ -121,19 +152,19 @@ final class PartFolder
                 write(piece, out);
                 progress.accept(piece.limit());
             });
-            if (state.isRecentlyWritten() && !sha256.equals(digest(source, Pace.NONE)))
+            if (state.isRecentlyWritten() && -1 != Files.mismatch(source, copy))
             {
                 throw state.changed();
             }
 
-            out.force(true);
-            Files.move(copy, partOf(name, sha256), StandardCopyOption.ATOMIC_MOVE);
+            final Announcement file = new Announcement(name, out.size(), sha256, origin, false, 0, state.mode());
 
-            return new Announcement(name, out.size(), sha256, origin, false, 0, state.mode());
+            return new Copy(file, copy, partOf(name, sha256));
         }
-        finally
+        catch (final IOException | RuntimeException ex)
         {
             Files.deleteIfExists(copy);
+            throw ex;
         }
     }
 

@@ -5,34 +5,30 @@ import java.io.InterruptedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicLong;
 
-import io.belay.files.store.Folders;
 import io.belay.files.store.Pace;
+import org.agrona.CloseHelper;
 
 /**
- * Does what {@link FolderShelf#stage} does for a batch of files. Several threads copy them, so that the file system commits their
- * fsyncs together, and the directory is synced once per batch. Not thread-safe.
+ * Does what {@link FolderShelf#stage} does for a batch of files. It copies all of them first and then syncs them concurrently, so
+ * that they share the file system's metadata writes and flushes. The directory is synced once per batch. Not thread-safe.
  */
 public final class Stager implements AutoCloseable
 {
     private static final int THREADS = 32;
     private static final int BATCH_FILES = 1_000;
-    /** Also bounds the data that is copied concurrently. A longer file is a batch of its own. */
+    /** Also bounds the data that is synced at once. A longer file is a batch of its own. */
     private static final long BATCH_BYTES = 16 << 20;
-    private static final long PROGRESS_MS = 100;
-    private static final long CLOSE_MS = 10_000;
 
     private final PartFolder parts;
     private final String origin;
     private final ExecutorService threads = Executors.newFixedThreadPool(THREADS);
-    private final AtomicLong copiedBytes = new AtomicLong();
+    private long copiedBytes;
     private long copiedFiles;
 
     /**
@@ -46,7 +42,7 @@ public final class Stager implements AutoCloseable
     {
     }
 
-    /** Receives the totals so far, on the caller's thread. */
+    /** Receives the totals so far. */
     @FunctionalInterface
     public interface Listener
     {
@@ -87,52 +83,65 @@ public final class Stager implements AutoCloseable
     /** Returns the announcements to send, in the order of the batch. All copies are durable. */
     public List<Announcement> stage(final List<Source> batch, final Listener listener) throws IOException
     {
-        Folders.make(parts.path);
-        final List<Future<Announcement>> copies = batch.stream()
-            .map((source) -> threads.submit(() -> parts.add(source.path(), source.name(), origin, copiedBytes::addAndGet)))
-            .toList();
-        final List<Announcement> files = new ArrayList<>();
-        while (files.size() < copies.size())
+        final List<PartFolder.Copy> copies = new ArrayList<>();
+        try
         {
-            try
+            for (final Source source : batch)
             {
-                files.add(copies.get(files.size()).get(PROGRESS_MS, TimeUnit.MILLISECONDS));
-                copiedFiles++;
-            }
-            catch (final TimeoutException ignore)
-            {
-                // Time to report progress.
-            }
-            catch (final ExecutionException ex)
-            {
-                throw ex.getCause() instanceof IOException cause ? cause : new IOException(ex.getCause());
-            }
-            catch (final InterruptedException ex)
-            {
-                Thread.currentThread().interrupt();
-                throw new InterruptedIOException("interrupted while copying files");
+                copies.add(parts.copy(source.path(), source.name(), origin, (count) ->
+                {
+                    copiedBytes += count;
+                    listener.onProgress(copiedFiles, copiedBytes);
+                }));
+                listener.onProgress(++copiedFiles, copiedBytes);
             }
 
-            listener.onProgress(copiedFiles, copiedBytes.get());
+            sync(copies);
+            for (final PartFolder.Copy copy : copies)
+            {
+                copy.publish();
+            }
+        }
+        catch (final IOException | RuntimeException ex)
+        {
+            CloseHelper.quietCloseAll(copies);
+            throw ex;
         }
 
         parts.force();
 
-        return files;
+        return copies.stream().map(PartFolder.Copy::file).toList();
     }
 
-    /** Aborts the copies that are still running, and waits until they have deleted their temporary files. */
-    @Override
-    public void close()
+    private void sync(final List<PartFolder.Copy> copies) throws IOException
     {
-        threads.shutdownNow();
+        final List<Callable<Void>> syncs = copies.stream().<Callable<Void>>map((copy) -> () ->
+        {
+            copy.sync();
+
+            return null;
+        }).toList();
         try
         {
-            threads.awaitTermination(CLOSE_MS, TimeUnit.MILLISECONDS);
+            for (final Future<Void> sync : threads.invokeAll(syncs))
+            {
+                sync.get();
+            }
+        }
+        catch (final ExecutionException ex)
+        {
+            throw new IOException("a copy in " + parts.path + " cannot be synced: " + ex.getCause(), ex);
         }
         catch (final InterruptedException ex)
         {
             Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted while syncing files");
         }
+    }
+
+    @Override
+    public void close()
+    {
+        threads.shutdownNow();
     }
 }

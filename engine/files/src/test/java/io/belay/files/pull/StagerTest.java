@@ -53,7 +53,7 @@ class StagerTest
     private void assertRefused(final Change change) throws IOException
     {
         final AtomicBoolean isChanged = new AtomicBoolean();
-        final IOException refusal = assertThrows(IOException.class, () -> parts.add(source, "a", "", (count) ->
+        final IOException refusal = assertThrows(IOException.class, () -> parts.copy(source, "a", "", (count) ->
         {
             try
             {
@@ -115,6 +115,8 @@ class StagerTest
                 List.of(new Stager.Source("a", source, LENGTH), new Stager.Source("b", absent, 1)), (files, bytes) -> { }))
                 .getMessage());
         }
+
+        assertEquals(0, parts.path.toFile().list().length);
     }
 
     @Test
