@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class DurationsTest
 {
     @ParameterizedTest
-    @ValueSource(strings = {"", "5", "m", "h", "-1m", "1.5h", "2 h", "2562048h", "5d", "5M", "99999999999999999999m"})
+    @ValueSource(strings = {"", "5", "m", "h", "-1m", "1.5h", "2 h", "2562048h", "5w", "5M", "99999999999999999999m"})
     void shouldRefuseWhatIsNoDuration(final String text)
     {
         assertThrows(NumberFormatException.class, () -> Durations.parseNs(text));
@@ -28,5 +28,6 @@ class DurationsTest
         assertEquals(TimeUnit.SECONDS.toNanos(2), Durations.parseNs("2s"));
         assertEquals(TimeUnit.MINUTES.toNanos(90), Durations.parseNs("90m"));
         assertEquals(TimeUnit.HOURS.toNanos(72), Durations.parseNs("72h"));
+        assertEquals(TimeUnit.DAYS.toNanos(30), Durations.parseNs("30d"));
     }
 }
