@@ -18,7 +18,9 @@ import io.belay.files.cold.ColdTarget;
 import io.belay.files.cold.ForeignStoreException;
 import io.belay.files.cold.GuardedStore;
 import io.belay.files.cold.MarketCheck;
+import io.belay.files.cold.ObjectCheck;
 import io.belay.files.cold.UploadProgress;
+import io.belay.files.segment.DamagedObjectException;
 import io.belay.files.segment.ObjectName;
 import io.belay.files.store.Pace;
 import io.belay.journal.Markets;
@@ -119,10 +121,27 @@ final class ColdRepair
 
         for (final ObjectName name : check.replaced())
         {
-            store.delete(name.toString());
+            deleteIfCorrupt(name);
         }
 
         return lacksOthers || !holes.isEmpty();
+    }
+
+    /** Since the check, a writer or an operator may have replaced the object, and it may be the only copy now. */
+    private void deleteIfCorrupt(final ObjectName name) throws IOException
+    {
+        try
+        {
+            if (context.config().cold().deletes())
+            {
+                ObjectCheck.readAll(store, name);
+                context.state().corrupt.remove(name.toString());
+            }
+        }
+        catch (final DamagedObjectException ex)
+        {
+            store.delete(name.toString());
+        }
     }
 
     private boolean lacksOriginOrSnapshot(final String market, final List<ObjectName> names, final long storedPosition)

@@ -26,6 +26,7 @@ import io.belay.files.store.Pace;
 import io.belay.files.store.SegmentStore;
 import io.belay.journal.MarketHistory;
 import io.belay.journal.Markets;
+import io.belay.journal.SnapshotException;
 import io.belay.wire.Entry;
 import io.belay.wire.MarketId;
 import org.agrona.CloseHelper;
@@ -321,7 +322,7 @@ final class ColdSession implements Duty.Session
                     return true;
                 }
             }
-            catch (final IllegalStateException ex)
+            catch (final IllegalStateException | SnapshotException ex)
             {
                 market.close();
                 market.onFailure(ex);

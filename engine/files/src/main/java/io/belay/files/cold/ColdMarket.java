@@ -17,6 +17,7 @@ import java.util.function.Supplier;
 
 import io.belay.clock.Hlc;
 import io.belay.fanout.ReadPosition;
+import io.belay.files.segment.DamagedObjectException;
 import io.belay.files.segment.ObjectName;
 import io.belay.files.segment.PackedSegment;
 import io.belay.files.segment.SegmentHead;
@@ -496,7 +497,15 @@ public final class ColdMarket implements AutoCloseable
         if (!isOriginStored)
         {
             checkOrigin(ObjectName.list(store, marketId, 0));
-            store.write(originName(), Content.of(market.getBytes(UTF_8)));
+            try
+            {
+                store.write(originName(), Content.of(market.getBytes(UTF_8)));
+            }
+            catch (final DamagedObjectException ignore)
+            {
+                // A corrupt origin that cannot be replaced is reported by the check. The entries are uploaded regardless.
+            }
+
             isOriginStored = true;
         }
     }
