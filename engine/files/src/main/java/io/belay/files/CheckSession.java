@@ -3,6 +3,8 @@ package io.belay.files;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 
 import io.belay.files.cold.CheckResult;
@@ -31,7 +33,10 @@ final class CheckSession implements Duty.Session
     private final BackupState state;
     private final SegmentStore store;
     private final ColdRepair repair;
+    private final FilesFolder folder;
     private final Map<String, Previous> previous = new HashMap<>();
+    /** Kept on disk: a listing does not show that an object is corrupt, so a restarted process would call its market sound. */
+    private final Set<String> remembered = new TreeSet<>();
 
     /** The last check of a market; {@code listing} is null if none has succeeded. */
     private record Previous(long timeNs, UploadProgress progress, MarketListing listing, String logged)
@@ -43,12 +48,14 @@ final class CheckSession implements Duty.Session
         this.context = context;
         this.store = store;
         state = context.state();
+        folder = new FilesFolder(context.config().folder());
         repair = new ColdRepair(context, context.guard(store));
     }
 
     @Override
     public void run(final Duty duty) throws IOException
     {
+        remembered.addAll(folder.corruptObjects());
         while (!duty.isToEnd())
         {
             for (final Map.Entry<String, BackupState.Market> market : state.markets.entrySet())
@@ -126,6 +133,7 @@ final class CheckSession implements Duty.Session
         final MarketCheck check = MarketCheck.of(store, marketId, MarketListing.of(store, marketId),
             (object, length) -> checkIfChanged(object, length, null == last ? null : last.listing));
         check.corrupt().forEach(context::markCorrupt);
+        remember(marketId, check.corrupt().keySet());
         market.checked = CheckResult.of(check, progress);
 
         final String defect = describe(market.checked.point(), check);
@@ -139,6 +147,19 @@ final class CheckSession implements Duty.Session
         duty.onWell();
 
         return check;
+    }
+
+    private void remember(final long marketId, final Set<ObjectName> corrupt) throws IOException
+    {
+        final Set<String> next = new TreeSet<>(remembered);
+        next.removeIf((name) -> name.startsWith(MarketId.toHex(marketId)));
+        corrupt.forEach((name) -> next.add(name.toString()));
+        if (!next.equals(remembered))
+        {
+            folder.rememberCorruptObjects(next);
+            remembered.clear();
+            remembered.addAll(next);
+        }
     }
 
     private String describe(final RecoveryPoint point, final MarketCheck check)
@@ -156,7 +177,7 @@ final class CheckSession implements Duty.Session
     private void checkIfChanged(final ObjectName object, final long length, final MarketListing last) throws IOException
     {
         final long lastLength = null == last ? -1 : last.length(object);
-        final boolean wasCorrupt = state.corrupt.contains(object.toString());
+        final boolean wasCorrupt = state.corrupt.contains(object.toString()) || remembered.contains(object.toString());
         if (wasCorrupt && lastLength == length)
         {
             throw new DamagedObjectException(store, object, "is corrupt");

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -158,6 +159,17 @@ public final class FilesFolder
             .forEach((pair) -> state.put(pair[0], Long.valueOf(pair[1])));
 
         return state;
+    }
+
+    /** Returns the names of the cold tier's objects that the last checks found corrupt. */
+    List<String> corruptObjects() throws IOException
+    {
+        return lines("corrupt-objects");
+    }
+
+    void rememberCorruptObjects(final Collection<String> names) throws IOException
+    {
+        replace("corrupt-objects", String.join("\n", names));
     }
 
     private List<String> lines(final String name) throws IOException

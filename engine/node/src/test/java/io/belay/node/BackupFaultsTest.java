@@ -14,6 +14,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -155,6 +156,38 @@ class BackupFaultsTest
         Files.write(first(".rest"), new byte[0]);
         site.runFiles(ALPHA);
         awaitSound(site.append(ALPHA, 1, 10));
+    }
+
+    @Test
+    void shouldRememberACorruptObjectOverARestartAndNoticeThatItWasRestored() throws IOException
+    {
+        site.cluster.with("belay.journal.retention.bytes", "4m").with("belay.readers.keep.bytes", "1g");
+        site.startNodes();
+        final Child first = site.runFiles(ALPHA);
+        site.append(ALPHA, 3 * 65_536, 10);
+        final long last = site.append(ALPHA, 16, LARGE);
+        awaitStored(BTC, last);
+        site.awaitRetired(site.alpha, 2 * 65_536);
+        final Path middle;
+        try (Stream<Path> files = Files.list(folder(BTC)))
+        {
+            middle = files.filter((file) -> file.toString().endsWith(".segment")).sorted().toList().get(1);
+        }
+
+        final byte[] good = Files.readAllBytes(middle);
+        Files.delete(first(".origin"));
+        first.awaitLine("belay: cold tier: market 'BTC-USD' can be rebuilt again"); // So a check has seen the whole segment.
+        Files.write(middle, Arrays.copyOf(good, good.length / 2));
+        awaitPoint(BTC, (point) -> RecoveryPoint.State.BROKEN == point.state());
+        first.terminate();
+
+        Files.delete(site.cluster.directoryOf(ALPHA).resolve(ColdTierStatus.FILE));
+        site.runFiles(ALPHA);
+        awaitPoint(BTC, (point) -> RecoveryPoint.State.UNKNOWN != point.state());
+        assertEquals(RecoveryPoint.State.BROKEN, point(BTC).state());
+
+        Files.write(middle, good);
+        awaitStored(BTC, last);
     }
 
     @Test
