@@ -27,14 +27,6 @@ import org.agrona.IoUtil;
  */
 record ColdContext(FilesConfig config, NodeHere node, String driverDirectory, Pace pace, BackupState state, Consumer<String> log)
 {
-    /** A backlog is read this many times as fast as it is packed: reading costs less, but not nothing. */
-    private static final int READ_RATES = 4;
-
-    Pace newReadingPace()
-    {
-        return new Pace(Math.min(config.bytesPerSecond(), Long.MAX_VALUE / READ_RATES) * READ_RATES);
-    }
-
     BelayReader.Context reader()
     {
         return config.reader(driverDirectory);

@@ -52,7 +52,7 @@ final class ColdRepair
     {
         this.context = context;
         this.store = store;
-        reading = context.newReadingPace();
+        reading = context.config().newReadingPace();
     }
 
     void endRound()

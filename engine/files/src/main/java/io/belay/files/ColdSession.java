@@ -63,7 +63,7 @@ final class ColdSession implements Duty.Session
         config = context.config();
         node = context.node();
         state = context.state();
-        reading = context.newReadingPace();
+        reading = config.newReadingPace();
         this.place = place;
         store = context.guard(place);
     }
@@ -180,7 +180,7 @@ final class ColdSession implements Duty.Session
             while (!duty.isToEnd() && 0 == reader.reconnectCount() &&
                 markets.values().stream().noneMatch(MarketUpload::needsNewReader))
             {
-                read(reader, POLL_NS);
+                read(reader);
                 if (System.nanoTime() - ownedNs >= config.cold().restNs() / OWNER_LOOKS_PER_INTERVAL)
                 {
                     lookAround();
@@ -213,11 +213,11 @@ final class ColdSession implements Duty.Session
         }
     }
 
-    private int read(final BelayReader reader, final long timeoutNs)
+    private int read(final BelayReader reader)
     {
         final long startMs = System.currentTimeMillis();
         readBytes = 0;
-        final int count = reader.await(this::onEntry, BATCH, timeoutNs);
+        final int count = reader.await(this::onEntry, BATCH, POLL_NS);
         if (count > 0)
         {
             state.readMs = Hlc.millis(readHlc);
@@ -237,7 +237,7 @@ final class ColdSession implements Duty.Session
     {
         final long startMs = System.currentTimeMillis();
         final long deadlineNs = System.nanoTime() + DRAIN_NS_MAX;
-        while (read(reader, POLL_NS) > 0 && state.readMs <= startMs && System.nanoTime() - deadlineNs < 0)
+        while (read(reader) > 0 && state.readMs <= startMs && System.nanoTime() - deadlineNs < 0)
         {
             // The handler has taken the entries.
         }

@@ -111,11 +111,6 @@ final class ColdWriter implements AutoCloseable
                 ". The next start uploads them if the node still has them");
         }
 
-        if (announced.status().pendingCount() > 0)
-        {
-            context.log().accept("WARNING stopped before " + announced.status().pendingCount() + " announced files were stored");
-        }
-
         try
         {
             write(false);

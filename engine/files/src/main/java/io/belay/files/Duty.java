@@ -14,11 +14,11 @@ import io.belay.transport.TransportException;
 /** A thread that does one kind of work, and begins it again after whatever has failed. It says each trouble once. */
 final class Duty
 {
-    private static final long PAUSE_NS_MIN = TimeUnit.MILLISECONDS.toNanos(250);
-    private static final long PAUSE_NS_MAX = TimeUnit.SECONDS.toNanos(30);
+    static final long PAUSE_NS_MIN = TimeUnit.MILLISECONDS.toNanos(250);
+    static final long PAUSE_NS_MAX = TimeUnit.SECONDS.toNanos(30);
     /** For a node or a driver, which are back soon, and are not burdened by a look. */
     private static final long LOCAL_PAUSE_NS_MAX = TimeUnit.SECONDS.toNanos(1);
-    private static final long REMINDER_NS = TimeUnit.MINUTES.toNanos(5);
+    static final long REMINDER_NS = TimeUnit.MINUTES.toNanos(5);
 
     private final String name;
     private final Consumer<String> words;

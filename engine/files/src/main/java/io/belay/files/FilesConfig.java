@@ -6,6 +6,7 @@ import java.util.Map;
 import io.belay.fanout.BelayReader;
 import io.belay.files.cold.ColdConfig;
 import io.belay.files.pull.PullConfig;
+import io.belay.files.store.Pace;
 
 /**
  * What the process for files does on one machine.
@@ -35,6 +36,8 @@ public record FilesConfig(
     PullConfig pull,
     ColdTier pullFrom)
 {
+    private static final int READ_RATES = 4;
+
     /** Returns a configuration that pulls from the cold tier, but neither writes nor serves it. */
     public FilesConfig withReadOnlyColdTier()
     {
@@ -45,6 +48,12 @@ public record FilesConfig(
     public String address()
     {
         return addresses.get(name);
+    }
+
+    /** Returns a new limit for reading local data. That costs less than packing or uploading it, so it is four times as high. */
+    Pace newReadingPace()
+    {
+        return new Pace(Math.min(bytesPerSecond, Long.MAX_VALUE / READ_RATES) * READ_RATES);
     }
 
     /** Returns the name under which the cold tier's writer reads a node. */

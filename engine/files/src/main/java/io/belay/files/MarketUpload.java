@@ -1,7 +1,6 @@
 package io.belay.files;
 
 import java.io.IOException;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 import io.belay.fanout.ReadPosition;
@@ -15,10 +14,6 @@ import org.agrona.DirectBuffer;
 /** The upload of one market, which fails and is retried independently of the others. Of the uploader's thread. */
 final class MarketUpload implements AutoCloseable
 {
-    private static final long PAUSE_NS_MIN = TimeUnit.MILLISECONDS.toNanos(250);
-    private static final long PAUSE_NS_MAX = TimeUnit.SECONDS.toNanos(30);
-    private static final long REMINDER_NS = TimeUnit.MINUTES.toNanos(5);
-
     final String name;
     private final ColdTarget target;
     private final BackupState.Market state;
@@ -28,7 +23,7 @@ final class MarketUpload implements AutoCloseable
     private boolean isReading;
     /** The node has deleted the next entry, and the store has none after that gap yet. */
     private boolean isRetired;
-    private long pauseNs = PAUSE_NS_MIN;
+    private long pauseNs = Duty.PAUSE_NS_MIN;
     private long retryNs = System.nanoTime();
     private long loggedNs;
 
@@ -114,7 +109,7 @@ final class MarketUpload implements AutoCloseable
             if (isReading && !writer.onEntry(entry, System.nanoTime()))
             {
                 close();
-                retryNs = System.nanoTime() + PAUSE_NS_MIN;
+                retryNs = System.nanoTime() + Duty.PAUSE_NS_MIN;
             }
         }
         catch (final IOException ex)
@@ -159,7 +154,7 @@ final class MarketUpload implements AutoCloseable
         {
             log.accept("market '" + name + "' is uploaded again");
             state.error = "";
-            pauseNs = PAUSE_NS_MIN;
+            pauseNs = Duty.PAUSE_NS_MIN;
         }
     }
 
@@ -179,7 +174,7 @@ final class MarketUpload implements AutoCloseable
     {
         final long nowNs = System.nanoTime();
         final String text = Duty.describe(failure);
-        if (state.error.isEmpty() || nowNs - loggedNs >= REMINDER_NS)
+        if (state.error.isEmpty() || nowNs - loggedNs >= Duty.REMINDER_NS)
         {
             log.accept("market '" + name + "' cannot be uploaded, and will be retried: " + text);
             loggedNs = nowNs;
@@ -187,7 +182,7 @@ final class MarketUpload implements AutoCloseable
 
         state.error = text;
         retryNs = nowNs + pauseNs;
-        pauseNs = Math.min(2 * pauseNs, PAUSE_NS_MAX);
+        pauseNs = Math.min(2 * pauseNs, Duty.PAUSE_NS_MAX);
     }
 
     /** Discards what is not uploaded; the node keeps it. */

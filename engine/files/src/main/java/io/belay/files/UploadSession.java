@@ -16,8 +16,6 @@ final class UploadSession implements Duty.Session
 {
     private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(250);
     private static final long SHUTDOWN_NS = TimeUnit.SECONDS.toNanos(3);
-    /** Verifying a file costs less than uploading it, and may run this many times as fast. */
-    private static final int VERIFY_RATES = 4;
 
     private final FilesConfig config;
     private final AnnouncedBackup backup;
@@ -32,8 +30,7 @@ final class UploadSession implements Duty.Session
         this.config = config;
         this.backup = backup;
         uploads = new Uploader.Config(config.name(), config.cold().restNs(), pace, mayWrite);
-        shelf = new FolderShelf(
-            config.folder(), new Pace(Math.min(config.bytesPerSecond(), Long.MAX_VALUE / VERIFY_RATES) * VERIFY_RATES));
+        shelf = new FolderShelf(config.folder(), config.newReadingPace());
     }
 
     @Override

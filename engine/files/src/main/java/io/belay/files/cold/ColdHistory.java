@@ -34,7 +34,7 @@ public final class ColdHistory
     private final List<ObjectName> names;
     /** The objects with entries, sorted by their last position. */
     private final List<ObjectName> byLast;
-    /** The most positions that one object has. */
+    /** The largest number of entries in any object. */
     private final long longest;
     private final List<Run> runs = new ArrayList<>();
 

@@ -124,13 +124,18 @@ public final class MarketCheck
     {
         names = listing.names().stream().filter((name) -> !corrupt.containsKey(name)).toList();
         branches = Branch.all(store, names);
-        plan = new MarketPlan(store, marketId, names, ALL);
+        plan = new MarketPlan(store, marketId, branches.isEmpty() ? new ColdHistory(store, names) : leading(), ALL);
         final List<ObjectName> snapshots = runs().isEmpty() ? List.of() :
-            branches.get(0).history().snapshots(runs().get(runs().size() - 1));
+            leading().snapshots(runs().get(runs().size() - 1));
         for (int i = 0; i < snapshots.size(); i += Math.max(1, snapshots.size() - 1)) // The oldest and the newest.
         {
             ObjectCheck.requireSnapshotLength(store, snapshots.get(i), listing.length(snapshots.get(i)));
         }
+    }
+
+    private ColdHistory leading()
+    {
+        return branches.get(0).history();
     }
 
     /** Returns why a rebuild would fail, apart from a conflict; null if it would not. */
@@ -169,13 +174,13 @@ public final class MarketCheck
     /** Returns whether the leading history has left a writer's epoch with {@code --accept-loss}. */
     public boolean outranks(final long epoch) throws IOException
     {
-        return !branches.isEmpty() && !Fork.above(epoch, branches.get(0).history()).isEmpty();
+        return !branches.isEmpty() && !Fork.above(epoch, leading()).isEmpty();
     }
 
     /** The runs of the leading history, oldest first. */
     public List<ColdHistory.Run> runs()
     {
-        return branches.isEmpty() ? List.of() : branches.get(0).history().runs();
+        return branches.isEmpty() ? List.of() : leading().runs();
     }
 
     /** Returns the last object of the leading history; null if there is none. */
@@ -238,7 +243,7 @@ public final class MarketCheck
         ReadPosition after = ReadPosition.BEGINNING;
         for (final ColdHistory.Run run : runs())
         {
-            if (run.first() > 1 && (after.position() > 0 || branches.get(0).history().snapshots(run).isEmpty()))
+            if (run.first() > 1 && (after.position() > 0 || leading().snapshots(run).isEmpty()))
             {
                 holes.add(new Hole(after, run.first() - 1));
             }

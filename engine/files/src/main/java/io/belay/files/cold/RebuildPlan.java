@@ -1,9 +1,6 @@
 package io.belay.files.cold;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -16,7 +13,6 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-import io.belay.files.segment.DamagedObjectException;
 import io.belay.files.segment.ObjectName;
 import io.belay.files.store.SegmentStore;
 import io.belay.files.store.StoreUnavailableException;
@@ -171,20 +167,7 @@ public final class RebuildPlan
             throw new IOException(store + " has lost its name: add the name to belay.markets");
         }
 
-        try (InputStream in = store.open(origin.toString(), 0, MarketId.NAME_LENGTH_MAX))
-        {
-            final String name = new String(in.readAllBytes(), UTF_8);
-            if (MarketId.of(name) == origin.marketId())
-            {
-                return name;
-            }
-        }
-        catch (final IllegalArgumentException ignore)
-        {
-            // No name at all.
-        }
-
-        throw new DamagedObjectException(store, origin, "does not have the name of its market, nor does belay.markets");
+        return ObjectCheck.marketName(store, origin);
     }
 
     private void plan(final String name) throws IOException

@@ -65,7 +65,7 @@ final class Connections implements UrlConnectionFactory
         }
     }
 
-    /** With a plain HTTP endpoint only STS may need it, and an unusable CA file is no error until then. */
+    /** With a plain HTTP endpoint only STS may need it, so an unusable CA file is reported only then. */
     private synchronized TlsSockets tls()
     {
         if (null == tls)

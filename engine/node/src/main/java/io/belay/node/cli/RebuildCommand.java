@@ -35,7 +35,6 @@ import io.belay.node.FilesSettings;
 import io.belay.node.Settings;
 import io.belay.transport.DriverNodes;
 import io.belay.wire.Epoch;
-import io.belay.wire.MarketId;
 import org.agrona.concurrent.SystemNanoClock;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -63,7 +62,6 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true)
 public final class RebuildCommand implements Callable<Integer>
 {
-    private static final String MARKETS = "belay.markets";
     /** In maps by market: all markets that have no entry of their own. */
     private static final String OTHERS = "";
     private static final long FIRST_RETRY_NS_DEFAULT = TimeUnit.SECONDS.toNanos(10);
@@ -153,7 +151,7 @@ public final class RebuildCommand implements Callable<Integer>
             null == retryTimeout ? RETRY_NS_DEFAULT : ChangeOptions.durationNs(spec, "--retry-timeout", retryTimeout);
         settings = options.settings();
         final FilesSettings files = new FilesSettings(settings);
-        configured = configuredMarkets();
+        configured = files.configuredMarkets();
         report = new RebuildReport(spec.commandLine(), format.newLine(), (market) -> of(toByMarket, market));
         if (!isDry)
         {
@@ -197,22 +195,6 @@ public final class RebuildCommand implements Callable<Integer>
         }
 
         return byMarket;
-    }
-
-    private List<String> configuredMarkets()
-    {
-        final String text = settings.text(MARKETS, "");
-        final List<String> names = Stream.of(text.split(",", -1)).map(String::strip).filter((name) -> !name.isEmpty()).toList();
-        try
-        {
-            names.forEach(MarketId::of);
-
-            return names;
-        }
-        catch (final IllegalArgumentException ex)
-        {
-            throw settings.wrong(MARKETS, text, "cannot be: " + ex.getMessage());
-        }
     }
 
     private HistoryChoice choice(final String market, final String which)
