@@ -1,5 +1,6 @@
 package io.belay.coordination.cluster;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -12,6 +13,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -19,11 +21,13 @@ import io.aeron.Aeron;
 import io.aeron.CommonContext;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
+import io.belay.coordination.CoordinationState;
 import io.belay.coordination.GroupArbiter;
 import io.belay.journal.EpochChain;
 import io.belay.sbe.group.MessageHeaderEncoder;
 import io.belay.sbe.group.NodeRemovalEncoder;
 import io.belay.sbe.wal.Alone;
+import io.belay.transport.AeronStreams;
 import io.belay.transport.Await;
 import io.belay.transport.UdpPorts;
 import org.agrona.CloseHelper;
@@ -178,6 +182,23 @@ final class Group implements AutoCloseable
         try (GroupInquiry inquiry = new GroupInquiry(members, aeronDirectory()))
         {
             return inquiry.look(TimeUnit.SECONDS.toNanos(seconds));
+        }
+    }
+
+    /** Waits until one member's own copy of the state meets a condition. */
+    void awaitState(final String name, final Predicate<CoordinationState> condition) throws IOException
+    {
+        final GroupMembers.Member member = members.named(name);
+        try (AeronStreams streams = AeronStreams.connect(aeronDirectory(), "test", TimeUnit.SECONDS.toNanos(5), (error) -> {});
+            StateQuestion question =
+                new StateQuestion(member, member.archiveEndpoint(), members.all().size(), streams, StateQuestion.ANSWER_PORT))
+        {
+            Await.until("the state of " + name, () ->
+            {
+                question.work();
+
+                return question.isAnswered() && condition.test(question.state());
+            });
         }
     }
 

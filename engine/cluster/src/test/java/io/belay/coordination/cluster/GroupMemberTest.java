@@ -14,6 +14,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.File;
+import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -350,10 +351,12 @@ class GroupMemberTest
     }
 
     @Test
-    void shouldSayWhatItKnowsThoughNobodyLeads()
+    void shouldSayWhatItKnowsThoughNobodyLeads() throws IOException
     {
         group = new Group(3, directory).startAll();
         take(whole(arbiter(1, group.log())), ALPHA);
+        // The other two are a quorum, so the right may have been granted before c3 has heard of it.
+        group.awaitState("c3", (state) -> state.rights().containsKey("BTC-USD") && 1 == state.rights().get("BTC-USD").nodeId());
         group.stop("c1");
         group.stop("c2");
 
