@@ -261,6 +261,10 @@ public final class ColdMarket implements AutoCloseable
         }
 
         storedTo = position;
+        if (null != open)
+        {
+            open.onStored();
+        }
     }
 
     private void checkOrigin(final List<ObjectName> names) throws IOException

@@ -79,6 +79,12 @@ final class Draft implements AutoCloseable
             Hlc.millis(pending.getValue().hlc), nodeEpoch);
     }
 
+    /** All entries so far are stored, so the next one must not share their time. */
+    void onStored()
+    {
+        isMarkDue = true;
+    }
+
     /** These rests are stored: only where one of them begins, or behind them, will another one begin. */
     void keepMarksFor(final List<ObjectName> rests, final long storedTo)
     {

@@ -10,7 +10,9 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 
+import io.belay.clock.Hlc;
 import io.belay.files.segment.DamagedObjectException;
 import io.belay.files.segment.ObjectName;
 import io.belay.wire.Entry;
@@ -330,6 +332,17 @@ class ColdMarketTest extends ColdRig
         node.store(7);
         pass(6, promoted);
         assertTrue(stored().endsWith("7-7.snapshot"), this::stored);
+    }
+
+    @Test
+    void shouldNotCountStoredEntriesAsPendingAfterARestart() throws IOException
+    {
+        final Story node = Story.of(10);
+        write(node);
+        final UploadProgress progress = feed(resume(node), node.pause(TimeUnit.HOURS.toMillis(1)).to(11)).progress();
+
+        assertEquals(10, progress.position());
+        assertEquals(Hlc.millis(Entry.hlc(node.entry(11), 0)), progress.pendingSinceMs());
     }
 
     @Test
