@@ -37,6 +37,8 @@ final class CheckSession implements Duty.Session
     private final Map<String, Previous> previous = new HashMap<>();
     /** Kept on disk: a listing does not show that an object is corrupt, so a restarted process would call its market sound. */
     private final Set<String> remembered = new TreeSet<>();
+    /** Since when each corrupt object has not been read. */
+    private final Map<ObjectName, Long> corruptSinceNs = new HashMap<>();
 
     /** The last check of a market; {@code listing} is null if none has succeeded. */
     private record Previous(long timeNs, UploadProgress progress, MarketListing listing, String logged)
@@ -134,6 +136,7 @@ final class CheckSession implements Duty.Session
             (object, length) -> checkIfChanged(object, length, null == last ? null : last.listing));
         check.corrupt().forEach(context::markCorrupt);
         remember(marketId, check.corrupt().keySet());
+        corruptSinceNs.keySet().removeIf((object) -> marketId == object.marketId() && !check.corrupt().containsKey(object));
         market.checked = CheckResult.of(check, progress);
 
         final String defect = describe(market.checked.point(), check);
@@ -178,7 +181,7 @@ final class CheckSession implements Duty.Session
     {
         final long lastLength = null == last ? -1 : last.length(object);
         final boolean wasCorrupt = state.corrupt.contains(object.toString()) || remembered.contains(object.toString());
-        if (wasCorrupt && lastLength == length)
+        if (wasCorrupt && lastLength == length && !isDueToReread(object))
         {
             throw new DamagedObjectException(store, object, "is corrupt");
         }
@@ -188,5 +191,19 @@ final class CheckSession implements Duty.Session
             ObjectCheck.readAll(store, object);
             state.corrupt.remove(object.toString());
         }
+    }
+
+    /** An operator may have replaced a corrupt object with a good copy of the same length. */
+    private boolean isDueToReread(final ObjectName object)
+    {
+        final long nowNs = System.nanoTime();
+        final long sinceNs = corruptSinceNs.computeIfAbsent(object, (name) -> nowNs);
+        final boolean isDue = nowNs - sinceNs >= INTERVALS_PER_CHECK * context.config().cold().restNs();
+        if (isDue)
+        {
+            corruptSinceNs.remove(object);
+        }
+
+        return isDue;
     }
 }

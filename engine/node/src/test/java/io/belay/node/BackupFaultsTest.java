@@ -5,6 +5,7 @@ import static io.belay.node.Cluster.BETA;
 import static io.belay.node.Site.BTC;
 import static io.belay.node.Site.belay;
 import static io.belay.node.Site.expect;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -22,6 +23,7 @@ import java.util.stream.Stream;
 
 import io.belay.files.cold.ColdTierStatus;
 import io.belay.files.cold.RecoveryPoint;
+import io.belay.files.pull.AnnouncedObjects;
 import io.belay.journal.Sha256;
 import io.belay.transport.Await;
 import io.belay.wire.MarketId;
@@ -182,6 +184,7 @@ class BackupFaultsTest
         first.terminate();
 
         Files.delete(site.cluster.directoryOf(ALPHA).resolve(ColdTierStatus.FILE));
+        Files.write(middle, new byte[good.length]); // So the listing will not show when it is restored.
         site.runFiles(ALPHA);
         awaitPoint(BTC, (point) -> RecoveryPoint.State.UNKNOWN != point.state());
         assertEquals(RecoveryPoint.State.BROKEN, point(BTC).state());
@@ -239,6 +242,38 @@ class BackupFaultsTest
         Files.delete(obstacle);
         awaitPoint(QUIET, (point) -> RecoveryPoint.State.OK == point.state() && 0 == point.pendingSinceMs());
         assertEquals(1, obstacle.toFile().list().length);
+    }
+
+    @Test
+    void shouldFindAnAnnouncedFileThatIsMissingOrTruncatedButNotOneThatWasRemoved() throws IOException
+    {
+        site.cluster.with(FilesSettings.MARKET, QUIET);
+        site.startNodes();
+        final Child process = site.runFiles(ALPHA);
+        expect(0, "", site.files(ALPHA, "add", Files.writeString(directory.resolve("rate"), "1.08"),
+            Files.writeString(directory.resolve("old"), "0.9"), Files.createFile(directory.resolve("empty"))));
+        expect(0, "files=3 ", site.files(ALPHA, "pull"));
+        expect(0, "", site.files(ALPHA, "rm", "old"));
+        awaitPoint(QUIET, (point) -> RecoveryPoint.State.OK == point.state() && 4 == point.txid() && 0 == point.pendingSinceMs());
+        awaitStored(BTC, 0);
+        process.terminate();
+        expect(2, "is not running here", site.files(ALPHA, "rm", "other"));
+        final String setting = "-D" + FilesSettings.MARKET + "=" + QUIET;
+        Files.deleteIfExists(announcedObject("0.9"));
+        expect(0, "missingFiles=0", check(setting));
+        assertTrue(check().err().contains("missing announced files are not detected"));
+
+        Files.writeString(announcedObject("1.08"), "1.");
+        expect(1, "the file 'rate' is missing or truncated", check(setting));
+        Files.delete(announcedObject("1.08"));
+        expect(1, "missingFiles=1", check(setting, "--deep"));
+        expect(1, "missingFiles=1", check(setting, "--market", QUIET));
+        expect(0, "missingFiles=0", check(setting, "--market", BTC));
+    }
+
+    private Path announcedObject(final String content)
+    {
+        return cold.resolve(AnnouncedObjects.namesOf(Sha256.digest(UTF_8.encode(content))).get(0));
     }
 
     @Test

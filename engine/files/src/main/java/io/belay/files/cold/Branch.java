@@ -41,8 +41,8 @@ public record Branch(ObjectName end, List<ObjectName> names, ColdHistory history
         {
             if (!isPartOfAny(branches, end))
             {
-                final List<ObjectName> own = names.stream()
-                    .filter((name) -> ObjectName.Kind.ORIGIN == name.kind() || name.epoch() <= end.epoch()).toList();
+                final List<ObjectName> own =
+                    ListViews.filter(names, (name) -> ObjectName.Kind.ORIGIN == name.kind() || name.epoch() <= end.epoch());
                 branches.add(new Branch(end, own, new ColdHistory(store, names, end.epoch()), isAbandonedByAny(branches, end)));
             }
         }

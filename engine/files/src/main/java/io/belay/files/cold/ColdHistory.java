@@ -2,13 +2,12 @@ package io.belay.files.cold;
 
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.Deque;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import io.belay.files.segment.ObjectName;
@@ -27,6 +26,8 @@ import org.agrona.DirectBuffer;
  */
 public final class ColdHistory
 {
+    /** In place of an index into {@link #byLast}. */
+    private static final int NONE = -1;
     private static final Comparator<ObjectName> LATER = Comparator.comparingLong(ObjectName::epoch)
         .thenComparingLong(ObjectName::last).thenComparing(ObjectName::first, Comparator.reverseOrder());
 
@@ -87,10 +88,10 @@ public final class ColdHistory
     {
         this.store = store;
         this.names = names;
-        byLast = names.stream().filter(ObjectName::hasEntries).sorted(Comparator.comparingLong(ObjectName::last)).toList();
+        byLast = ListViews.sort(ListViews.filter(names, ObjectName::hasEntries), Comparator.comparingLong(ObjectName::last));
         longest = byLast.stream().mapToLong((name) -> name.last() - name.first() + 1).max().orElse(0);
-        ObjectName end = latest(Long.MAX_VALUE, epochMax);
-        while (null != end)
+        int end = latest(Long.MAX_VALUE, epochMax);
+        while (NONE != end)
         {
             final Run run = runUpTo(end);
             runs.add(0, run);
@@ -118,51 +119,58 @@ public final class ColdHistory
         return low;
     }
 
-    /** Returns the objects whose last position is at least {@code from} and below {@code to}. */
-    private Stream<ObjectName> endingIn(final long from, final long to)
+    /** Returns the indexes of the objects whose last position is at least {@code from} and below {@code to}. */
+    private Stream<Integer> endingIn(final long from, final long to)
     {
-        return byLast.subList(firstAtOrAfter(byLast, ObjectName::last, from), firstAtOrAfter(byLast, ObjectName::last, to))
-            .stream();
+        return IntStream.range(firstAtOrAfter(byLast, ObjectName::last, from), firstAtOrAfter(byLast, ObjectName::last, to))
+            .boxed();
     }
 
-    private ObjectName latest(final long lastMax, final long epochMax)
+    private int latest(final long lastMax, final long epochMax)
     {
-        return endingIn(0, lastMax).filter((name) -> name.epoch() <= epochMax).max(LATER).orElse(null);
+        return endingIn(0, lastMax).filter((index) -> byLast.get(index).epoch() <= epochMax)
+            .max(Comparator.comparing(byLast::get, LATER)).orElse(NONE);
     }
 
-    private Run runUpTo(final ObjectName end) throws IOException
+    private Run runUpTo(final int end) throws IOException
     {
-        final Deque<Piece> pieces = new ArrayDeque<>(List.of(new Piece(end, end.last())));
-        for (ObjectName before = before(end); null != before; before = before(before))
+        final LongColumn newestFirst = new LongColumn();
+        for (int index = end; NONE != index; index = before(byLast.get(index)))
         {
-            pieces.addFirst(new Piece(before, pieces.getFirst().name.first() - 1));
+            newestFirst.add(index);
         }
 
-        return new Run(List.copyOf(pieces));
+        final int size = newestFirst.size();
+        final List<ObjectName> chain = ListViews.of(size, (i) -> byLast.get((int)newestFirst.get(size - 1 - i)));
+
+        return new Run(ListViews.of(size, (i) ->
+            new Piece(chain.get(i), size - 1 == i ? chain.get(i).last() : chain.get(i + 1).first() - 1)));
     }
 
-    /** The longest object that holds the entry before another one's first. */
-    private ObjectName before(final ObjectName next) throws IOException
+    /** Returns the index of the longest object that holds the entry before another one's first. */
+    private int before(final ObjectName next) throws IOException
     {
         final long position = next.first() - 1;
-        final List<ObjectName> holders = endingIn(position, position + longest)
-            .filter((name) -> name.first() <= position).sorted(Comparator.comparingLong(ObjectName::first)).toList();
-        final ObjectName ofSameEpoch = holders.stream().filter((name) -> name.epoch() == next.epoch()).findFirst().orElse(null);
-        if (null != ofSameEpoch || holders.isEmpty())
+        final List<Integer> holders = endingIn(position, position + longest)
+            .filter((index) -> byLast.get(index).first() <= position)
+            .sorted(Comparator.comparingLong((index) -> byLast.get(index).first())).toList();
+        final int ofSameEpoch =
+            holders.stream().filter((index) -> byLast.get(index).epoch() == next.epoch()).findFirst().orElse(NONE);
+        if (NONE != ofSameEpoch || holders.isEmpty())
         {
             return ofSameEpoch;
         }
 
         final long epoch = head(next).previousEpoch();
-        for (final ObjectName holder : holders)
+        for (final int holder : holders)
         {
-            if (has(holder, position, epoch))
+            if (has(byLast.get(holder), position, epoch))
             {
                 return holder;
             }
         }
 
-        return null;
+        return NONE;
     }
 
     /** Of an epoch that had begun at that position, in some history. */

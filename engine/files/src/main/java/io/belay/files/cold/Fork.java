@@ -28,26 +28,39 @@ record Fork(long epoch, long previousEpoch, long journalId, long hlc)
     {
         final List<Fork> forks = new ArrayList<>();
         long epoch = lowEpoch;
-        for (final ColdHistory.Piece piece : history.runs().stream().flatMap((run) -> run.pieces().stream()).toList())
+        for (final ColdHistory.Run run : history.runs())
         {
-            if (piece.name().epoch() > epoch)
+            for (final ColdHistory.Piece piece : run.pieces())
             {
-                try (RunReader reader = history.read(new ColdHistory.Run(List.of(piece)), 0))
+                if (piece.name().epoch() > epoch)
                 {
-                    for (DirectBuffer entry = reader.next(); null != entry; entry = reader.next())
-                    {
-                        if (Entry.epoch(entry, 0) > epoch && Branch.isLossAccepted(entry))
-                        {
-                            forks.add(of(entry));
-                        }
-
-                        epoch = Math.max(epoch, Entry.epoch(entry, 0));
-                    }
+                    epoch = collect(history, piece, epoch, forks);
                 }
             }
         }
 
         return forks;
+    }
+
+    /** Adds a piece's forks above an epoch, and returns the highest epoch seen. */
+    private static long collect(
+        final ColdHistory history, final ColdHistory.Piece piece, final long lowEpoch, final List<Fork> forks) throws IOException
+    {
+        long epoch = lowEpoch;
+        try (RunReader reader = history.read(new ColdHistory.Run(List.of(piece)), 0))
+        {
+            for (DirectBuffer entry = reader.next(); null != entry; entry = reader.next())
+            {
+                if (Entry.epoch(entry, 0) > epoch && Branch.isLossAccepted(entry))
+                {
+                    forks.add(of(entry));
+                }
+
+                epoch = Math.max(epoch, Entry.epoch(entry, 0));
+            }
+        }
+
+        return epoch;
     }
 
     private static Fork of(final DirectBuffer entry)

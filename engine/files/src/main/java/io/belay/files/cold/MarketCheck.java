@@ -90,8 +90,9 @@ public final class MarketCheck
         {
             try
             {
-                ObjectCheck.requireMinimumLength(store, name, listing.length(name));
-                suspects.check(name, listing.length(name));
+                final long length = listing.length(name);
+                ObjectCheck.requireMinimumLength(store, name, length);
+                suspects.check(name, length);
             }
             catch (final DamagedObjectException ex)
             {
@@ -122,7 +123,7 @@ public final class MarketCheck
 
     private void makePlan() throws IOException
     {
-        names = listing.names().stream().filter((name) -> !corrupt.containsKey(name)).toList();
+        names = ListViews.filter(listing.names(), (name) -> !corrupt.containsKey(name));
         branches = Branch.all(store, names);
         plan = new MarketPlan(store, marketId, branches.isEmpty() ? new ColdHistory(store, names) : leading(), ALL);
         final List<ObjectName> snapshots = runs().isEmpty() ? List.of() :
@@ -187,6 +188,12 @@ public final class MarketCheck
     public ObjectName end()
     {
         return branches.isEmpty() ? null : branches.get(0).end();
+    }
+
+    /** The plan of a complete rebuild. Valid if the recovery point is {@code OK}. */
+    public MarketPlan plan()
+    {
+        return plan;
     }
 
     /** Describes each gap between two runs, including those that a snapshot bridges. */

@@ -1,9 +1,9 @@
 package io.belay.files.cold;
 
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -12,14 +12,57 @@ import io.belay.files.segment.ObjectName;
 import io.belay.files.store.SegmentStore;
 import io.belay.wire.MarketId;
 
-/** The objects of one market with their lengths, in a compact form. */
+/** The objects of one market with their lengths, in about 20 bytes for each. */
 public final class MarketListing
 {
-    private final List<Listed> objects = new ArrayList<>();
+    private static final List<ObjectName.Kind> KINDS = List.of(ObjectName.Kind.values());
+    private static final Comparator<Listed> ORDER = Comparator.comparing(Listed::name, ObjectName.ORDER);
 
-    /** An object whose market is that of the listing. */
+    private final List<Listed> objects;
+
     private record Listed(ObjectName name, long length)
     {
+    }
+
+    /** The objects in the order in which the store has listed them. */
+    private static final class Columns
+    {
+        private final LongColumn firsts = new LongColumn();
+        private final LongColumn spans = new LongColumn();
+        private final LongColumn epochs = new LongColumn();
+        private final LongColumn lengthsAndKinds = new LongColumn();
+
+        void add(final ObjectName name, final long length)
+        {
+            firsts.add(name.first());
+            spans.add(name.last() - name.first());
+            epochs.add(name.epoch());
+            lengthsAndKinds.add(length * KINDS.size() + KINDS.indexOf(name.kind()));
+        }
+
+        List<Listed> asList(final long marketId)
+        {
+            return ListViews.of(firsts.size(), (index) ->
+            {
+                final long first = firsts.get(index);
+                final long lengthAndKind = lengthsAndKinds.get(index);
+                final ObjectName.Kind kind = KINDS.get(Math.floorMod(lengthAndKind, KINDS.size()));
+
+                return new Listed(new ObjectName(kind, marketId, first, first + spans.get(index), epochs.get(index)),
+                    Math.floorDiv(lengthAndKind, KINDS.size()));
+            });
+        }
+    }
+
+    /** Makes an empty listing. */
+    public MarketListing()
+    {
+        this(List.of());
+    }
+
+    private MarketListing(final List<Listed> unsorted)
+    {
+        objects = ListViews.sort(unsorted, ORDER);
     }
 
     public static MarketListing of(final SegmentStore store, final long marketId) throws IOException
@@ -30,17 +73,17 @@ public final class MarketListing
     /** Returns the listings of all markets below a prefix, by market id. */
     public static Map<Long, MarketListing> all(final SegmentStore store, final String prefix) throws IOException
     {
-        final Map<Long, MarketListing> markets = new TreeMap<>();
+        final Map<Long, Columns> columns = new HashMap<>();
         store.scan(prefix, (object) ->
         {
             final ObjectName name = ObjectName.parse(object.name());
             if (null != name)
             {
-                markets.computeIfAbsent(name.marketId(), (id) -> new MarketListing()).objects
-                    .add(new Listed(name, object.length()));
+                columns.computeIfAbsent(name.marketId(), (id) -> new Columns()).add(name, object.length());
             }
         });
-        markets.values().forEach((market) -> market.objects.sort(Comparator.comparing(Listed::name, ObjectName.ORDER)));
+        final Map<Long, MarketListing> markets = new TreeMap<>();
+        columns.forEach((id, market) -> markets.put(id, new MarketListing(market.asList(id))));
 
         return markets;
     }
@@ -48,14 +91,19 @@ public final class MarketListing
     /** In the order of a listing. */
     public List<ObjectName> names()
     {
-        return objects.stream().map(Listed::name).toList();
+        return ListViews.of(objects.size(), (index) -> objects.get(index).name);
+    }
+
+    /** Returns an object's index in {@link #names}; negative if it is not listed. */
+    public int indexOf(final ObjectName name)
+    {
+        return Collections.binarySearch(objects, new Listed(name, 0), ORDER);
     }
 
     /** Returns -1 for an object that is not listed. */
     public long length(final ObjectName name)
     {
-        final int index =
-            Collections.binarySearch(objects, new Listed(name, 0), Comparator.comparing(Listed::name, ObjectName.ORDER));
+        final int index = indexOf(name);
 
         return index < 0 ? -1 : objects.get(index).length;
     }

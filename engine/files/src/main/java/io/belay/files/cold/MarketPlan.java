@@ -1,6 +1,7 @@
 package io.belay.files.cold;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -268,6 +269,18 @@ public final class MarketPlan
     long from()
     {
         return null == base ? run.first() : base.head.numbers().position() + 1;
+    }
+
+    /** Opens the state of the snapshot that the plan begins with. It is empty if there is none, and is not verified. */
+    public InputStream openState() throws IOException
+    {
+        return null == base ? InputStream.nullInputStream() : base.openState();
+    }
+
+    /** Opens the entries after that snapshot, up to the end of their run. */
+    public Archive.Entries openEntries()
+    {
+        return history.read(run, from());
     }
 
     /** Whether this plan can continue what a journal already has of the market. */

@@ -63,6 +63,12 @@ final class StoredState
         }
     }
 
+    /** Opens the application's state, which follows the header. */
+    InputStream openState() throws IOException
+    {
+        return store.open(name.toString(), headBytes.length, head.bytesLength());
+    }
+
     /** Identifies the snapshot in any store. */
     Sha256 headSha256()
     {

@@ -22,6 +22,7 @@ import java.util.stream.Stream;
 import io.belay.client.BelayClient;
 import io.belay.client.Market;
 import io.belay.client.Outcome;
+import io.belay.files.FilesFolder;
 import io.belay.files.pull.Announcement;
 import io.belay.files.pull.Manifest;
 import io.belay.files.pull.NameSpellings;
@@ -268,6 +269,7 @@ abstract class AnnounceCommand extends FilesAction
         @Override
         int run() throws IOException
         {
+            final boolean isCaughtUp = folder.isTaken() && 1 == folder.state().getOrDefault(FilesFolder.CAUGHT_UP, 0L);
             final Manifest manifest = manifest();
             final Set<String> distinct = new LinkedHashSet<>();
             for (final String typed : names)
@@ -275,6 +277,8 @@ abstract class AnnounceCommand extends FilesAction
                 final String name = unescaped(typed);
                 final List<String> exact = null != manifest.get(name) ? List.of(name) : matching(manifest, name, (same) -> same);
                 final List<String> found = exact.isEmpty() ? matching(manifest, name, NameSpellings::normalized) : exact;
+                refuseIf(name, !found.isEmpty() || isCaughtUp ? null : "is not announced as far as this machine knows, but " +
+                    "'belay files run' is not running here or has not caught up. Try again when 'belay files list' shows it");
                 distinct.addAll(found.isEmpty() ? List.of(name) : found);
             }
 

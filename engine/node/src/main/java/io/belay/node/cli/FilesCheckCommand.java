@@ -3,6 +3,7 @@ package io.belay.node.cli;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -15,11 +16,15 @@ import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 
 import io.belay.clock.Hlc;
+import io.belay.files.AnnouncedCheck;
 import io.belay.files.cold.MarketCheck;
 import io.belay.files.cold.MarketListing;
 import io.belay.files.cold.ObjectCheck;
 import io.belay.files.cold.RecoveryPoint;
 import io.belay.files.pull.AnnouncedObjects;
+import io.belay.files.pull.Announcement;
+import io.belay.files.pull.Manifest;
+import io.belay.files.segment.DamagedObjectException;
 import io.belay.files.segment.ObjectName;
 import io.belay.files.store.SegmentStore;
 import io.belay.files.store.StoreUnavailableException;
@@ -47,11 +52,12 @@ import picocli.CommandLine.Spec;
         "Verifies that each market can be rebuilt from a cold tier, and prints its recovery point. It only reads, from any " +
             "machine, and may run while the cold tier is written.",
         "By default it lists the objects and reads a few headers: that finds missing and empty objects. --deep also finds " +
-            "corrupt ones."},
+            "corrupt ones. With belay.files.market set, it also finds missing announced files."},
     footer = {
         "Exit codes: 0 all is sound, 1 a market cannot be rebuilt, has a gap or has two",
-        "histories, 2 wrong command line or configuration, 3 an object is corrupt,",
-        "6 the cold tier or a part of it cannot be read."},
+        "histories, or an announced file is missing, 2 wrong command line or",
+        "configuration, 3 an object is corrupt, 6 the cold tier or a part of it cannot",
+        "be read."},
     mixinStandardHelpOptions = true)
 final class FilesCheckCommand implements Callable<Integer>
 {
@@ -75,6 +81,8 @@ final class FilesCheckCommand implements Callable<Integer>
     private CommandSpec spec;
 
     private final Map<String, Long> counts = new LinkedHashMap<>();
+    /** The markets that were reported as corrupt, or as anything but {@code ok}. */
+    private final Set<String> unreadable = new HashSet<>();
     private Line line;
     private Progress progress;
     private long checkedBytes;
@@ -92,16 +100,17 @@ final class FilesCheckCommand implements Callable<Integer>
             throw new ParameterException(spec.commandLine(), "name the cold tier with --from, or set " + FilesSettings.COLD);
         }
 
+        final String filesMarket = settings.text(FilesSettings.MARKET, "");
         line = format.newLine();
-        Stream.of("markets", "objects", "bytes", "broken", "conflict", "unknown", "gaps", "corrupt")
+        Stream.of("markets", "objects", "bytes", "broken", "conflict", "unknown", "gaps", "corrupt", "missingFiles")
             .forEach((name) -> counts.put(name, 0L));
         try (SegmentStore store = files.coldTier(place).open())
         {
             store.init();
             checkAll(store, markets.isEmpty() ? files.configuredMarkets() : markets);
-            if (isDeep && markets.isEmpty())
+            if (markets.isEmpty() || markets.contains(filesMarket))
             {
-                checkAnnouncedFiles(store);
+                checkAnnouncedFiles(store, filesMarket);
             }
         }
 
@@ -111,7 +120,8 @@ final class FilesCheckCommand implements Callable<Integer>
         printLine();
 
         return counts.get("corrupt") > 0 ? ExitCodes.CORRUPTION : counts.get("unknown") > 0 ? ExitCodes.PRECONDITION :
-            counts.get("broken") + counts.get("conflict") + counts.get("gaps") > 0 ? ExitCodes.NEGATIVE : ExitCodes.OK;
+            Stream.of("broken", "conflict", "gaps", "missingFiles").anyMatch((name) -> counts.get(name) > 0) ?
+            ExitCodes.NEGATIVE : ExitCodes.OK;
     }
 
     private void checkAll(final SegmentStore store, final List<String> expected) throws IOException
@@ -130,9 +140,7 @@ final class FilesCheckCommand implements Callable<Integer>
             throw new IOException(store + " has no market: name the place that belay.files.cold names");
         }
 
-        final long bytes = listings.values().stream().mapToLong(MarketListing::bytes).sum();
-        progress = Progress.isTerminal() ?
-            new Progress(spec.commandLine().getErr(), SystemNanoClock.INSTANCE, bytes, "objects") : Progress.none();
+        startProgress(listings.values().stream().mapToLong(MarketListing::bytes).sum());
         for (final Long marketId : List.copyOf(listings.keySet()))
         {
             final MarketListing listing = listings.remove(marketId);
@@ -142,20 +150,74 @@ final class FilesCheckCommand implements Callable<Integer>
         progress.end();
     }
 
-    /** Their names are their digests. Which of them should exist, only a running cluster knows. */
-    private void checkAnnouncedFiles(final SegmentStore store) throws IOException
+    /** The announcements are read before the listing, so a file that is added meanwhile is not taken for missing. */
+    private void checkAnnouncedFiles(final SegmentStore store, final String filesMarket) throws IOException
     {
-        for (final StoredObject object : store.list(AnnouncedObjects.PREFIX, ""))
+        final Manifest announced = filesMarket.isEmpty() ? null : announcedIn(store, filesMarket);
+        final List<StoredObject> objects = store.list(AnnouncedObjects.PREFIX, "");
+        if (filesMarket.isEmpty() && !objects.isEmpty())
         {
-            counts.merge("objects", 1L, Long::sum);
-            counts.merge("bytes", object.length(), Long::sum);
+            spec.commandLine().getErr().println("belay: WARNING missing announced files are not detected: pass the " +
+                "configuration, or -D" + FilesSettings.MARKET + "=NAME");
+        }
+
+        for (final Announcement file : null == announced ? List.<Announcement>of() : AnnouncedCheck.missing(announced, objects))
+        {
+            printDefect("missing", "missingFiles", filesMarket, AnnouncedObjects.namesOf(file.sha256()).get(0), "the file '" +
+                file.name() + "' is missing or truncated. 'belay files run' uploads it if a machine still has it");
+        }
+
+        checkDigests(store, objects);
+    }
+
+    /** Returns null if the market cannot be read to its end. Unless that is already reported, it is now. */
+    private Manifest announcedIn(final SegmentStore store, final String filesMarket) throws IOException
+    {
+        try
+        {
+            return unreadable.contains(filesMarket) ? null : AnnouncedCheck.announcedIn(store, filesMarket);
+        }
+        catch (final DamagedObjectException ex)
+        {
+            printDefect("corrupt", "corrupt", filesMarket, ex.name().toString(), ex.getMessage());
+
+            return null;
+        }
+    }
+
+    private void checkDigests(final SegmentStore store, final List<StoredObject> objects) throws IOException
+    {
+        final long bytes = objects.stream().mapToLong(StoredObject::length).sum();
+        counts.merge("objects", (long)objects.size(), Long::sum);
+        counts.merge("bytes", bytes, Long::sum);
+        startProgress(bytes);
+        for (final StoredObject object : isDeep ? objects : List.<StoredObject>of())
+        {
             final Sha256 expected = AnnouncedObjects.digestOf(object.name());
             if (null != expected && !expected.equals(ObjectCheck.digest(store, object.name(), 0, SegmentStore.TO_THE_END)))
             {
                 printDefect("corrupt", "corrupt", "announced", object.name(), "does not match its SHA-256. If a machine still " +
                     "has the file, delete this object: 'belay files run' uploads it again");
             }
+
+            onChecked(object.length());
         }
+
+        progress.end();
+    }
+
+    private void startProgress(final long bytes)
+    {
+        checkedBytes = 0;
+        checkedObjects = 0;
+        progress = Progress.isTerminal() ?
+            new Progress(spec.commandLine().getErr(), SystemNanoClock.INSTANCE, bytes, "objects") : Progress.none();
+    }
+
+    private void onChecked(final long length)
+    {
+        checkedBytes += length;
+        progress.update(checkedBytes, ++checkedObjects);
     }
 
     /** Falls back to the id. The check then reports why. */
@@ -178,24 +240,34 @@ final class FilesCheckCommand implements Callable<Integer>
     {
         RecoveryPoint point;
         long firstTxid = 0;
+        boolean isReadable = false;
         try
         {
-            final Set<ObjectName> sound = new HashSet<>();
+            final BitSet sound = new BitSet(); // A check may list the market again.
             final MarketCheck check = MarketCheck.of(store, marketId, listing, (name, length) ->
             {
-                if ((isDeep || ObjectName.Kind.ORIGIN == name.kind()) && !sound.contains(name))
+                final int index = listing.indexOf(name);
+                if (index >= 0 && sound.get(index))
                 {
-                    ObjectCheck.readAll(store, name);
-                    sound.add(name);
+                    return;
                 }
 
-                checkedBytes += length;
-                progress.update(checkedBytes, ++checkedObjects);
+                if (isDeep || ObjectName.Kind.ORIGIN == name.kind())
+                {
+                    ObjectCheck.readAll(store, name);
+                }
+
+                if (index >= 0)
+                {
+                    sound.set(index);
+                    onChecked(length);
+                }
             });
             check.corrupt().forEach((name, what) -> printDefect("corrupt", "corrupt", market, name.toString(), what));
             check.gaps().forEach((what) -> printDefect("gap", "gaps", market, null, what));
             point = check.recoveryPoint();
             firstTxid = RecoveryPoint.State.OK == point.state() ? check.firstTxid() : 0;
+            isReadable = RecoveryPoint.State.OK == point.state() && check.corrupt().isEmpty();
         }
         catch (final StoreUnavailableException ex)
         {
@@ -207,6 +279,10 @@ final class FilesCheckCommand implements Callable<Integer>
         }
 
         printMarket(market, point, firstTxid, listing);
+        if (!isReadable)
+        {
+            unreadable.add(market);
+        }
     }
 
     private void printDefect(final String kind, final String count, final String market, final String name, final String what)
