@@ -27,6 +27,8 @@ final class CheckSession implements Duty.Session
 {
     /** A sound market is checked once in so many upload intervals, any other in each. */
     static final int INTERVALS_PER_CHECK = 10;
+    /** In the first interval, while a standby waits for the first upload of the owner. */
+    private static final int EARLY_CHECKS_PER_INTERVAL = 10;
     private static final long REST_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final ColdContext context;
@@ -34,6 +36,7 @@ final class CheckSession implements Duty.Session
     private final SegmentStore store;
     private final ColdRepair repair;
     private final FilesFolder folder;
+    private final long startNs = System.nanoTime();
     private final Map<String, Previous> previous = new HashMap<>();
     /** Kept on disk: a listing does not show that an object is corrupt, so a restarted process would call its market sound. */
     private final Set<String> remembered = new TreeSet<>();
@@ -82,9 +85,16 @@ final class CheckSession implements Duty.Session
             return true;
         }
 
-        final int intervals = market.checked.isContinuedBy(progress) ? INTERVALS_PER_CHECK : 1;
+        final long intervalNs = context.config().cold().restNs();
+        final long ageNs = System.nanoTime() - last.timeNs;
+        if (market.checked.isContinuedBy(progress))
+        {
+            return ageNs >= INTERVALS_PER_CHECK * intervalNs;
+        }
 
-        return System.nanoTime() - last.timeNs >= intervals * context.config().cold().restNs();
+        final boolean awaitsFirstUpload = 0 == market.checked.endPosition() && last.timeNs - startNs < intervalNs;
+
+        return ageNs >= (awaitsFirstUpload ? intervalNs / EARLY_CHECKS_PER_INTERVAL : intervalNs);
     }
 
     private void checkAndRepair(final Duty duty, final String name, final BackupState.Market market) throws IOException

@@ -129,13 +129,13 @@ final class MarketUpload implements AutoCloseable
         return isNew;
     }
 
-    /** Uploads what is due, or everything. */
+    /** Uploads what is due, or everything. The owner uploads its first entries at once, so that a recovery point exists. */
     void write(final boolean isOwner, final boolean isAll) throws IOException
     {
         final long before = writer.storedPosition();
         try
         {
-            if (isAll)
+            if (isAll || (isOwner && 0 == before))
             {
                 writer.flush(System.nanoTime());
             }

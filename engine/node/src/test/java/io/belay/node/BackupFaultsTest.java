@@ -136,6 +136,16 @@ class BackupFaultsTest
     }
 
     @Test
+    void shouldHaveARecoveryPointWithoutWaitingForTheFirstInterval()
+    {
+        site.cluster.with("belay.files.cold.interval", "1h");
+        site.startNodes();
+        site.runFiles(ALPHA);
+
+        awaitStored(BTC, 0);
+    }
+
+    @Test
     void shouldUploadAgainWhatIsLostOrTruncated() throws IOException
     {
         site.startNodes();
@@ -214,6 +224,11 @@ class BackupFaultsTest
     {
         site.cluster.with("belay.journal.retention.bytes", "4m").with("belay.readers.keep.bytes", "1g");
         site.startNodes();
+        final long early = site.append(ALPHA, 16, LARGE);
+        final Child first = site.runFiles(ALPHA);
+        awaitStored(BTC, early);
+        first.terminate();
+
         final long last = site.append(ALPHA, 16, LARGE);
         final Child idle = site.runFiles(ALPHA, "-Dbelay.files.cold.interval=1h");
         awaitPoint(BTC, (point) -> point.pendingSinceMs() > 0);
