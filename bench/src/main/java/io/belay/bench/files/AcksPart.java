@@ -161,6 +161,6 @@ final class AcksPart implements Part<Machines>
     @Override
     public List<Goal> goals(final Findings found)
     {
-        return List.of(FileGoals.acks(found.measurements()));
+        return FileGoals.acks(found.measurements());
     }
 }

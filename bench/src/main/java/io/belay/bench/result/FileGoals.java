@@ -7,7 +7,7 @@ import io.belay.bench.result.BenchFile.Figure;
 import io.belay.bench.result.Goals.Bounds;
 
 /**
- * The table of goals for files and the cold tier. Each part of the benchmark has one row.
+ * The table of goals for files and the cold tier.
  */
 public final class FileGoals
 {
@@ -49,11 +49,15 @@ public final class FileGoals
             "x", new Bounds(0.4, 0.8, false), figure(all, PULL_FLOOR).dividedBy(figure(all, PULL)), UNKNOWN);
     }
 
-    /** The row of acknowledgements. */
-    public static Goal acks(final List<Measurement> all)
+    /** The rows of acknowledgements: the median round, and the worst one. */
+    public static List<Goal> acks(final List<Measurement> all)
     {
-        return Goals.goal("p99 of acks at 5,000/s while packing, pulling and uploading", "x", new Bounds(1.5, 1.1, true),
-            PerRound.against(all, BUSY, Goals.BELAY, false, Measurement::p99Ns), UNKNOWN);
+        final PerRound ratios = PerRound.against(all, BUSY, Goals.BELAY, false, Measurement::p99Ns);
+
+        return List.of(
+            Goals.goal("p99 of acks at 5,000/s while packing, pulling and uploading", "x", new Bounds(1.5, 1.1, true), ratios,
+                UNKNOWN),
+            Goals.goal("the same, in the worst round", "x", new Bounds(2, 1.1, true), ratios.largestOnly(), UNKNOWN));
     }
 
     /** The row of so many announced files. */

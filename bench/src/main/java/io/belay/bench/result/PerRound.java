@@ -77,6 +77,12 @@ public record PerRound(Map<Integer, Double> values)
         return combine(factors, (value, factor) -> value * factor);
     }
 
+    /** Returns the round with the largest value; no round if there is none. */
+    PerRound largestOnly()
+    {
+        return new PerRound(values.entrySet().stream().max(Map.Entry.comparingByValue()).map(Map::ofEntries).orElse(Map.of()));
+    }
+
     /**
      * @return how many rounds there are.
      */

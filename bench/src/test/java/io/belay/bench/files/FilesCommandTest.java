@@ -50,11 +50,11 @@ class FilesCommandTest
 
         assertTrue(code <= 1, said::toString);
         final List<Goal> goals = BenchJson.readBench(json).goals();
-        assertEquals(6, goals.size(), said::toString);
+        assertEquals(7, goals.size(), said::toString);
         // In so short a window nothing may be uploaded, and then that round gives no ratio of acks. But the part must not fail.
         assertFalse(said.toString().contains("not measured, acks:"), said::toString);
-        assertTrue(goals.get(0).value() > 0 && goals.get(2).isMet() && goals.get(3).value() > 0, said::toString);
-        assertTrue(goals.get(4).value() > 0 && goals.get(5).value() > 0, said::toString);
+        assertTrue(goals.get(0).value() > 0 && goals.get(3).isMet() && goals.get(4).value() > 0, said::toString);
+        assertTrue(goals.get(5).value() > 0 && goals.get(6).value() > 0, said::toString);
         try (Stream<Path> left = Files.list(cold))
         {
             assertEquals(List.of(other), left.toList());
