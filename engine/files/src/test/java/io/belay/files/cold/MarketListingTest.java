@@ -69,12 +69,13 @@ class MarketListingTest
     void shouldReturnEveryObjectOfAnUnorderedListingInOrder() throws IOException
     {
         final Random random = new Random(1);
+        final List<ObjectName.Kind> kinds = List.of(ObjectName.Kind.values());
         final Map<ObjectName, Long> lengths = new HashMap<>();
         for (int i = 0; i < 3_000; i++)
         {
             final long first = 1 + (random.nextLong() >>> (6 + random.nextInt(58)));
             final ObjectName name = new ObjectName(
-                ObjectName.Kind.values()[i % 4], Story.MARKET_ID, first, first + random.nextInt(3), random.nextLong() >> i);
+                kinds.get(i % kinds.size()), Story.MARKET_ID, first, first + random.nextInt(3), random.nextLong() >> i);
             lengths.put(name, random.nextLong() >>> (20 + random.nextInt(44)));
         }
 
