@@ -215,7 +215,7 @@ final class SimBackup
                     store, market.marketId(), MarketListing.of(store, market.marketId()), MarketCheck.Suspects.NONE);
                 corrupt.clear();
                 check.corrupt().keySet().forEach((name) -> corrupt.add(name.toString()));
-                checked = CheckResult.of(check, progress);
+                checked = CheckResult.of(check, progress, progress::nodeEpoch);
             }
             catch (final IOException ex)
             {

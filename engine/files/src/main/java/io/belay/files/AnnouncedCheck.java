@@ -20,6 +20,7 @@ import io.belay.files.pull.AnnouncementLog;
 import io.belay.files.pull.Manifest;
 import io.belay.files.store.SegmentStore;
 import io.belay.files.store.StoredObject;
+import io.belay.wire.Entry;
 import io.belay.wire.MarketId;
 import org.agrona.DirectBuffer;
 
@@ -42,7 +43,7 @@ public final class AnnouncedCheck
                 MarketCheck.of(store, marketId, MarketListing.of(store, marketId), MarketCheck.Suspects.NONE);
             try
             {
-                return RecoveryPoint.State.OK == check.recoveryPoint().state() ? read(check.plan()) : null;
+                return RecoveryPoint.State.OK == check.recoveryPoint().state() ? announcedBy(check.plan()) : null;
             }
             catch (final NoSuchFileException ex)
             {
@@ -54,7 +55,8 @@ public final class AnnouncedCheck
         }
     }
 
-    private static Manifest read(final MarketPlan plan) throws IOException
+    /** Returns the files that the files market announces after a rebuild by this plan. */
+    public static Manifest announcedBy(final MarketPlan plan) throws IOException
     {
         final Manifest manifest = new Manifest();
         final Consumer<DirectBuffer> apply = (entry) -> Optional.ofNullable(Announcement.of(entry)).ifPresent(manifest::apply);
@@ -65,7 +67,8 @@ public final class AnnouncedCheck
 
         try (Archive.Entries entries = plan.openEntries())
         {
-            for (DirectBuffer entry = entries.next(); null != entry; entry = entries.next())
+            for (DirectBuffer entry = entries.next();
+                null != entry && Entry.position(entry, 0) <= plan.last().position(); entry = entries.next())
             {
                 apply.accept(entry);
             }

@@ -38,6 +38,8 @@ final class BackupState
         /** Unix time since which its entries are not read; 0 while they are. */
         volatile long unreadSinceMs;
         volatile CheckResult checked = CheckResult.unknown("not checked yet");
+        /** Unix time at which the node was last seen to have committed no frame that is not stored. */
+        private volatile long caughtUpMs;
 
         boolean isBehind()
         {
@@ -45,18 +47,29 @@ final class BackupState
         }
     }
 
-    /** Entries that the uploader has not read count as pending: it cannot know that there are none. */
-    Map<String, RecoveryPoint> recoveryPoints(final long nowMs)
+    /**
+     * While the uploader does not read, entries count as pending unless the node's status shows that there is no new frame.
+     *
+     * @param node by market, read after {@code nowMs}; empty if the node's status is not available.
+     */
+    Map<String, RecoveryPoint> recoveryPoints(final long nowMs, final Map<String, NodeHere.MarketStatus> node)
     {
-        final long unreadMs = nowMs - readMs >= UNREAD_MS_MIN ? readMs : 0;
         final Map<String, RecoveryPoint> points = new TreeMap<>();
         markets.forEach((name, market) ->
         {
-            final RecoveryPoint point = market.checked.with(market.progress);
-            final long pendingSinceMs =
-                LongStream.of(point.pendingSinceMs(), market.unreadSinceMs, unreadMs).filter((ms) -> ms > 0).min().orElse(0);
-            final String reason = Stream.of(point.reason(), problem, market.error).filter((text) -> !text.isEmpty()).distinct()
-                .collect(Collectors.joining("; "));
+            final UploadProgress progress = market.progress;
+            if (node.containsKey(name) && node.get(name).committedTxid() <= progress.txid())
+            {
+                market.caughtUpMs = nowMs;
+            }
+
+            final RecoveryPoint point = market.checked.with(progress);
+            final long knownMs = Math.max(readMs, market.caughtUpMs);
+            final long pendingSinceMs = LongStream.of(point.pendingSinceMs(), market.unreadSinceMs,
+                nowMs - knownMs >= UNREAD_MS_MIN ? knownMs : 0).filter((ms) -> ms > 0).min().orElse(0);
+            final boolean isExplainedByProblem = RecoveryPoint.State.UNKNOWN == point.state() && !problem.isEmpty();
+            final String reason = Stream.of(isExplainedByProblem ? "" : point.reason(), problem, market.error)
+                .filter((text) -> !text.isEmpty()).distinct().collect(Collectors.joining("; "));
             points.put(name, new RecoveryPoint(point.state(), point.txid(), point.timeMs(), pendingSinceMs, reason));
         });
 

@@ -117,7 +117,7 @@ final class CheckSession implements Duty.Session
             final Previous last = previous.get(name);
             previous.put(name, new Previous(
                 System.nanoTime(), progress, null == last ? null : last.listing, null == last ? "" : last.logged));
-            market.checked = CheckResult.unknown("the check has failed: " + Duty.describe(ex));
+            market.checked = market.checked.afterFailure("the check has failed: " + Duty.describe(ex), market.progress);
             requireStore();
         }
     }
@@ -131,8 +131,8 @@ final class CheckSession implements Duty.Session
         }
         catch (final IOException ex)
         {
-            final CheckResult unknown = CheckResult.unknown(Duty.describe(ex));
-            state.markets.values().forEach((market) -> market.checked = unknown);
+            state.markets.values()
+                .forEach((market) -> market.checked = market.checked.afterFailure(Duty.describe(ex), market.progress));
             throw ex;
         }
     }
@@ -147,7 +147,7 @@ final class CheckSession implements Duty.Session
         check.corrupt().forEach(context::markCorrupt);
         remember(marketId, check.corrupt().keySet());
         corruptSinceNs.keySet().removeIf((object) -> marketId == object.marketId() && !check.corrupt().containsKey(object));
-        market.checked = CheckResult.of(check, progress);
+        market.checked = CheckResult.of(check, progress, () -> context.node().epochOf(name));
 
         final String defect = describe(market.checked.point(), check);
         if (!defect.equals(null == last ? "" : last.logged))

@@ -74,12 +74,25 @@ final class ColdWriter implements AutoCloseable
     private synchronized void write(final boolean isRunning) throws IOException
     {
         final long nowMs = System.currentTimeMillis();
-        final Map<String, RecoveryPoint> points = context.state().recoveryPoints(nowMs);
+        final Map<String, RecoveryPoint> points = context.state().recoveryPoints(nowMs, nodeStatus());
         points.computeIfPresent(context.config().market(), (name, point) -> withFiles(point, announced.status()));
         if (Files.isDirectory(context.node().directory().resolve(Rebuild.JOURNAL)))
         {
             new ColdTierStatus(nowMs, TimeUnit.NANOSECONDS.toMillis(context.config().cold().restNs()), isRunning,
                 context.state().problem, points).write(context.node().directory());
+        }
+    }
+
+    /** Without it, all that the uploader has not read counts as pending. */
+    private Map<String, NodeHere.MarketStatus> nodeStatus()
+    {
+        try
+        {
+            return context.node().status().get();
+        }
+        catch (final RuntimeException ignore)
+        {
+            return Map.of(); // The uploader reads the status too, and reports the failure.
         }
     }
 

@@ -2,6 +2,7 @@ package io.belay.files;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 
@@ -17,9 +18,34 @@ import io.belay.journal.SnapshotFiles;
  *
  * @param directory of it.
  * @param owned     names of the markets that it owns now.
+ * @param status    of its markets now, by name.
  */
-public record NodeHere(Path directory, Supplier<Set<String>> owned)
+public record NodeHere(Path directory, Supplier<Set<String>> owned, Supplier<Map<String, MarketStatus>> status)
 {
+    /**
+     * What the node shows of a market.
+     *
+     * @param epoch         that it owns or follows.
+     * @param committedTxid of the last frame that it knows to be committed.
+     */
+    public record MarketStatus(long epoch, long committedTxid)
+    {
+    }
+
+    /** For a node whose status is not available. */
+    public NodeHere(final Path directory, final Supplier<Set<String>> owned)
+    {
+        this(directory, owned, Map::of);
+    }
+
+    /** Returns 0 if it is not known. */
+    long epochOf(final String market)
+    {
+        final MarketStatus shown = status.get().get(market);
+
+        return null == shown ? 0 : shown.epoch();
+    }
+
     Markets markets() throws IOException
     {
         final Markets markets = new Markets();

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -209,8 +210,17 @@ public final class FilesSettings
     {
         final NodeConfig node = node();
 
-        return null == node ? null : new NodeHere(node.directory(), () -> NodeStatus.read(node.directory()).markets().stream()
-            .filter(NodeStatus.Market::isOwner).map(NodeStatus.Market::name).collect(Collectors.toSet()));
+        if (null == node)
+        {
+            return null;
+        }
+
+        final Supplier<Stream<NodeStatus.Market>> rows = () -> NodeStatus.read(node.directory()).markets().stream();
+
+        return new NodeHere(node.directory(),
+            () -> rows.get().filter(NodeStatus.Market::isOwner).map(NodeStatus.Market::name).collect(Collectors.toSet()),
+            () -> rows.get().collect(
+                Collectors.toMap(NodeStatus.Market::name, (row) -> new NodeHere.MarketStatus(row.epoch(), row.committedTxid()))));
     }
 
     /**

@@ -7,7 +7,8 @@ import io.belay.journal.tools.base.JsonLine;
  * The backup of one market in the cold tier, as monitoring shows it.
  *
  * @param state     its health.
- * @param txid      of the last frame that a rebuild reaches; {@link #NO_TXID} if a rebuild would fail, or that is not known.
+ * @param txid      of the last frame that a rebuild reaches, or in state {@code UNKNOWN} the last known one;
+ *                  {@link #NO_TXID} if there is none.
  * @param timeMs    Unix time of the last entry that a rebuild reaches; 0 for none.
  * @param pendingMs age of the oldest committed entry that the cold tier lacks; 0 if none is known.
  * @param reason    why the state is not {@code OK}; otherwise empty.
@@ -60,7 +61,8 @@ public record MarketBackup(State state, long txid, long timeMs, long pendingMs, 
         return switch (point.state())
         {
             case OK -> restorable(point, ageMs, OLD_INTERVALS * intervalMs + UPLOAD_MS);
-            case UNKNOWN -> new MarketBackup(State.UNKNOWN, NO_TXID, 0, pendingMs, reason);
+            case UNKNOWN -> new MarketBackup(
+                State.UNKNOWN, 0 == point.timeMs() ? NO_TXID : point.txid(), point.timeMs(), pendingMs, reason);
             case BROKEN -> new MarketBackup(State.BROKEN, NO_TXID, 0, pendingMs, reason);
             case CONFLICT -> new MarketBackup(State.CONFLICT, NO_TXID, 0, pendingMs, reason);
         };

@@ -54,14 +54,24 @@ public record NodeBackups(boolean hasStatusFile, Map<String, MarketBackup> marke
         {
             if (!"-".equals(row.role()))
             {
-                final MarketBackup backup = reported.apply(row.name());
-                final boolean seesCommits = isNodeAlive && (row.isOwner() || row.isWell());
-                markets.put(row.name(), !backup.isOk() || seesCommits ? backup : backup.with(MarketBackup.State.UNKNOWN,
-                    "the node does not receive the market's commits, so the cold tier may lack newer entries"));
+                markets.put(row.name(), withNodeState(reported.apply(row.name()), isNodeAlive, row));
             }
         }
 
         return new NodeBackups(file.exists(), Collections.unmodifiableMap(markets));
+    }
+
+    private static MarketBackup withNodeState(final MarketBackup backup, final boolean isNodeAlive, final NodeStatus.Market row)
+    {
+        if (!isNodeAlive && MarketBackup.State.OLD == backup.state())
+        {
+            return backup.with(backup.state(), "the node is not running, and the cold tier may lack its last entries");
+        }
+
+        final boolean seesCommits = isNodeAlive && (row.isOwner() || row.isWell());
+
+        return !backup.isOk() || seesCommits ? backup : backup.with(MarketBackup.State.UNKNOWN,
+            "the node does not receive the market's commits, so the cold tier may lack newer entries");
     }
 
     private static Function<String, MarketBackup> reportedIn(final ColdTierFile file, final String remedy, final long nowMs)

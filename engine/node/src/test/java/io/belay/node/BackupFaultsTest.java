@@ -7,6 +7,7 @@ import static io.belay.node.Site.belay;
 import static io.belay.node.Site.expect;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -284,6 +285,10 @@ class BackupFaultsTest
         expect(1, "missingFiles=1", check(setting, "--deep"));
         expect(1, "missingFiles=1", check(setting, "--market", QUIET));
         expect(0, "missingFiles=0", check(setting, "--market", BTC));
+
+        final Path rebuilt = directory.resolve("rebuilt");
+        expect(0, "lacks the announced file 'rate'", belay("rebuild", rebuilt, "--from", cold, setting, "--dry-run"));
+        expect(0, "lacks the announced file 'rate'", belay("rebuild", rebuilt, "--from", cold, setting));
     }
 
     private Path announcedObject(final String content)
@@ -316,6 +321,60 @@ class BackupFaultsTest
             drill.runFiles(ALPHA, "-Dbelay.files.cold=" + cold);
             awaitSound(60);
         }
+    }
+
+    @Test
+    void shouldNotReportAConflictBesideAStandbyThatIsFilledAfterARecovery() throws IOException
+    {
+        site.startNodes();
+        site.runFiles(ALPHA);
+        awaitStored(BTC, site.append(ALPHA, 10, 100));
+        awaitStored(QUIET, 0);
+        site.burn();
+        expect(0, "", belay("rebuild", site.cluster.directoryOf(ALPHA), "--from", cold, "--accept-loss", "--node-id", 1));
+        site.beta = site.cluster.start(BETA);
+        final Child standby = site.runFiles(BETA);
+        Await.until("the empty standby's process reads", () -> isReadToEnd(site.beta));
+
+        // A standby's readers do not get the start of the forced epoch before a frame follows it.
+        final long objects = objectCount();
+        site.alpha = site.cluster.start(ALPHA);
+        site.alpha.awaitOwner(BTC, 2);
+        final Child owner = site.runFiles(ALPHA);
+        Await.until("the forced epoch is stored", () -> objectCount() > objects && isReadToEnd(site.beta));
+        owner.terminate();
+        Files.delete(first(".origin"));
+
+        standby.awaitLine("belay: cold tier: market 'BTC-USD' can be rebuilt again");
+        assertFalse(standby.output().contains("two histories"), standby::output);
+    }
+
+    private static boolean isReadToEnd(final RunningNode node)
+    {
+        return belay("status", node.directory()).out().matches("(?s).*\\nfiles-\\w+ +live +0 .*");
+    }
+
+    private int objectCount()
+    {
+        return folder(BTC).toFile().list((parent, name) -> name.endsWith(".rest")).length;
+    }
+
+    @Test
+    void shouldKeepTheLastRecoveryPointDuringAnOutageAndCountOnlyNewFramesAsPending() throws IOException
+    {
+        site.startNodes();
+        site.runFiles(ALPHA);
+        awaitStored(BTC, site.append(ALPHA, 10, 100));
+        awaitStored(QUIET, 0);
+
+        Files.move(cold, directory.resolve("unmounted"));
+        site.append(ALPHA, 1, 100);
+        awaitPoint(BTC, (point) -> RecoveryPoint.State.UNKNOWN == point.state() && point.pendingSinceMs() > 0 &&
+            System.currentTimeMillis() - point.pendingSinceMs() > 8_000); // So the uploader has stopped reading for a while.
+
+        assertEquals(10, point(BTC).txid());
+        assertEquals(1, point(BTC).reason().split(";", -1).length, point(BTC)::reason);
+        assertEquals(0, point(QUIET).pendingSinceMs());
     }
 
     @Test

@@ -115,11 +115,30 @@ class NodeBackupsTest
     @Test
     void shouldShowNoTxidThatARebuildWouldNotReach() throws IOException
     {
-        for (final String state : List.of("UNKNOWN", "BROKEN", "CONFLICT"))
+        for (final String state : List.of("BROKEN", "CONFLICT"))
         {
             assertEquals(new MarketBackup(State.valueOf(state), MarketBackup.NO_TXID, 0, 5, "why"),
                 after(NOW, true, new RecoveryPoint(RecoveryPoint.State.valueOf(state), 7, NOW, NOW - 5, "why")));
         }
+    }
+
+    @Test
+    void shouldShowTheLastKnownRecoveryPointWhileTheColdTierCannotBeChecked() throws IOException
+    {
+        assertUnknown("why", after(NOW, true, RecoveryPoint.unknown("why")));
+        assertEquals(new MarketBackup(State.UNKNOWN, 7, NOW, 5, "why"),
+            after(NOW, true, new RecoveryPoint(RecoveryPoint.State.UNKNOWN, 7, NOW, NOW - 5, "why")));
+    }
+
+    @Test
+    void shouldNotBlameTheUploadRateWhileTheNodeIsDead() throws IOException
+    {
+        assertTrue(after(NOW, true, ok(NOW - DAY, "")).reason().contains("belay.files.rate"));
+
+        final MarketBackup backup =
+            NodeBackups.of(ColdTierFile.read(directory), true, false, List.of(OWNED), NOW).markets().get("M");
+        assertEquals(State.OLD, backup.state());
+        assertTrue(backup.reason().startsWith("the node is not running"), backup::reason);
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.belay.files.cold;
 
 import java.io.IOException;
+import java.util.function.LongSupplier;
 
 import io.belay.files.segment.ObjectName;
 import io.belay.wire.Epoch;
@@ -15,8 +16,13 @@ import io.belay.wire.Epoch;
  */
 public record CheckResult(RecoveryPoint point, long endPosition, long endEpoch, boolean isComplete)
 {
-    /** @param before the writer's progress, taken before the listing. */
-    public static CheckResult of(final MarketCheck check, final UploadProgress before) throws IOException
+    /**
+     * @param before    the writer's progress, taken before the listing.
+     * @param nodeEpoch that the node owns or follows now. The writer beside a standby reads the start of an epoch only once a
+     *                  frame follows it, so its own epoch may be older.
+     */
+    public static CheckResult of(final MarketCheck check, final UploadProgress before, final LongSupplier nodeEpoch)
+        throws IOException
     {
         final ObjectName end = check.end();
         if (null == end)
@@ -25,8 +31,9 @@ public record CheckResult(RecoveryPoint point, long endPosition, long endEpoch, 
                 new CheckResult(check.recoveryPoint(), 0, 0, false);
         }
 
-        final RecoveryPoint point = 0 == before.nodeEpoch() || !check.outranks(before.nodeEpoch()) ?
-            check.recoveryPoint() :
+        final boolean isOutranked = 0 != before.nodeEpoch() && end.epoch() > before.nodeEpoch() &&
+            check.outranks(Math.max(before.nodeEpoch(), nodeEpoch.getAsLong()));
+        final RecoveryPoint point = !isOutranked ? check.recoveryPoint() :
             new RecoveryPoint(RecoveryPoint.State.CONFLICT, 0, 0, 0, "another cluster has continued this market in epoch " +
                 Epoch.toString(end.epoch()) + ", which outranks this node's history. If that is a rehearsal, stop it and set " +
                 "belay.files.cold to a new place");
@@ -37,6 +44,15 @@ public record CheckResult(RecoveryPoint point, long endPosition, long endEpoch, 
     public static CheckResult unknown(final String reason)
     {
         return new CheckResult(RecoveryPoint.unknown(reason), 0, 0, false);
+    }
+
+    /** Returns the result of a later check that has failed. It keeps the last known txid and time. */
+    public CheckResult afterFailure(final String reason, final UploadProgress progress)
+    {
+        final RecoveryPoint last = with(progress);
+
+        return new CheckResult(
+            new RecoveryPoint(RecoveryPoint.State.UNKNOWN, last.txid(), last.timeMs(), 0, reason), 0, 0, false);
     }
 
     /** Returns whether a writer's later uploads continue what the check found, so that no new check is needed. */
@@ -57,7 +73,7 @@ public record CheckResult(RecoveryPoint point, long endPosition, long endEpoch, 
     {
         if (RecoveryPoint.State.OK != point.state())
         {
-            return new RecoveryPoint(point.state(), 0, 0, progress.pendingSinceMs(), point.reason());
+            return new RecoveryPoint(point.state(), point.txid(), point.timeMs(), progress.pendingSinceMs(), point.reason());
         }
 
         if (!isContinuedBy(progress))

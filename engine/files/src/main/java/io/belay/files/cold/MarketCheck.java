@@ -154,7 +154,8 @@ public final class MarketCheck
 
         return null == plan.refusal() ? null :
             "the cold tier lacks the entries before position " + runs().get(runs().size() - 1).first() +
-            ", and has no snapshot that covers them. Store a snapshot of this market";
+            ", and has no snapshot that covers them. Store a snapshot of this market, unless a node still has the entries: " +
+            "then 'belay files run' uploads them";
     }
 
     /** Its {@code pendingSinceMs} is 0: only a writer knows what is pending. */

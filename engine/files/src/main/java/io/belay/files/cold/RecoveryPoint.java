@@ -4,8 +4,8 @@ package io.belay.files.cold;
  * What a rebuild of one market from the cold tier would reach now.
  *
  * @param state          whether a rebuild would succeed.
- * @param txid           of the last frame that a rebuild reaches; 0 for none. Valid only in state {@code OK}.
- * @param timeMs         Unix time of the last entry that a rebuild reaches; 0 for none. Valid only in state {@code OK}.
+ * @param txid           of the last frame that a rebuild reaches; 0 for none. In state {@code UNKNOWN} the last known one.
+ * @param timeMs         Unix time of the last entry that a rebuild reaches; 0 if there is no recovery point.
  * @param pendingSinceMs Unix time of the oldest committed entry that the cold tier lacks; 0 if it lacks none.
  * @param reason         why the state is not {@code OK}, or why an upload fails, with what to do; otherwise empty.
  */

@@ -186,13 +186,19 @@ public final class Uploader
         }
         else if (shelf.has(file))
         {
+            if (failedNs.isEmpty())
+            {
+                backup.onError("");
+            }
+
             write(file);
             failedNs.remove(file.sha256());
             backup.onStored(file.sha256());
         }
         else if (overdue.contains(file.sha256()))
         {
-            backup.onError("'" + file.name() + "' is neither in the cold tier nor on this machine: see 'belay files list'");
+            backup.onError("'" + file.name() + "' is not in the cold tier, and not yet on this machine. A large file takes " +
+                "time at a low belay.files.rate. If no machine has the file any more, add it again or remove it");
         }
     }
 

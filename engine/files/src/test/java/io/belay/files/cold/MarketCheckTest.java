@@ -40,6 +40,11 @@ class MarketCheckTest extends ColdRig
         assertTrue(point.reason().contains(reason), point::toString);
     }
 
+    private CheckResult checkOf(final ColdMarket writer) throws IOException
+    {
+        return CheckResult.of(check(), writer.progress(), () -> 0);
+    }
+
     @Test
     void shouldCallAMarketBrokenThatLacksItsBeginningUntilASnapshotCoversIt() throws IOException
     {
@@ -67,13 +72,13 @@ class MarketCheckTest extends ColdRig
             for (final byte[] left : new byte[][]{null, new byte[0]})
             {
                 store.objects.compute(name, (unused, bytes) -> left);
-                final RecoveryPoint point = CheckResult.of(check(), writer.progress()).with(writer.progress());
+                final RecoveryPoint point = checkOf(writer).with(writer.progress());
                 assertNotEquals(RecoveryPoint.State.OK, point.state(), name);
                 store.objects.putAll(whole);
             }
         }
 
-        assertEquals(38, CheckResult.of(check(), writer.progress()).with(writer.progress()).txid());
+        assertEquals(38, checkOf(writer).with(writer.progress()).txid());
     }
 
     @Test
@@ -143,11 +148,11 @@ class MarketCheckTest extends ColdRig
         final ColdMarket writer = flush(resume(production), production);
         final Story other = production.upTo(20).force().to(24);
         final ColdMarket otherWriter = flush(resume(other), other);
-        assertState(RecoveryPoint.State.CONFLICT, "outranks", CheckResult.of(check(), writer.progress()).point());
-        assertState(RecoveryPoint.State.OK, "", CheckResult.of(check(), otherWriter.progress()).point());
+        assertState(RecoveryPoint.State.CONFLICT, "outranks", checkOf(writer).point());
+        assertState(RecoveryPoint.State.OK, "", checkOf(otherWriter).point());
 
         flush(writer, production.to(30));
-        assertState(RecoveryPoint.State.CONFLICT, "two clusters", CheckResult.of(check(), otherWriter.progress()).point());
+        assertState(RecoveryPoint.State.CONFLICT, "two clusters", checkOf(otherWriter).point());
     }
 
     @Test
@@ -157,7 +162,7 @@ class MarketCheckTest extends ColdRig
         final ColdMarket writer = flush(resume(standby), standby);
         write(standby.upTo(20).handOver(2).to(40));
 
-        assertEquals(36, CheckResult.of(check(), writer.progress()).with(writer.progress()).txid());
+        assertEquals(36, checkOf(writer).with(writer.progress()).txid());
     }
 
     @Test
@@ -165,7 +170,7 @@ class MarketCheckTest extends ColdRig
     {
         final Story node = Story.of(20);
         final ColdMarket writer = flush(resume(node), node);
-        final CheckResult checked = CheckResult.of(check(), writer.progress());
+        final CheckResult checked = checkOf(writer);
         feed(writer, node.to(25));
         assertEquals(18, checked.with(writer.progress()).txid());
         assertEquals(Hlc.millis(Entry.hlc(node.entry(21), 0)), checked.with(writer.progress()).pendingSinceMs());

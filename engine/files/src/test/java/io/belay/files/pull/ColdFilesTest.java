@@ -204,6 +204,21 @@ class ColdFilesTest
     }
 
     @Test
+    void shouldStopSayingThatAFileIsNotHereOnceItsUploadBegins() throws IOException
+    {
+        backup.onFiles(List.of(FILE), true);
+        workAfter(0);
+        workAfter(1);
+        assertPending(1, "'a' is not in the cold tier, and not yet on this machine");
+
+        final List<String> errors = new ArrayList<>();
+        add("a", BYTES, "self");
+        store.failWhen(() -> !errors.add(backup.status().error()));
+        workAfter(0);
+        assertEquals(List.of(""), errors.stream().distinct().toList());
+    }
+
+    @Test
     void shouldUploadALostObjectAgain() throws IOException
     {
         add("a", BYTES, "self");

@@ -16,6 +16,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
 import io.belay.driver.BelayDriver;
+import io.belay.files.AnnouncedCheck;
 import io.belay.files.cold.HistoryChoice;
 import io.belay.files.cold.PlannedMarket;
 import io.belay.files.cold.Rebuild;
@@ -25,6 +26,7 @@ import io.belay.files.cold.RebuildPlan;
 import io.belay.files.peer.Peer;
 import io.belay.files.peer.PeerStore;
 import io.belay.files.peer.PeerStreams;
+import io.belay.files.pull.AnnouncedObjects;
 import io.belay.files.segment.DamagedObjectException;
 import io.belay.files.store.RetryingStore;
 import io.belay.files.store.SegmentStore;
@@ -271,6 +273,7 @@ public final class RebuildCommand implements Callable<Integer>
         }
 
         checkComplete(plan);
+        checkAnnouncedFiles(store, plan.markets().get(settings.text(FilesSettings.MARKET, "")));
         if (acceptsLoss && !isRehearsal)
         {
             report.recentWrite(plan, System.currentTimeMillis());
@@ -332,6 +335,23 @@ public final class RebuildCommand implements Callable<Integer>
         {
             throw new IOException("none of these markets has an outranked history: leave out --history, or choose an abandoned " +
                 "history with --history MARKET=EPOCH");
+        }
+    }
+
+    /** A missing file is only a warning: another machine may still have it, and the markets do not depend on it. */
+    private void checkAnnouncedFiles(final SegmentStore store, final PlannedMarket filesMarket)
+    {
+        try
+        {
+            if (null != filesMarket)
+            {
+                report.missingFiles(AnnouncedCheck.missing(
+                    AnnouncedCheck.announcedBy(filesMarket.plan()), store.list(AnnouncedObjects.PREFIX, "")));
+            }
+        }
+        catch (final IOException ex)
+        {
+            report.uncheckedFiles(ex);
         }
     }
 

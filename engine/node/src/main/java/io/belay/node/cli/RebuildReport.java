@@ -17,6 +17,7 @@ import io.belay.files.cold.PlannedMarket;
 import io.belay.files.cold.Rebuild;
 import io.belay.files.cold.RebuildDirectory;
 import io.belay.files.cold.RebuildPlan;
+import io.belay.files.pull.Announcement;
 import io.belay.files.segment.DamagedObjectException;
 import io.belay.files.segment.ObjectName;
 import io.belay.journal.tools.base.HlcText;
@@ -152,6 +153,21 @@ final class RebuildReport
                 warn("WARNING market '" + market.name() + "' does without a corrupt object: " + damage.getMessage());
             }
         }
+    }
+
+    void missingFiles(final List<Announcement> files)
+    {
+        if (!files.isEmpty())
+        {
+            warn("WARNING the cold tier lacks the announced file '" + files.get(0).name() + "'" +
+                (files.size() > 1 ? " and " + (files.size() - 1) + " more, which 'belay files check' lists" : "") +
+                ". After the recovery, add such a file again from another copy, or remove it with 'belay files rm'");
+        }
+    }
+
+    void uncheckedFiles(final IOException failure)
+    {
+        warn("WARNING it is unknown whether the cold tier has all announced files: " + textOf(failure));
     }
 
     void refused(final RebuildPlan plan)
