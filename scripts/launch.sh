@@ -87,6 +87,7 @@ launch()
     case ${1:-} in
         coordinator) COMPILERS=-XX:TieredStopAtLevel=1 ;;
         metrics | dashboard) COMPILERS=-XX:TieredStopAtLevel=1 HEAP=-Xms16m NICE="nice -n 19" ;; # They only look.
+        files) [ "${2:-}" != run ] || NICE="nice -n 10" ;; # The node comes first.
     esac
 
     # The JIT compiler allocates blocks of just under 32 KiB and more. Only mapped blocks go back to the system when they are freed.

@@ -90,7 +90,7 @@ final class Machines
 
     ChildProcess runFiles(final String node, final String... defines) throws RunException, InterruptedException
     {
-        final ChildProcess child = commands.start("files-" + node, files(node, "run", defines), "READY", RunProcesses.IGNORE);
+        final ChildProcess child = commands.startInBackground("files-" + node, files(node, "run", defines));
         commands.awaitReady(child);
 
         return child;

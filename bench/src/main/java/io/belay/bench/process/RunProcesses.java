@@ -31,6 +31,7 @@ public final class RunProcesses implements AutoCloseable
     public static final List<String> ONLOOKER_FLAGS = List.of("-Xms16m", "-XX:TieredStopAtLevel=1");
 
     private static final List<String> ONLOOKER_PREFIX = List.of("nice", "-n", "19");
+    private static final List<String> BACKGROUND_PREFIX = List.of("nice", "-n", "10");
     private static final List<String> DRIVER_KEYS =
         List.of(LinkConfig.MODE_KEY, "belay.cpu.driver", "belay.compiler.", "aeron.");
     private static final long READY_TIMEOUT_MS = 60_000;
@@ -129,6 +130,15 @@ public final class RunProcesses implements AutoCloseable
         whole.addAll(java.with(ONLOOKER_FLAGS, java.classPath()).with(guarded(List.of(), command)));
 
         return startOther(name, whole, ChildMain.READY, null);
+    }
+
+    /** The same for {@code files run}, at the priority that the launcher gives it. */
+    public ChildProcess startInBackground(final String name, final List<String> command) throws RunException
+    {
+        final List<String> whole = new ArrayList<>(BACKGROUND_PREFIX);
+        whole.addAll(java.with(guarded(List.of(), command)));
+
+        return startOther(name, whole, ChildMain.READY, IGNORE);
     }
 
     private ChildProcess start(

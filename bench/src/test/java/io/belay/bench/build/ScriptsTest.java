@@ -326,6 +326,17 @@ class ScriptsTest
     }
 
     @Test
+    void shouldLowerThePriorityOfFilesRunButNotOfOtherFileCommands() throws IOException, InterruptedException
+    {
+        system.with("JAVA_HOME", system.javaHome("jdk", "17.0.15").toString()).program("mvn", BUILD);
+        system.program("nice", "step=$2; shift 2; exec \"$@\" \"nice=$step\"").run(belay, "files", "add");
+        assertFalse(lastCall().contains("nice="), lastCall());
+
+        system.run(belay, "files", "run");
+        assertTrue(lastCall().endsWith("nice=10"), lastCall());
+    }
+
+    @Test
     void shouldCountWhatRanAndAnswerMavensExitCode() throws IOException, InterruptedException
     {
         final Path reports = system.project().resolve("a/target/surefire-reports");

@@ -40,8 +40,8 @@ record ColdContext(FilesConfig config, NodeHere node, String driverDirectory, Pa
         Files.createDirectories(spools);
         final AtomicLong count = new AtomicLong();
 
-        return new ColdTarget(config.cold(), store, () -> new FileSpool(spools.resolve(Long.toString(count.incrementAndGet()))),
-            node.snapshots(), pace);
+        return new ColdTarget(config.cold(), store,
+            () -> new FileSpool(spools.resolve(Long.toString(count.incrementAndGet())), pace), node.snapshots(), pace);
     }
 
     GuardedStore guard(final SegmentStore store)

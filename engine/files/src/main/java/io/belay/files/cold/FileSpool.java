@@ -13,6 +13,7 @@ import java.nio.file.Path;
 
 import io.belay.files.store.FileRange;
 import io.belay.files.store.Folders;
+import io.belay.files.store.Pace;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.IoUtil;
@@ -23,6 +24,7 @@ public final class FileSpool implements Spool
     private static final int HELD_LENGTH = 32 << 10;
 
     private final Path file;
+    private final long fsyncLength;
     private ExpandableArrayBuffer held = new ExpandableArrayBuffer();
     private int heldLength;
     private long fileLength;
@@ -32,7 +34,17 @@ public final class FileSpool implements Spool
      */
     public FileSpool(final Path file)
     {
+        this(file, Pace.NONE);
+    }
+
+    /**
+     * @param file that is made only when it is needed.
+     * @param pace says how often to fsync. A spool need not be durable, but see {@link Pace#fsyncLength()}.
+     */
+    public FileSpool(final Path file, final Pace pace)
+    {
         this.file = file;
+        fsyncLength = pace.fsyncLength();
     }
 
     @Override
@@ -58,6 +70,10 @@ public final class FileSpool implements Spool
             Folders.requireRoom(file.getParent(), length);
             out.seek(fileLength);
             out.write(held.byteArray(), 0, length);
+            if (fileLength / fsyncLength != (fileLength + length) / fsyncLength)
+            {
+                out.getFD().sync();
+            }
         }
         catch (final IOException ex)
         {

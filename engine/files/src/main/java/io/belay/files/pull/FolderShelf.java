@@ -329,7 +329,7 @@ public final class FolderShelf implements Shelf
                 if (length >= roomLength)
                 {
                     Folders.requireRoom(parts.path, file.length() - length);
-                    roomLength = length + PartFolder.FORCED_LENGTH;
+                    roomLength = length + parts.fsyncLength();
                 }
 
                 while (bytes.hasRemaining())
@@ -337,7 +337,7 @@ public final class FolderShelf implements Shelf
                     channel.write(bytes, length + bytes.position());
                 }
 
-                if (length / PartFolder.FORCED_LENGTH != (length + count) / PartFolder.FORCED_LENGTH)
+                if (length / parts.fsyncLength() != (length + count) / parts.fsyncLength())
                 {
                     channel.force(false);
                 }

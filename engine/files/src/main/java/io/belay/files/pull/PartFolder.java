@@ -30,9 +30,6 @@ import io.belay.journal.Sha256;
  */
 final class PartFolder
 {
-    /** Unsynced data is written in one burst at the end, and the node's fsyncs would wait behind it. */
-    static final long FORCED_LENGTH = 4 << 20;
-
     private static final long ABANDONED_MS = TimeUnit.DAYS.toMillis(1);
     private static final int COPY_LENGTH = 1 << 20;
     private static final Set<StandardOpenOption> TO_WRITE =
@@ -79,6 +76,11 @@ final class PartFolder
     {
         this.pace = pace;
         path = folder.resolve(Announcement.OWN_FOLDER).resolve("parts");
+    }
+
+    long fsyncLength()
+    {
+        return pace.fsyncLength();
     }
 
     Path partOf(final String name, final Sha256 sha256)
@@ -190,14 +192,14 @@ final class PartFolder
         }
     }
 
-    private static void write(final ByteBuffer piece, final FileChannel out) throws IOException
+    private void write(final ByteBuffer piece, final FileChannel out) throws IOException
     {
         while (piece.hasRemaining())
         {
             out.write(piece);
         }
 
-        if (COPY_LENGTH == piece.limit() && 0 == out.position() % FORCED_LENGTH)
+        if (COPY_LENGTH == piece.limit() && 0 == out.position() % fsyncLength())
         {
             out.force(false);
         }

@@ -14,6 +14,8 @@ public final class Pace
 
     /** A shorter sleep costs a machine with capped processors more than it gives. */
     private static final long SLEEP_NS_MIN = TimeUnit.MILLISECONDS.toNanos(2);
+    private static final long FSYNC_LENGTH = 256 << 10;
+    private static final long UNLIMITED_FSYNC_LENGTH = 4 << 20;
 
     private final long bytesPerSecond;
     private long freeNs = System.nanoTime();
@@ -24,6 +26,15 @@ public final class Pace
     public Pace(final long bytesPerSecond)
     {
         this.bytesPerSecond = bytesPerSecond;
+    }
+
+    /**
+     * Returns after how many bytes a writer should fsync its file. The kernel writes unsynced data in one burst, and the node's
+     * fsyncs wait behind it. Without a limit, throughput matters more.
+     */
+    public long fsyncLength()
+    {
+        return 0 == bytesPerSecond ? UNLIMITED_FSYNC_LENGTH : FSYNC_LENGTH;
     }
 
     /** So many bytes were moved: sleeps until more may be. */
