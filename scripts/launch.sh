@@ -64,6 +64,7 @@ find_java()
 #   CrashOnOutOf... A process that lost an allocation is in no known state. Replicas are made for a crash, not for that.
 #                   (Exiting would answer 3, which here means a damaged journal.)
 #   TieredStop...   A coordinator does little for as long as it runs, and never earns back what the second compiler costs.
+#   Tier4...        With many small files, C2 took 40 % of the CPU time of 'files add'. It still compiles SHA-256 for large ones.
 #   UseDynamicN...  Off: all compiler threads exist from the start, so belay.compiler.priority reaches those of C2 and no other.
 #   GuaranteedS...  No periodic safepoints, as in later JDKs: each could wait for a compiler thread at idle priority.
 #   Per...TrapLimit C2 also compiles branches that have not run yet. Otherwise each rare event, such as a new file or a failover,
@@ -87,7 +88,11 @@ launch()
     case ${1:-} in
         coordinator) COMPILERS=-XX:TieredStopAtLevel=1 ;;
         metrics | dashboard) COMPILERS=-XX:TieredStopAtLevel=1 HEAP=-Xms16m NICE="nice -n 19" ;; # They only look.
-        files) [ "${2:-}" != run ] || NICE="nice -n 10" ;; # The node comes first.
+    esac
+    case "${1:-} ${2:-}" in
+        "files run") NICE="nice -n 10" ;; # The node comes first.
+        "files add") COMPILERS="$COMPILERS -XX:Tier4InvocationThreshold=500000 -XX:Tier4MinInvocationThreshold=500000 \
+            -XX:Tier4BackEdgeThreshold=5000000" ;;
     esac
 
     # The JIT compiler allocates blocks of just under 32 KiB and more. Only mapped blocks go back to the system when they are freed.

@@ -39,15 +39,16 @@ record AddPart(int count, JavaCommand baseline) implements Part<Machines>
         {
             for (final boolean isBaseline : List.of(0 == round % 2, 1 == round % 2))
             {
-                final double seconds = add(machines, isBaseline ? baseline : JavaCommand.ofThisProcess(), source,
-                    (isBaseline ? "baseline-" : "belay-") + round);
+                final double seconds = isBaseline ? add(machines, baseline, List.of(), source, "baseline-" + round) :
+                    add(machines, JavaCommand.ofThisProcess(), RunProcesses.FILES_ADD_FLAGS, source, "belay-" + round);
                 notes.figure(isBaseline ? FileGoals.ADD_BASELINE : FileGoals.ADD, round, count / seconds, "files/s",
                     isBaseline ? "files add of the baseline" : "files add");
             }
         }
     }
 
-    private double add(final Machines machines, final JavaCommand build, final Path source, final String name)
+    private double add(
+        final Machines machines, final JavaCommand build, final List<String> addFlags, final Path source, final String name)
         throws RunException, IOException, InterruptedException
     {
         try (RunProcesses processes = machines.use(build))
@@ -55,7 +56,8 @@ record AddPart(int count, JavaCommand baseline) implements Part<Machines>
             final ChildProcess puller = machines.runFiles(NodeFile.OWNER);
             machines.run("pull", machines.files(NodeFile.OWNER, "pull"));
             machines.awaitQuietDisk();
-            final double seconds = machines.run("add", machines.files(NodeFile.OWNER, "add", source.toString(), "--as", name));
+            final double seconds =
+                machines.run("add", addFlags, machines.files(NodeFile.OWNER, "add", source.toString(), "--as", name));
             final Path last = ManyPart.placeOf(machines.folder(NodeFile.OWNER).resolve(name), count - 1);
             machines.await("the files have not arrived", 100, () -> Files.exists(last), puller);
             machines.run("pull", machines.files(NodeFile.OWNER, "pull")); // It fails unless every file is in place.

@@ -112,8 +112,14 @@ final class Machines
     /** Runs a command of Belay that must succeed. Answers its seconds, with the start of its JVM. */
     double run(final String name, final List<String> command) throws RunException, InterruptedException
     {
+        return run(name, List.of(), command);
+    }
+
+    /** The same with the JVM flags that the launcher gives that command. */
+    double run(final String name, final List<String> flags, final List<String> command) throws RunException, InterruptedException
+    {
         final long startNs = System.nanoTime();
-        commands.awaitDone(commands.start(name, command, "READY", RunProcesses.IGNORE), TIMEOUT_NS / 1_000_000);
+        commands.awaitDone(commands.startWithFlags(name, flags, command), TIMEOUT_NS / 1_000_000);
 
         return Notes.secondsSince(startNs);
     }

@@ -30,6 +30,10 @@ public final class RunProcesses implements AutoCloseable
     /** What {@code launch.sh} gives commands that only look, beyond what it gives all; {@code ScriptsTest} compares them. */
     public static final List<String> ONLOOKER_FLAGS = List.of("-Xms16m", "-XX:TieredStopAtLevel=1");
 
+    /** The same for {@code files add}. */
+    public static final List<String> FILES_ADD_FLAGS = List.of(
+        "-XX:Tier4InvocationThreshold=500000", "-XX:Tier4MinInvocationThreshold=500000", "-XX:Tier4BackEdgeThreshold=5000000");
+
     private static final List<String> ONLOOKER_PREFIX = List.of("nice", "-n", "19");
     private static final List<String> BACKGROUND_PREFIX = List.of("nice", "-n", "10");
     private static final List<String> DRIVER_KEYS =
@@ -130,6 +134,13 @@ public final class RunProcesses implements AutoCloseable
         whole.addAll(java.with(ONLOOKER_FLAGS, java.classPath()).with(guarded(List.of(), command)));
 
         return startOther(name, whole, ChildMain.READY, null);
+    }
+
+    /** The same with further JVM flags. */
+    public ChildProcess startWithFlags(final String name, final List<String> flags, final List<String> command)
+        throws RunException
+    {
+        return startOther(name, java.with(flags, java.classPath()).with(guarded(List.of(), command)), ChildMain.READY, IGNORE);
     }
 
     /** The same for {@code files run}, at the priority that the launcher gives it. */

@@ -12,6 +12,7 @@ import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 import io.belay.bench.process.RunProcesses;
 import org.junit.jupiter.api.BeforeEach;
@@ -313,16 +314,22 @@ class ScriptsTest
     }
 
     @Test
-    void shouldStartMetricsWithTheFlagsThatItsBenchmarkMeasures() throws IOException, InterruptedException
+    void shouldStartCommandsWithTheFlagsThatTheirBenchmarksMeasure() throws IOException, InterruptedException
     {
         system.with("JAVA_HOME", system.javaHome("jdk", "17.0.15").toString()).program("mvn", BUILD);
         system.program("nice", "shift 2; exec \"$@\"").run(belay, "bench");
         final List<String> ofAll = List.of(lastCall().split(" ", -1));
 
         system.run(belay, "metrics");
+        assertEquals(RunProcesses.ONLOOKER_FLAGS, lastFlagsBeyond(ofAll));
 
-        assertEquals(RunProcesses.ONLOOKER_FLAGS,
-            List.of(lastCall().split(" ", -1)).stream().filter((word) -> word.startsWith("-") && !ofAll.contains(word)).toList());
+        system.run(belay, "files", "add");
+        assertEquals(RunProcesses.FILES_ADD_FLAGS, lastFlagsBeyond(ofAll));
+    }
+
+    private List<String> lastFlagsBeyond(final List<String> usual) throws IOException
+    {
+        return Stream.of(lastCall().split(" ", -1)).filter((word) -> word.startsWith("-") && !usual.contains(word)).toList();
     }
 
     @Test
