@@ -43,6 +43,9 @@ final class DashboardCommand implements Callable<Integer>
     private Path out;
 
     @Mixin
+    private AllowedHosts hosts;
+
+    @Mixin
     private MachineOptions options;
 
     @Spec
@@ -60,7 +63,7 @@ final class DashboardCommand implements Callable<Integer>
     private int run(final Stop stop) throws IOException
     {
         final OutputFile file = null == out ? null : OutputFile.of(out);
-        final WebServer server = new WebServer(spec, listen);
+        final WebServer server = new WebServer(spec, listen, hosts);
         if (null != saved)
         {
             return show(DashboardPage.of(DashboardPage.samplesIn(saved)), file, server, stop);

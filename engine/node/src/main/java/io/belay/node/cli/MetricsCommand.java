@@ -41,6 +41,9 @@ final class MetricsCommand implements Callable<Integer>
     private boolean isOnce;
 
     @Mixin
+    private AllowedHosts hosts;
+
+    @Mixin
     private MachineOptions options;
 
     @Spec
@@ -62,7 +65,7 @@ final class MetricsCommand implements Callable<Integer>
             return ExitCodes.OK;
         }
 
-        final WebServer server = new WebServer(spec, listen)
+        final WebServer server = new WebServer(spec, listen, hosts)
             .with("/metrics", (accepted) -> metrics(nodes.look(), accepted.contains(OPEN_METRICS)))
             .with("/healthz", (accepted) -> probe(nodes, (status) -> status.alive() && !status.isStalled()))
             .with("/readyz", (accepted) -> probe(nodes, (status) -> ExitCodes.OK == StatusCommand.codeWithoutBackups(status,

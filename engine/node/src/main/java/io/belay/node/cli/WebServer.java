@@ -3,16 +3,17 @@ package io.belay.node.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.net.HttpURLConnection;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.LockSupport;
-import java.util.regex.Pattern;
+import java.util.concurrent.locks.ReentrantLock;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
@@ -27,13 +28,18 @@ final class WebServer
 {
     static final String TEXT = "text/plain; charset=utf-8";
 
-    private static final int THREADS = 4;
+    private static final int BACKLOG = 256;
+    /** The JDK's server copies each write into a buffer that it keeps for the connection. */
+    private static final int WRITE_BYTES = 64 << 10;
     private static final long LOOK_NS = TimeUnit.MILLISECONDS.toNanos(200);
-    private static final Pattern LOOPBACK = Pattern.compile("(?i)(localhost|127(\\.\\d+){3}|\\[::1])(:\\d+)?");
 
     private final CommandSpec spec;
     private final InetSocketAddress address;
+    private final AllowedHosts hosts;
     private final Map<String, Page> pages = new TreeMap<>();
+    /** One response is built at a time for each path. That limits memory, and keeps scrapes from delaying probes. */
+    private final Map<String, Lock> locks = new TreeMap<>();
+    private final RequestThreads threads = new RequestThreads();
 
     /** Answers one path. */
     @FunctionalInterface
@@ -42,17 +48,30 @@ final class WebServer
         Answer answer(String accepted) throws IOException;
     }
 
-    record Answer(int code, String type, String body)
+    /** A response. */
+    static final class Answer
     {
+        private final int code;
+        private final String type;
+        private final byte[] body;
+
+        Answer(final int code, final String type, final String body)
+        {
+            this.code = code;
+            this.type = type;
+            this.body = body.getBytes(UTF_8);
+        }
+
         static Answer text(final int code, final String words)
         {
             return new Answer(code, TEXT, words + '\n');
         }
     }
 
-    WebServer(final CommandSpec spec, final String listen)
+    WebServer(final CommandSpec spec, final String listen, final AllowedHosts hosts)
     {
         this.spec = spec;
+        this.hosts = hosts;
         final int colon = listen.lastIndexOf(':');
         if (!listen.matches(".+:\\d{1,5}") || !HostAddress.isEndpoint(listen.replaceFirst(":0$", ":1")))
         {
@@ -66,6 +85,7 @@ final class WebServer
     WebServer with(final String path, final Page page)
     {
         pages.put(path, page);
+        locks.put(path, new ReentrantLock(true));
         return this;
     }
 
@@ -80,7 +100,6 @@ final class WebServer
         System.getProperties().putIfAbsent("sun.net.httpserver.maxRspTime", "30");
         System.getProperties().putIfAbsent("sun.net.httpserver.nodelay", "true");
         final HttpServer server = listen();
-        final ExecutorService threads = Executors.newFixedThreadPool(THREADS);
         try
         {
             server.setExecutor(threads);
@@ -99,7 +118,7 @@ final class WebServer
         finally
         {
             server.stop(0);
-            threads.shutdownNow();
+            threads.close();
         }
     }
 
@@ -107,7 +126,7 @@ final class WebServer
     {
         try
         {
-            return HttpServer.create(address, 0);
+            return HttpServer.create(address, BACKLOG);
         }
         catch (final IOException ex)
         {
@@ -126,24 +145,23 @@ final class WebServer
             exchange.getResponseHeaders().set("Cache-Control", "no-store");
             exchange.getResponseHeaders().set("X-Content-Type-Options", "nosniff");
             // With its length, since chunks are of 4 KiB, and each wakes the client.
-            final byte[] body = answer.body.getBytes(UTF_8);
-            exchange.sendResponseHeaders(answer.code, isHead ? -1 : body.length);
-            if (!isHead)
+            exchange.sendResponseHeaders(answer.code, isHead ? -1 : answer.body.length);
+            for (int offset = 0; !isHead && offset < answer.body.length; offset += WRITE_BYTES)
             {
-                exchange.getResponseBody().write(body);
+                exchange.getResponseBody().write(answer.body, offset, Math.min(WRITE_BYTES, answer.body.length - offset));
             }
         }
     }
 
-    private Answer answer(final HttpExchange exchange)
+    private Answer answer(final HttpExchange exchange) throws InterruptedIOException
     {
-        final Page page = pages.get(exchange.getRequestURI().getPath());
+        final String path = Objects.toString(exchange.getRequestURI().getPath(), "");
+        final Page page = pages.get(path);
         final String host = exchange.getRequestHeaders().getFirst("Host");
-        // A page of any site could read what is served on loopback, by a name of its own that leads there.
-        if (address.getAddress().isLoopbackAddress() && null != host && !LOOPBACK.matcher(host).matches() &&
-            !host.startsWith(address.getHostString() + ':'))
+        if (!hosts.allows(host, address))
         {
-            return Answer.text(HttpURLConnection.HTTP_FORBIDDEN, "this listens on loopback: ask for it as localhost");
+            return Answer.text(HttpURLConnection.HTTP_FORBIDDEN, "the Host header of this request is not allowed: use " +
+                "localhost, or start 'belay " + spec.name() + "' with " + AllowedHosts.OPTION + " and that host name");
         }
 
         if (null == page || !List.of("GET", "HEAD").contains(exchange.getRequestMethod()))
@@ -152,9 +170,40 @@ final class WebServer
                 "here are GET " + String.join(", ", pages.keySet()));
         }
 
+        return build(page, locks.get(path), String.join(",", exchange.getRequestHeaders().getOrDefault("Accept", List.of())));
+    }
+
+    private Answer build(final Page page, final Lock lock, final String accepted) throws InterruptedIOException
+    {
         try
         {
-            return page.answer(String.join(",", exchange.getRequestHeaders().getOrDefault("Accept", List.of())));
+            lock.lockInterruptibly();
+        }
+        catch (final InterruptedException ex)
+        {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("disconnected while waiting for earlier requests");
+        }
+
+        try
+        {
+            threads.preventDisconnect();
+            final Answer answer = answerOf(page, accepted);
+            threads.allowDisconnect(answer.body.length);
+
+            return answer;
+        }
+        finally
+        {
+            lock.unlock();
+        }
+    }
+
+    private Answer answerOf(final Page page, final String accepted)
+    {
+        try
+        {
+            return page.answer(accepted);
         }
         catch (final IOException | RuntimeException ex)
         {
