@@ -1,17 +1,21 @@
-# For promtool test rules: alpha dies after a minute. Its standby takes ETH over, and has no right to take BTC.
+# For "promtool test rules". AlertRulesTest requires two cases for every alert: one that expects a sample of
+# count(ALERTS{alertname="NAME",alertstate="firing"}), and one that supplies the alert's metrics and expects none.
 rule_files:
   - ../../../../../scripts/package/monitoring/belay-alerts.yml
-evaluation_interval: 15s
+evaluation_interval: 1m
 tests:
+  # Alpha dies after a minute. Its standby takes ETH over, and may not take BTC.
   - interval: 15s
     input_series:
+      - { series: 'up{job="belay",instance="a"}', values: 1x25 }
       - { series: 'belay_node_up{job="belay",instance="a",node="alpha"}', values: 1x4 0x20 }
       - { series: 'belay_market_well{job="belay",instance="a",node="alpha",market="BTC"}', values: 1x4 stale }
       - { series: 'belay_market_info{job="belay",instance="a",node="alpha",market="BTC",role="owner"}', values: 1x4 stale }
       - { series: 'belay_market_well{job="belay",instance="a",node="alpha",market="ETH"}', values: 1x4 stale }
       - { series: 'belay_market_info{job="belay",instance="a",node="alpha",market="ETH",role="owner"}', values: 1x4 stale }
       - { series: 'belay_market_well{job="belay",instance="b",node="beta",market="BTC"}', values: 1x4 0x20 }
-      - { series: 'belay_market_info{job="belay",instance="b",node="beta",market="BTC",role="standby"}', values: 1x25 }
+      - series: belay_market_info{job="belay",instance="b",node="beta",market="BTC",role="standby",state="OWNER_SILENT"}
+        values: _x5 1x20
       - { series: 'belay_market_well{job="belay",instance="b",node="beta",market="ETH"}', values: 1x25 }
       - { series: 'belay_market_info{job="belay",instance="b",node="beta",market="ETH",role="standby"}', values: 1x4 stale }
       - { series: 'belay_market_info{job="belay",instance="b",node="beta",market="ETH",role="owner"}', values: _x5 1x20 }
@@ -38,6 +42,7 @@ tests:
   # No node is left to speak of markets.
   - interval: 15s
     input_series:
+      - { series: 'up{job="belay",instance="a"}', values: 1x25 }
       - { series: 'belay_node_up{job="belay",instance="a",node="alpha"}', values: 1x4 0x20 }
       - { series: 'belay_node_up{job="belay",instance="b",node="beta"}', values: 1x4 0x20 }
     alert_rule_test:
@@ -56,7 +61,7 @@ tests:
       - { series: 'belay_market_backup_info{job="belay",node="alpha",market="ETH",state="OLD"}', values: 1x20 }
       - { series: 'belay_market_backup_info{job="belay",node="beta",market="ETH",state="OK"}', values: 1x20 }
     promql_expr_test:
-      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+      - expr: count by (alertname) (ALERTS{alertname=~"BelayBackup.*",alertstate="firing"})
         eval_time: 10m
   # A healthy process hides no corruption and no conflict that the other one has found.
   - interval: 1m
@@ -66,7 +71,7 @@ tests:
       - { series: 'belay_market_backup_info{job="belay",node="alpha",market="ETH",state="CONFLICT"}', values: 1x20 }
       - { series: 'belay_market_backup_info{job="belay",node="beta",market="ETH",state="OK"}', values: 1x20 }
     promql_expr_test:
-      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+      - expr: count by (alertname) (ALERTS{alertname=~"BelayBackup.*",alertstate="firing"})
         eval_time: 10m
         exp_samples:
           - { labels: '{alertname="BelayBackupBroken"}', value: 1 }
@@ -78,9 +83,9 @@ tests:
       - { series: 'belay_market_backup_info{job="belay",node="alpha",market="ETH",state="UNKNOWN"}', values: 1x20 }
       - { series: 'belay_market_backup_info{job="belay",node="beta",market="ETH",state="UNKNOWN"}', values: 1x20 }
     promql_expr_test:
-      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+      - expr: count by (alertname) (ALERTS{alertname=~"BelayBackup.*",alertstate="firing"})
         eval_time: 4m
-      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+      - expr: count by (alertname) (ALERTS{alertname=~"BelayBackup.*",alertstate="firing"})
         eval_time: 6m
         exp_samples:
           - { labels: '{alertname="BelayBackupUnknown"}', value: 1 }
@@ -92,11 +97,11 @@ tests:
       - { series: 'belay_market_backup_info{job="belay",node="alpha",market="BTC",state="OLD"}', values: _ _ _ 1 1 stale 1 1 stale _ }
       - { series: 'belay_market_backup_info{job="belay",node="alpha",market="BTC",state="OK"}', values: _x8 1x5 }
     promql_expr_test:
-      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+      - expr: count by (alertname) (ALERTS{alertname=~"BelayBackup.*",alertstate="firing"})
         eval_time: 6m
         exp_samples:
           - { labels: '{alertname="BelayBackupOld"}', value: 1 }
-      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+      - expr: count by (alertname) (ALERTS{alertname=~"BelayBackup.*",alertstate="firing"})
         eval_time: 8m
   # A restart does not clear the alert of a broken backup; a repair does at once.
   - interval: 1m
@@ -105,15 +110,15 @@ tests:
       - { series: 'belay_market_backup_info{job="belay",node="alpha",market="BTC",state="UNKNOWN"}', values: _ _ _ 1 1 stale }
       - { series: 'belay_market_backup_info{job="belay",node="alpha",market="BTC",state="OK"}', values: _x6 1x5 }
     promql_expr_test:
-      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+      - expr: count by (alertname) (ALERTS{alertname=~"BelayBackup.*",alertstate="firing"})
         eval_time: 4m
         exp_samples:
           - { labels: '{alertname="BelayBackupBroken"}', value: 1 }
-      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+      - expr: count by (alertname) (ALERTS{alertname=~"BelayBackup.*",alertstate="firing"})
         eval_time: 5m
         exp_samples:
           - { labels: '{alertname="BelayBackupBroken"}', value: 1 }
-      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+      - expr: count by (alertname) (ALERTS{alertname=~"BelayBackup.*",alertstate="firing"})
         eval_time: 6m
   # The cold tier is removed, so its series end.
   - interval: 1m
@@ -121,10 +126,633 @@ tests:
       - { series: 'belay_market_backup_info{job="belay",node="alpha",market="BTC",state="BROKEN"}', values: 1x6 stale }
       - { series: 'belay_market_backup_info{job="belay",node="alpha",market="ETH",state="OLD"}', values: 1x6 stale }
     promql_expr_test:
-      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+      - expr: count by (alertname) (ALERTS{alertname=~"BelayBackup.*",alertstate="firing"})
         eval_time: 6m
         exp_samples:
           - { labels: '{alertname="BelayBackupBroken"}', value: 1 }
           - { labels: '{alertname="BelayBackupOld"}', value: 1 }
-      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+      - expr: count by (alertname) (ALERTS{alertname=~"BelayBackup.*",alertstate="firing"})
         eval_time: 12m
+  - name: A node dies
+    interval: 1m
+    input_series:
+      - { series: 'up{job="belay",instance="a"}', values: 1x20 }
+      - { series: 'belay_node_up{job="belay",instance="a",node="alpha"}', values: 1x2 0x9 }
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="BelayNodeDown",alertstate="firing"})
+        eval_time: 2m
+      - expr: count(ALERTS{alertname="BelayNodeDown",alertstate="firing"})
+        eval_time: 4m
+        exp_samples: [{ value: 1 }]
+      - expr: count(ALERTS{alertname="BelayNodeMissing",alertstate="firing"})
+        eval_time: 9m
+  - name: A node restarts within one scrape
+    interval: 15s
+    input_series:
+      - { series: 'up{job="belay",instance="a"}', values: 1x20 }
+      - { series: 'belay_node_up{job="belay",instance="a",node="alpha"}', values: 1x3 0 1x9 }
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="BelayNodeDown",alertstate="firing"})
+        eval_time: 1m
+      - expr: count(ALERTS{alertname="BelayNodeDown",alertstate="firing"})
+        eval_time: 2m
+  - name: After a reboot the exporter finds no node
+    interval: 1m
+    input_series:
+      - { series: 'up{job="belay",instance="a"}', values: 1x20 }
+      - { series: 'belay_expected_node{job="belay",instance="a",node="alpha"}', values: 1x20 }
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="BelayNodeMissing",alertstate="firing"})
+        eval_time: 2m
+        exp_samples: [{ value: 1 }]
+  - name: Service discovery drops one of two targets
+    interval: 1m
+    input_series:
+      - { series: 'up{job="belay",instance="a"}', values: 1x2 stale }
+      - { series: 'belay_node_up{job="belay",instance="a",node="alpha"}', values: 1x2 stale }
+      - { series: 'up{job="belay",instance="b"}', values: 1x20 }
+      - { series: 'belay_node_up{job="belay",instance="b",node="beta"}', values: 1x20 }
+      - { series: 'belay_expected_node{job="belay",instance="b",node="alpha"}', values: 1x20 }
+      - { series: 'belay_expected_node{job="belay",instance="b",node="beta"}', values: 1x20 }
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="BelayNodeMissing",alertstate="firing"})
+        eval_time: 2m
+      - expr: count(ALERTS{alertname="BelayNodeMissing",alertstate="firing"})
+        eval_time: 5m
+        exp_samples: [{ value: 1 }]
+      - expr: count(ALERTS{alertname="BelayTargetsMissing",alertstate="firing"})
+        eval_time: 5m
+  - name: Service discovery drops all targets
+    interval: 1m
+    input_series:
+      - { series: 'up{job="belay",instance="a"}', values: 1x2 stale }
+      - { series: 'belay_node_up{job="belay",instance="a",node="alpha"}', values: 1x2 stale }
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="BelayTargetsMissing",alertstate="firing"})
+        eval_time: 2m
+      - expr: count(ALERTS{alertname="BelayTargetsMissing",alertstate="firing"})
+        eval_time: 5m
+        exp_samples: [{ value: 1 }]
+  - name: The job has never had a target
+    interval: 1m
+    input_series:
+      - { series: 'up{job="other",instance="x"}', values: 0x9 }
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="BelayTargetsMissing",alertstate="firing"})
+        eval_time: 2m
+        exp_samples: [{ value: 1 }]
+      - expr: count(ALERTS{alertname="BelayMetricsDown",alertstate="firing"})
+        eval_time: 2m
+  - name: A cluster has another job name
+    interval: 1m
+    input_series:
+      - { series: 'up{job="paris",instance="a"}', values: 1x2 0x3 stale }
+      - { series: 'belay_node_up{job="paris",instance="a",node="alpha"}', values: 1x2 stale }
+      - { series: 'up{job="rome",instance="b"}', values: 1x20 }
+      - { series: 'belay_node_up{job="rome",instance="b",node="beta"}', values: 1x20 }
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="BelayTargetsMissing",alertstate="firing"})
+        eval_time: 2m
+      - expr: count(ALERTS{alertname="BelayMetricsDown",alertstate="firing"})
+        eval_time: 5m
+        exp_samples: [{ value: 1 }]
+      - expr: count(ALERTS{alertname="BelayTargetsMissing",alertstate="firing"})
+        eval_time: 9m
+        exp_samples: [{ value: 1 }]
+  - name: A node restarts every two minutes
+    interval: 1m
+    input_series:
+      - { series: 'belay_node_start_time_seconds{job="belay",instance="a",node="alpha"}', values: 0 0 120 120 240 240 360x30 }
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="BelayNodeCrashLoop",alertstate="firing"})
+        eval_time: 5m
+      - expr: count(ALERTS{alertname="BelayNodeCrashLoop",alertstate="firing"})
+        eval_time: 7m
+        exp_samples: [{ value: 1 }]
+      - expr: count(ALERTS{alertname="BelayNodeCrashLoop",alertstate="firing"})
+        eval_time: 25m
+  - name: A node gets a new address at each restart
+    interval: 1m
+    input_series:
+      - { series: 'belay_node_start_time_seconds{job="belay",instance="0",node="alpha"}', values: 0x1 stale }
+      - { series: 'belay_node_start_time_seconds{job="belay",instance="1",node="alpha"}', values: _x2 120x1 stale }
+      - { series: 'belay_node_start_time_seconds{job="belay",instance="2",node="alpha"}', values: _x4 240x1 stale }
+      - { series: 'belay_node_start_time_seconds{job="belay",instance="3",node="alpha"}', values: _x6 360x1 stale }
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="BelayNodeCrashLoop",alertstate="firing"})
+        eval_time: 7m
+        exp_samples: [{ value: 1 }]
+  - name: An upgrade restarts each node twice
+    interval: 1m
+    input_series:
+      - { series: 'belay_node_start_time_seconds{job="belay",instance="a",node="alpha"}', values: 0 60 120x9 }
+      - { series: 'belay_node_start_time_seconds{job="belay",instance="b",node="beta"}', values: 0x2 180 240x9 }
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="BelayNodeCrashLoop",alertstate="firing"})
+        eval_time: 6m
+  - name: Only the owner's exporter stops
+    interval: 1m
+    input_series:
+      - { series: 'up{job="belay",instance="a"}', values: 1x2 0x9 }
+      - { series: 'belay_node_up{job="belay",instance="a",node="alpha"}', values: 1x2 stale }
+      - series: belay_market_info{job="belay",instance="a",node="alpha",market="M",role="owner",state="LIVE"}
+        values: 1x2 stale
+      - { series: 'belay_market_well{job="belay",instance="a",node="alpha",market="M"}', values: 1x2 stale }
+      - { series: 'up{job="belay",instance="b"}', values: 1x20 }
+      - { series: 'belay_node_up{job="belay",instance="b",node="beta"}', values: 1x20 }
+      - { series: 'belay_expected_node{job="belay",instance="b",node="alpha"}', values: 1x20 }
+      - { series: 'belay_expected_market{job="belay",instance="b",market="M"}', values: 1x20 }
+      - series: belay_market_info{job="belay",instance="b",node="beta",market="M",role="standby",state="FOLLOWING"}
+        values: 1x20
+      - { series: 'belay_market_well{job="belay",instance="b",node="beta",market="M"}', values: 1x20 }
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="BelayMetricsDown",alertstate="firing"})
+        eval_time: 9m
+        exp_samples: [{ value: 1 }]
+      - expr: count(ALERTS{alertname="BelayMetricsDown",alertstate="firing"})
+        eval_time: 2m
+      - expr: count(ALERTS{alertname="BelayMarketsDown",alertstate="firing"})
+        eval_time: 9m
+      - expr: count(ALERTS{alertname="BelayNodeMissing",alertstate="firing"})
+        eval_time: 9m
+  - name: The owner's exporter stops while the standby catches up
+    interval: 1m
+    input_series:
+      - { series: 'up{job="belay",instance="a"}', values: 1x2 0x9 }
+      - { series: 'belay_node_up{job="belay",instance="a",node="alpha"}', values: 1x2 stale }
+      - series: belay_market_info{job="belay",instance="a",node="alpha",market="M",role="owner",state="LIVE"}
+        values: 1x2 stale
+      - { series: 'belay_market_well{job="belay",instance="a",node="alpha",market="M"}', values: 1x2 stale }
+      - { series: 'up{job="belay",instance="b"}', values: 1x20 }
+      - { series: 'belay_node_up{job="belay",instance="b",node="beta"}', values: 1x20 }
+      - { series: 'belay_expected_node{job="belay",instance="b",node="alpha"}', values: 1x20 }
+      - { series: 'belay_expected_market{job="belay",instance="b",market="M"}', values: 1x20 }
+      - series: belay_market_info{job="belay",instance="b",node="beta",market="M",role="standby",state="BEHIND"}
+        values: 1x20
+      - { series: 'belay_market_well{job="belay",instance="b",node="beta",market="M"}', values: 0x20 }
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="BelayMarketsDown",alertstate="firing"})
+        eval_time: 9m
+  - name: The owner's exporter stops while the standby is down
+    interval: 1m
+    input_series:
+      - { series: 'up{job="belay",instance="a"}', values: 1x2 0x9 }
+      - { series: 'belay_node_up{job="belay",instance="a",node="alpha"}', values: 1x2 stale }
+      - series: belay_market_info{job="belay",instance="a",node="alpha",market="M",role="owner",state="LIVE"}
+        values: 1x2 stale
+      - { series: 'belay_market_well{job="belay",instance="a",node="alpha",market="M"}', values: 1x2 stale }
+      - { series: 'up{job="belay",instance="b"}', values: 1x20 }
+      - { series: 'belay_node_up{job="belay",instance="b",node="beta"}', values: 0x20 }
+      - { series: 'belay_expected_market{job="belay",instance="b",market="M"}', values: 1x20 }
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="BelayMarketsDown",alertstate="firing"})
+        eval_time: 9m
+      - expr: count(ALERTS{alertname="BelayNodeDown",alertstate="firing"})
+        eval_time: 9m
+        exp_samples: [{ value: 1 }]
+      - expr: count(ALERTS{alertname="BelayMetricsDown",alertstate="firing"})
+        eval_time: 9m
+        exp_samples: [{ value: 1 }]
+  - name: The owner's machine dies
+    interval: 1m
+    input_series:
+      - { series: 'up{job="belay",instance="a"}', values: 1x2 0x9 }
+      - { series: 'belay_node_up{job="belay",instance="a",node="alpha"}', values: 1x2 stale }
+      - series: belay_market_info{job="belay",instance="a",node="alpha",market="M",role="owner",state="LIVE"}
+        values: 1x2 stale
+      - { series: 'belay_market_well{job="belay",instance="a",node="alpha",market="M"}', values: 1x2 stale }
+      - { series: 'up{job="belay",instance="b"}', values: 1x20 }
+      - { series: 'belay_node_up{job="belay",instance="b",node="beta"}', values: 1x20 }
+      - { series: 'belay_expected_node{job="belay",instance="b",node="alpha"}', values: 1x20 }
+      - { series: 'belay_expected_market{job="belay",instance="b",market="M"}', values: 1x20 }
+      - series: belay_market_info{job="belay",instance="b",node="beta",market="M",role="standby",state="OWNER_SILENT"}
+        values: _x3 1x9
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="BelayMarketsDown",alertstate="firing"})
+        eval_time: 2m
+      - expr: count(ALERTS{alertname="BelayMarketsDown",alertstate="firing"})
+        eval_time: 4m
+        exp_samples: [{ value: 1 }]
+  - name: The owner takes no appends although its standby follows
+    interval: 1m
+    input_series:
+      - { series: 'up{job="belay",instance="a"}', values: 1x20 }
+      - { series: 'belay_node_up{job="belay",instance="a",node="alpha"}', values: 1x20 }
+      - series: belay_market_info{job="belay",instance="a",node="alpha",market="M",role="owner",state="REPAIRING"}
+        values: 1x20
+      - { series: 'belay_market_well{job="belay",instance="a",node="alpha",market="M"}', values: 0x20 }
+      - { series: 'up{job="belay",instance="b"}', values: 1x20 }
+      - { series: 'belay_node_up{job="belay",instance="b",node="beta"}', values: 1x20 }
+      - { series: 'belay_expected_node{job="belay",instance="b",node="alpha"}', values: 1x20 }
+      - { series: 'belay_expected_market{job="belay",instance="b",market="M"}', values: 1x20 }
+      - series: belay_market_info{job="belay",instance="b",node="beta",market="M",role="standby",state="FOLLOWING"}
+        values: 1x20
+      - { series: 'belay_market_well{job="belay",instance="b",node="beta",market="M"}', values: 1x20 }
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="BelayMarketsDown",alertstate="firing"})
+        eval_time: 2m
+        exp_samples: [{ value: 1 }]
+  - name: A stalled owner still reports LIVE
+    interval: 1m
+    input_series:
+      - { series: 'up{job="belay",instance="a"}', values: 1x20 }
+      - { series: 'belay_node_up{job="belay",instance="a",node="alpha"}', values: 1x20 }
+      - { series: 'belay_market_info{job="belay",instance="a",node="alpha",market="M",role="owner",state="LIVE"}', values: 1x20 }
+      - { series: 'belay_market_well{job="belay",instance="a",node="alpha",market="M"}', values: 1x20 }
+      - { series: 'belay_node_stalled{job="belay",instance="a",node="alpha"}', values: 0x2 1x9 }
+      - { series: 'up{job="belay",instance="b"}', values: 1x20 }
+      - { series: 'belay_node_up{job="belay",instance="b",node="beta"}', values: 1x20 }
+      - { series: 'belay_expected_node{job="belay",instance="b",node="alpha"}', values: 1x20 }
+      - { series: 'belay_expected_market{job="belay",instance="b",market="M"}', values: 1x20 }
+      - series: belay_market_info{job="belay",instance="b",node="beta",market="M",role="standby",state="OWNER_SILENT"}
+        values: _x3 1x9
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="BelayMarketsDown",alertstate="firing"})
+        eval_time: 2m
+      - expr: count(ALERTS{alertname="BelayNodeStalled",alertstate="firing"})
+        eval_time: 2m
+      - expr: count(ALERTS{alertname="BelayMarketsDown",alertstate="firing"})
+        eval_time: 4m
+        exp_samples: [{ value: 1 }]
+      - expr: count(ALERTS{alertname="BelayNodeStalled",alertstate="firing"})
+        eval_time: 4m
+        exp_samples: [{ value: 1 }]
+  - name: A former owner does not know its successor yet
+    interval: 1m
+    input_series:
+      - { series: 'up{job="belay",instance="a"}', values: 1x20 }
+      - { series: 'belay_node_up{job="belay",instance="a",node="alpha"}', values: 1x20 }
+      - series: belay_market_info{job="belay",instance="a",node="alpha",market="M",role="owner",state="REPAIRING"}
+        values: 1x20
+      - { series: 'belay_market_well{job="belay",instance="a",node="alpha",market="M"}', values: 0x20 }
+      - { series: 'up{job="belay",instance="b"}', values: 1x20 }
+      - { series: 'belay_node_up{job="belay",instance="b",node="beta"}', values: 1x20 }
+      - { series: 'belay_expected_node{job="belay",instance="b",node="alpha"}', values: 1x20 }
+      - { series: 'belay_expected_market{job="belay",instance="b",market="M"}', values: 1x20 }
+      - { series: 'belay_market_info{job="belay",instance="b",node="beta",market="M",role="owner",state="LIVE"}', values: 1x20 }
+      - { series: 'belay_market_well{job="belay",instance="b",node="beta",market="M"}', values: 1x20 }
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="BelayMarketsDown",alertstate="firing"})
+        eval_time: 2m
+  - name: Only a spare is left
+    interval: 1m
+    input_series:
+      - { series: 'up{job="belay",instance="a"}', values: 1x20 }
+      - { series: 'belay_node_up{job="belay",instance="a",node="alpha"}', values: 0x20 }
+      - { series: 'up{job="belay",instance="b"}', values: 1x20 }
+      - { series: 'belay_node_up{job="belay",instance="b",node="beta"}', values: 1x20 }
+      - { series: 'belay_expected_node{job="belay",instance="b",node="alpha"}', values: 1x20 }
+      - { series: 'belay_expected_market{job="belay",instance="b",market="M"}', values: 1x20 }
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="BelayMarketsDown",alertstate="firing"})
+        eval_time: 2m
+        exp_samples: [{ value: 1 }]
+  - name: A market runs at W=1 briefly, then for long
+    interval: 1m
+    input_series:
+      - { series: 'belay_market_short_of_disks{job="belay",instance="a",node="alpha",market="M"}', values: 0 1 0 1x9 }
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="BelayMarketsOnOneDisk",alertstate="firing"})
+        eval_time: 105s
+      - expr: count(ALERTS{alertname="BelayMarketsOnOneDisk",alertstate="firing"})
+        eval_time: 5m
+        exp_samples: [{ value: 1 }]
+  - name: A disk fills, and another journal fails
+    interval: 1m
+    input_series:
+      - { series: 'belay_journal_waits_for_disk{job="belay",instance="a",node="alpha"}', values: 0x2 1x9 }
+      - { series: 'belay_journal_failed{job="belay",instance="b",node="beta"}', values: 0x2 1x9 }
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="BelayDiskFull",alertstate="firing"})
+        eval_time: 2m
+      - expr: count(ALERTS{alertname="BelayDiskFull",alertstate="firing"})
+        eval_time: 4m
+        exp_samples: [{ value: 2 }]
+  - name: An election, then no quorum
+    interval: 1m
+    input_series:
+      - { series: 'belay_coordinators_silent{job="belay",instance="a",node="alpha"}', values: 0 1 0 1x9 }
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="BelayCoordinatorsSilent",alertstate="firing"})
+        eval_time: 105s
+      - expr: count(ALERTS{alertname="BelayCoordinatorsSilent",alertstate="firing"})
+        eval_time: 5m
+        exp_samples: [{ value: 1 }]
+  - name: A healthy backup becomes BROKEN
+    interval: 1m
+    input_series:
+      - { series: 'belay_market_backup_info{job="belay",node="alpha",market="M",state="OK"}', values: 1x6 stale }
+      - { series: 'belay_market_backup_info{job="belay",node="alpha",market="M",state="BROKEN"}', values: _x7 1x9 }
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="BelayBackupBroken",alertstate="firing"})
+        eval_time: 6m
+      - expr: count(ALERTS{alertname="BelayBackupBroken",alertstate="firing"})
+        eval_time: 9m
+        exp_samples: [{ value: 1 }]
+  - name: A healthy backup becomes CONFLICT
+    interval: 1m
+    input_series:
+      - { series: 'belay_market_backup_info{job="belay",node="alpha",market="M",state="OK"}', values: 1x6 stale }
+      - { series: 'belay_market_backup_info{job="belay",node="alpha",market="M",state="CONFLICT"}', values: _x7 1x9 }
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="BelayBackupConflict",alertstate="firing"})
+        eval_time: 6m
+      - expr: count(ALERTS{alertname="BelayBackupConflict",alertstate="firing"})
+        eval_time: 9m
+        exp_samples: [{ value: 1 }]
+  - name: A healthy backup becomes OLD
+    interval: 1m
+    input_series:
+      - { series: 'belay_market_backup_info{job="belay",node="alpha",market="M",state="OK"}', values: 1x6 stale }
+      - { series: 'belay_market_backup_info{job="belay",node="alpha",market="M",state="OLD"}', values: _x7 1x9 }
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="BelayBackupOld",alertstate="firing"})
+        eval_time: 6m
+      - expr: count(ALERTS{alertname="BelayBackupOld",alertstate="firing"})
+        eval_time: 13m
+        exp_samples: [{ value: 1 }]
+  - name: A healthy backup becomes UNKNOWN
+    interval: 1m
+    input_series:
+      - { series: 'belay_market_backup_info{job="belay",node="alpha",market="M",state="OK"}', values: 1x6 stale }
+      - { series: 'belay_market_backup_info{job="belay",node="alpha",market="M",state="UNKNOWN"}', values: _x7 1x9 }
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="BelayBackupUnknown",alertstate="firing"})
+        eval_time: 6m
+      - expr: count(ALERTS{alertname="BelayBackupUnknown",alertstate="firing"})
+        eval_time: 13m
+        exp_samples: [{ value: 1 }]
+  - name: A hand-over, then a failover
+    interval: 1m
+    input_series:
+      - { series: 'belay_takeovers_total{job="belay",instance="b",node="beta"}', values: 0 1x3 2x20 }
+      - { series: 'belay_failovers_total{job="belay",instance="b",node="beta"}', values: 0x4 1x20 }
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="BelayFailover",alertstate="firing"})
+        eval_time: 4m
+      - expr: count(ALERTS{alertname="BelayFailover",alertstate="firing"})
+        eval_time: 6m
+        exp_samples: [{ value: 1 }]
+      - expr: count(ALERTS{alertname="BelayFailover",alertstate="firing"})
+        eval_time: 22m
+  - name: A coordinator restarts, then stays away
+    interval: 1m
+    input_series:
+      - { series: 'belay_coordinators_away{job="belay",instance="a",node="alpha"}', values: 0 1 1 0 1x9 }
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="BelayCoordinatorAway",alertstate="firing"})
+        eval_time: 8m
+      - expr: count(ALERTS{alertname="BelayCoordinatorAway",alertstate="firing"})
+        eval_time: 10m
+        exp_samples: [{ value: 1 }]
+  - name: A standalone coordinator dies
+    interval: 1m
+    input_series:
+      - { series: 'belay_coordinator_up{job="belay",instance="c",coordinator="c1"}', values: 1x6 0x9 }
+      - { series: 'belay_coordinator_active{job="belay",instance="c",coordinator="c1"}', values: 1x6 stale }
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="BelayCoordinatorAway",alertstate="firing"})
+        eval_time: 6m
+      - expr: count(ALERTS{alertname="BelayCoordinatorAway",alertstate="firing"})
+        eval_time: 13m
+        exp_samples: [{ value: 1 }]
+  - name: A standalone coordinator runs but finds no leader
+    interval: 1m
+    input_series:
+      - { series: 'belay_coordinator_up{job="belay",instance="c",coordinator="c1"}', values: 1x20 }
+      - { series: 'belay_coordinator_active{job="belay",instance="c",coordinator="c1"}', values: 1x6 0x9 }
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="BelayCoordinatorAway",alertstate="firing"})
+        eval_time: 6m
+      - expr: count(ALERTS{alertname="BelayCoordinatorAway",alertstate="firing"})
+        eval_time: 13m
+        exp_samples: [{ value: 1 }]
+  - name: A disk has 40 % free, then 5 %
+    interval: 1m
+    input_series:
+      - { series: 'belay_disk_size_bytes{job="belay",instance="a",node="alpha"}', values: 100x40 }
+      - { series: 'belay_disk_free_bytes{job="belay",instance="a",node="alpha"}', values: 40x19 5x20 }
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="BelayDiskFillsUp",alertstate="firing"})
+        eval_time: 19m
+      - expr: count(ALERTS{alertname="BelayDiskFillsUp",alertstate="firing"})
+        eval_time: 36m
+        exp_samples: [{ value: 1 }]
+  - name: A disk will be full within a day
+    interval: 1m
+    input_series:
+      - { series: 'belay_disk_size_bytes{job="belay",instance="a",node="alpha"}', values: 1000x20 }
+      - { series: 'belay_disk_free_bytes{job="belay",instance="a",node="alpha"}', values: 400-1x20 }
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="BelayDiskFillsUp",alertstate="firing"})
+        eval_time: 19m
+        exp_samples: [{ value: 1 }]
+  - name: Shared memory has 20 % free, then 5 %
+    interval: 1m
+    input_series:
+      - { series: 'belay_shared_memory_size_bytes{job="belay",instance="a",node="alpha"}', values: 100x20 }
+      - { series: 'belay_shared_memory_free_bytes{job="belay",instance="a",node="alpha"}', values: 20x6 5x9 }
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="BelaySharedMemoryLow",alertstate="firing"})
+        eval_time: 6m
+      - expr: count(ALERTS{alertname="BelaySharedMemoryLow",alertstate="firing"})
+        eval_time: 13m
+        exp_samples: [{ value: 1 }]
+  - name: A standby falls behind
+    interval: 1m
+    input_series:
+      - { series: 'belay_market_standby_lag_seconds{job="belay",instance="a",node="alpha",market="M"}', values: 0.5x4 3x9 }
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="BelayStandbyLags",alertstate="firing"})
+        eval_time: 4m
+      - expr: count(ALERTS{alertname="BelayStandbyLags",alertstate="firing"})
+        eval_time: 8m
+        exp_samples: [{ value: 1 }]
+  - name: Fsyncs become slow
+    interval: 1m
+    input_series:
+      - { series: 'belay_sync_duration_seconds_bucket{job="belay",instance="a",node="alpha",le="0.03"}', values: 0+60x12 720x20 }
+      - { series: 'belay_sync_duration_seconds_bucket{job="belay",instance="a",node="alpha",le="0.13"}', values: 0+60x32 }
+      - { series: 'belay_sync_duration_seconds_bucket{job="belay",instance="a",node="alpha",le="+Inf"}', values: 0+60x32 }
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="BelaySlowSyncs",alertstate="firing"})
+        eval_time: 12m
+      - expr: count(ALERTS{alertname="BelaySlowSyncs",alertstate="firing"})
+        eval_time: 28m
+        exp_samples: [{ value: 1 }]
+  - name: Clients are redirected, then refused
+    interval: 1m
+    input_series:
+      - { series: 'belay_refusals_total{job="belay",instance="a",node="alpha",code="NOT_OWNER"}', values: 0+5x30 }
+      - { series: 'belay_refusals_total{job="belay",instance="a",node="alpha",code="NO_QUORUM"}', values: 0x12 1+5x18 }
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="BelayRefusals",alertstate="firing"})
+        eval_time: 12m
+      - expr: count(ALERTS{alertname="BelayRefusals",alertstate="firing"})
+        eval_time: 25m
+        exp_samples: [{ value: 1 }]
+  - name: A reader falls behind
+    interval: 1m
+    input_series:
+      - { series: 'belay_reader_up{job="belay",instance="a",node="alpha",reader="risk"}', values: 1x20 }
+      - { series: 'belay_reader_lag_seconds{job="belay",instance="a",node="alpha",reader="risk"}', values: 30x6 90x9 }
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="BelayReaderBehind",alertstate="firing"})
+        eval_time: 6m
+      - expr: count(ALERTS{alertname="BelayReaderBehind",alertstate="firing"})
+        eval_time: 13m
+        exp_samples: [{ value: 1 }]
+  - name: A reader has moved to the other machine
+    interval: 1m
+    input_series:
+      - { series: 'belay_expected_reader{job="belay",instance="a",reader="risk"}', values: 1x90 }
+      - { series: 'belay_reader_up{job="belay",instance="a",node="alpha",reader="risk"}', values: 0x20 }
+      - { series: 'belay_reader_lag_seconds{job="belay",instance="a",node="alpha",reader="risk"}', values: 900x20 }
+      - { series: 'belay_reader_up{job="belay",instance="b",node="beta",reader="risk"}', values: 1x20 }
+      - { series: 'belay_reader_lag_seconds{job="belay",instance="b",node="beta",reader="risk"}', values: 0x20 }
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="BelayReaderBehind",alertstate="firing"})
+        eval_time: 9m
+  - name: A driver restart erases the series of a dead reader
+    interval: 1m
+    input_series:
+      - { series: 'belay_expected_reader{job="belay",instance="a",reader="risk"}', values: 1x90 }
+      - { series: 'belay_reader_up{job="belay",instance="a",node="alpha",reader="risk"}', values: 0x6 stale }
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="BelayReaderBehind",alertstate="firing"})
+        eval_time: 6m
+        exp_samples: [{ value: 1 }]
+      - expr: count(ALERTS{alertname="BelayReaderBehind",alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{ value: 1 }]
+  - name: A configured reader has never started
+    interval: 1m
+    input_series:
+      - { series: 'belay_expected_reader{job="belay",instance="a",reader="risk"}', values: 1x90 }
+      - { series: 'belay_expected_reader{job="belay",instance="b",reader="risk"}', values: 1x90 }
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="BelayReaderBehind",alertstate="firing"})
+        eval_time: 6m
+        exp_samples: [{ value: 1 }]
+  - name: A dead reader is forgotten
+    interval: 1m
+    input_series:
+      - { series: 'belay_expected_reader{job="belay",instance="a",reader="risk"}', values: 1x6 stale }
+      - { series: 'belay_reader_up{job="belay",instance="a",node="alpha",reader="risk"}', values: 0x6 stale }
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="BelayReaderBehind",alertstate="firing"})
+        eval_time: 6m
+        exp_samples: [{ value: 1 }]
+      - expr: count(ALERTS{alertname="BelayReaderBehind",alertstate="firing"})
+        eval_time: 7m
+  - name: A running reader's exporter stops
+    interval: 1m
+    input_series:
+      - { series: 'up{job="belay",instance="a"}', values: 1x2 0x80 }
+      - { series: 'belay_reader_up{job="belay",instance="a",node="alpha",reader="risk"}', values: 1x2 stale }
+      - { series: 'belay_expected_reader{job="belay",instance="b",reader="risk"}', values: 1x90 }
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="BelayReaderBehind",alertstate="firing"})
+        eval_time: 30m
+      - expr: count(ALERTS{alertname="BelayReaderBehind",alertstate="firing"})
+        eval_time: 70m
+        exp_samples: [{ value: 1 }]
+  - name: One stray datagram, then a stream of them
+    interval: 1m
+    input_series:
+      - { series: 'belay_link_refused_foreign_total{job="belay",instance="a",node="alpha"}', values: 0 1x11 2+1x20 }
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="BelayDatagramsRefused",alertstate="firing"})
+        eval_time: 12m
+      - expr: count(ALERTS{alertname="BelayDatagramsRefused",alertstate="firing"})
+        eval_time: 25m
+        exp_samples: [{ value: 1 }]
+  - name: A secret file stays invalid
+    interval: 1m
+    input_series:
+      - { series: 'belay_link_file_refused{job="belay",instance="a",node="alpha"}', values: 1x20 }
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="BelayDatagramsRefused",alertstate="firing"})
+        eval_time: 11m
+        exp_samples: [{ value: 1 }]
+  - name: The secret file keeps its line "plain"
+    interval: 1m
+    input_series:
+      - { series: 'belay_link_takes_plain{job="belay",instance="a",node="alpha"}', values: 1x20 }
+      - { series: 'belay_link_secrets{job="belay",instance="a",node="alpha"}', values: 1x20 }
+      - { series: 'belay_link_encryption_required{job="belay",instance="a",node="alpha"}', values: 0x20 }
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="BelayPlaintextAccepted",alertstate="firing"})
+        eval_time: 10m
+      - expr: count(ALERTS{alertname="BelayPlaintextAccepted",alertstate="firing"})
+        eval_time: 16m
+        exp_samples: [{ value: 1 }]
+  - name: Encryption is required, but the driver has no secret
+    interval: 1m
+    input_series:
+      - { series: 'belay_link_takes_plain{job="belay",instance="a",node="alpha"}', values: 1x20 }
+      - { series: 'belay_link_secrets{job="belay",instance="a",node="alpha"}', values: 0x20 }
+      - { series: 'belay_link_encryption_required{job="belay",instance="a",node="alpha"}', values: 1x20 }
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="BelayPlaintextAccepted",alertstate="firing"})
+        eval_time: 16m
+        exp_samples: [{ value: 1 }]
+  - name: A cluster does not use encryption
+    interval: 1m
+    input_series:
+      - { series: 'belay_link_takes_plain{job="belay",instance="a",node="alpha"}', values: 1x20 }
+      - { series: 'belay_link_secrets{job="belay",instance="a",node="alpha"}', values: 0x20 }
+      - { series: 'belay_link_encryption_required{job="belay",instance="a",node="alpha"}', values: 0x20 }
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="BelayPlaintextAccepted",alertstate="firing"})
+        eval_time: 16m
+  - name: A cluster accepts only encrypted datagrams
+    interval: 1m
+    input_series:
+      - { series: 'belay_link_takes_plain{job="belay",instance="a",node="alpha"}', values: 0x20 }
+      - { series: 'belay_link_secrets{job="belay",instance="a",node="alpha"}', values: 1x20 }
+      - { series: 'belay_link_encryption_required{job="belay",instance="a",node="alpha"}', values: 1x20 }
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="BelayPlaintextAccepted",alertstate="firing"})
+        eval_time: 16m
+  - name: Errors recur at alpha, and occur once at beta
+    interval: 1m
+    input_series:
+      - { series: 'belay_errors_total{job="belay",instance="a",node="alpha"}', values: 0+1x40 }
+      - { series: 'belay_errors_total{job="belay",instance="b",node="beta"}', values: 0 1x40 }
+      - { series: 'belay_driver_errors_total{job="belay",instance="a",node="alpha",driver="shared"}', values: 0+1x40 }
+      - { series: 'belay_driver_errors_total{job="belay",instance="b",node="beta",driver="shared"}', values: 0 1x40 }
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="BelayErrors",alertstate="firing"})
+        eval_time: 20m
+      - expr: count(ALERTS{alertname="BelayDriverErrors",alertstate="firing"})
+        eval_time: 20m
+      - expr: count(ALERTS{alertname="BelayErrors",alertstate="firing"})
+        eval_time: 35m
+        exp_samples: [{ value: 1 }]
+      - expr: count(ALERTS{alertname="BelayDriverErrors",alertstate="firing"})
+        eval_time: 35m
+        exp_samples: [{ value: 1 }]
+  - name: Everything fails every other minute
+    interval: 1m
+    input_series:
+      - { series: 'up{job="belay",instance="a"}', values: 0 1 0 1 0 1 0 1 0 1 0 1 }
+      - { series: 'belay_node_up{job="belay",instance="a",node="alpha"}', values: 1x20 }
+      - { series: 'belay_node_stalled{job="belay",instance="a",node="alpha"}', values: 0 1 0 1 0 1 0 1 0 1 0 1 }
+      - { series: 'belay_journal_waits_for_disk{job="belay",instance="a",node="alpha"}', values: 0 1 0 1 0 1 0 1 0 1 0 1 }
+      - { series: 'belay_coordinators_silent{job="belay",instance="a",node="alpha"}', values: 0 1 0 1 0 1 0 1 0 1 0 1 }
+      - { series: 'belay_coordinators_away{job="belay",instance="a",node="alpha"}', values: 0 1 0 1 0 1 0 1 0 1 0 1 }
+      - { series: 'belay_coordinator_start_time_seconds{job="belay",instance="c",coordinator="c1"}', values: 0+60x11 }
+      - { series: 'belay_reader_up{job="belay",instance="a",node="alpha",reader="risk"}', values: 0 1 0 1 0 1 0 1 0 1 0 1 }
+      - { series: 'up{job="other",instance="x"}', values: 0 1 0 1 0 1 0 1 0 1 0 1 }
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="BelayFlapping",alertstate="firing"})
+        eval_time: 11m
+        exp_samples: [{ value: 7 }]
+  - name: Three coordinators are restarted in turn
+    interval: 1m
+    input_series:
+      - { series: 'belay_coordinators_away{job="belay",instance="a",node="alpha"}', values: 0 1 0 1 0 1 0x9 }
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="BelayFlapping",alertstate="firing"})
+        eval_time: 9m

@@ -67,7 +67,13 @@ public final class PrivateDriver
             .with(Configuration.COUNTERS_VALUES_BUFFER_LENGTH_PROP_NAME, "1m", ORIGIN)
             .with(Configuration.SHARED_IDLE_STRATEGY_PROP_NAME, WokenThread.class.getName(), ORIGIN)
             .with(CommonContext.PRINT_CONFIGURATION_ON_START_PROP_NAME, "", ORIGIN)
-            .withDirectory(machineDirectory.resolve("belay-node-" + nodeId + ".driver").toString()));
+            .withDirectory(directoryIn(machineDirectory, nodeId).toString()));
+    }
+
+    /** Returns the directory that a node's private driver uses, if it has one. */
+    public static Path directoryIn(final Path machineDirectory, final int nodeId)
+    {
+        return machineDirectory.resolve("belay-node-" + nodeId + ".driver");
     }
 
     /** In another container the same path may be another file. */

@@ -115,6 +115,9 @@ public record NodeConfig(
 
     private static final int NODE_NAME_LENGTH_MAX = 64;
 
+    /** Setting that lists the readers that must be running somewhere in the cluster. Only {@code belay metrics} uses it. */
+    public static final String EXPECTED_READERS = "belay.readers.expected";
+
     /** What {@link #isNodeName} asks for, for people. */
     public static final String NODE_NAME_IN_WORDS =
         "a node's name is 1 to " + NODE_NAME_LENGTH_MAX + " letters, digits or ._-";
@@ -274,6 +277,7 @@ public record NodeConfig(
         config.scheduling.check(settings, config.threading);
         FilesSettings.check(settings);
         KvSettings.check(settings);
+        settings.text(EXPECTED_READERS, "");
         settings.refuseUnknown();
 
         return config;

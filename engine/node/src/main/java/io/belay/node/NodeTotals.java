@@ -30,6 +30,10 @@ public final class NodeTotals
     public static final int TAKEOVERS = 1;
     /** Of the journal when the node was started. */
     public static final int FIRST_SEQUENCE = 2;
+    /** The node's {@link ProductVersion}, encoded. */
+    public static final int VERSION = 3;
+    /** 1 if the node is configured with {@code belay.link=sealed}. */
+    public static final int ENCRYPTION_REQUIRED = 4;
     public static final int ACKS = 8;
     public static final int SYNCS = 32;
     /** One for each code, by its number. */
@@ -44,6 +48,7 @@ public final class NodeTotals
     NodeTotals(final String aeronDirectory, final int nodeId, final long instance)
     {
         buffer = new UnsafeBuffer(NewMapping.of(file(aeronDirectory, nodeId).toFile(), LENGTH));
+        set(VERSION, ProductVersion.encoded());
         buffer.putLongRelease(0, instance);
     }
 

@@ -18,6 +18,7 @@ import io.belay.coordination.GroupArbiter;
 import io.belay.coordination.GroupIdleStrategy;
 import io.belay.coordination.cluster.GroupLog;
 import io.belay.coordination.cluster.GroupReserve;
+import io.belay.driver.LinkConfig;
 import io.belay.driver.ParkAtOnce;
 import io.belay.driver.YieldThenPark;
 import io.belay.fanout.LiveLogWriter;
@@ -205,6 +206,7 @@ final class NodeWiring implements AutoCloseable
         final NodeTotals totals =
             new NodeTotals(aeronStreams.aeron().context().aeronDirectoryName(), config.self().id(), instance);
         totals.set(NodeTotals.FIRST_SEQUENCE, journal.appendedSequence());
+        totals.set(NodeTotals.ENCRYPTION_REQUIRED, LinkConfig.Mode.SEALED == config.link().mode() ? 1 : 0);
         gauges.addTo(totals);
         gauges.coldTier(config.hasColdTier());
         final MarketEvents events = new MarketEvents(history, totals, others(), nanoClock);

@@ -2,11 +2,11 @@ package io.belay.node;
 
 import static io.belay.node.Cluster.ALPHA;
 import static io.belay.node.Cluster.BETA;
+import static io.belay.node.Programs.MONITORING;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.net.Socket;
@@ -28,8 +28,6 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-import com.google.gson.JsonElement;
-import com.google.gson.JsonParser;
 import io.belay.client.Market;
 import io.belay.fanout.BelayReader;
 import io.belay.files.cold.RecoveryPoint;
@@ -46,7 +44,6 @@ class MetricsTest
     private static final String BTC = "BTC-USD";
     private static final String READER = "<img src=x onerror=\"document.title='run'\">\\</script>";
     private static final long STORED_MS = 1_700_000_000_000L;
-    private static final Path MONITORING = Path.of("../../scripts/package/monitoring");
 
     @TempDir
     Path directory;
@@ -103,11 +100,6 @@ class MetricsTest
         return get(uri, "*/*").body();
     }
 
-    private static boolean isInstalled(final String program)
-    {
-        return Stream.of(System.getenv("PATH").split(":", -1)).anyMatch((folder) -> Files.isExecutable(Path.of(folder, program)));
-    }
-
     private String run(final String input, final String... command) throws IOException, InterruptedException
     {
         final Path output = directory.resolve("output");
@@ -145,7 +137,8 @@ class MetricsTest
     {
         startPair();
         backups.report(Map.of(BTC, new RecoveryPoint(RecoveryPoint.State.OK, 9, STORED_MS, STORED_MS, READER + "\n403")));
-        final URI uri = serve("metrics", "--aeron-dir", cluster.aeronDirectory());
+        final URI uri = serve("metrics", "--aeron-dir", cluster.aeronDirectory(), "--coordinator", directory + "/c1");
+        cluster.withCoordinators(1).startCoordinator("c1");
         final String reader = "{node=\"alpha\",reader=\"" + READER.replace("\\", "\\\\").replace("\"", "\\\"") + "\"} ";
         final String text = awaitLines(uri, "belay_node_up{node=\"beta\"} 1", "belay_acks_total{node=\"alpha\"} 10",
             "belay_ack_duration_seconds_bucket{node=\"alpha\",le=\"8.589934592\"} 10",
@@ -171,36 +164,9 @@ class MetricsTest
         assertFalse(after.contains("belay_acks_total{node=\"alpha\"}"), after);
         assertEquals(503, get(uri.resolve("/healthz"), "*/*").statusCode());
 
-        assumeTrue(isInstalled("promtool"), "no promtool here");
+        Programs.assumeInstalled("promtool");
         run(text, "promtool", "check", "metrics");
         run(after, "promtool", "check", "metrics");
-    }
-
-    @Test
-    void shouldHaveAdviceForEachAlertAndRulesThatPromtoolAccepts() throws IOException, InterruptedException
-    {
-        final String manual = Files.readString(Path.of("../MONITORING.md"));
-        assertEquals(namesIn(Files.readString(MONITORING.resolve("belay-alerts.yml")), "alert: (\\w+)"),
-            namesIn(manual, "\\| `(Belay\\w+)` \\|"));
-
-        assumeTrue(isInstalled("promtool"), "no promtool here");
-        run("", "promtool", "check", "config", MONITORING.resolve("prometheus.yml").toString());
-        run("", "promtool", "test", "rules", "src/test/resources/alerts-test.yml");
-        final StringBuilder panels = new StringBuilder("groups:\n- name: panels\n  rules:\n");
-        for (final JsonElement panel : JsonParser.parseString(Files.readString(MONITORING.resolve("belay-grafana.json")))
-            .getAsJsonObject().getAsJsonArray("panels"))
-        {
-            panel.getAsJsonObject().getAsJsonArray("targets").forEach((target) -> panels.append("  - record: r" +
-                panels.length() + "\n    expr: " +
-                target.getAsJsonObject().get("expr").toString().replace("$__rate_interval", "1m") + '\n'));
-        }
-
-        run("", "promtool", "check", "rules", Files.writeString(directory.resolve("panels.yml"), panels).toString());
-    }
-
-    private static List<String> namesIn(final String text, final String pattern)
-    {
-        return Pattern.compile(pattern).matcher(text).results().map((match) -> match.group(1)).toList();
     }
 
     /** As the page is once its script has run, without that script and its data. */
@@ -221,7 +187,7 @@ class MetricsTest
     @Test
     void shouldShowNamesAsTextInABrowserLiveAndSaved() throws IOException, InterruptedException
     {
-        assumeTrue(isInstalled("chromium"), "no chromium here");
+        Programs.assumeInstalled("chromium");
         startPair();
         final String asText = READER.replace("<", "&lt;").replace(">", "&gt;");
 

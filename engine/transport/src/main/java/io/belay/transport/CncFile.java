@@ -83,6 +83,14 @@ public final class CncFile implements AutoCloseable
     }
 
     /**
+     * @return when the driver started, in milliseconds since 1970.
+     */
+    public long startMs()
+    {
+        return CncFileDescriptor.startTimestampMs(metaData);
+    }
+
+    /**
      * @return when the driver last said that it lives, in milliseconds since 1970; 0 before it first did, and less once it
      *         has taken leave.
      */

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.util.concurrent.TimeUnit;
 
 import io.aeron.cluster.NodeStateFile;
 import io.belay.wire.lock.LifeLocks;
@@ -20,6 +21,8 @@ final class MemberDirectory implements AutoCloseable
     private static final String LOCK = "member.lock";
     private static final String NAME = "member";
     private static final LifeLocks LOCKS = new LifeLocks();
+    /** {@link #isInUse} holds the lock for a moment, in a process of the lowest priority. */
+    private static final long LOCK_WAIT_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final Path path;
     private final LifeLocks.Held lock;
@@ -36,7 +39,7 @@ final class MemberDirectory implements AutoCloseable
         try
         {
             Files.createDirectories(path);
-            lock = LOCKS.tryHold(path.resolve(LOCK));
+            lock = LOCKS.tryHold(path.resolve(LOCK), LOCK_WAIT_NS);
             if (null == lock)
             {
                 throw new GroupRefusedException(path + " is in use: a member runs in it already", null);
@@ -59,6 +62,21 @@ final class MemberDirectory implements AutoCloseable
             release(lock);
             throw ex;
         }
+    }
+
+    static boolean exists(final Path path)
+    {
+        return Files.exists(path.resolve(NAME));
+    }
+
+    static boolean isInUse(final Path path) throws IOException
+    {
+        return LOCKS.isHeld(path.resolve(LOCK));
+    }
+
+    static String memberName(final Path path) throws IOException
+    {
+        return Files.readString(path.resolve(NAME)).strip().split(" ", 2)[0];
     }
 
     private static void release(final LifeLocks.Held lock)

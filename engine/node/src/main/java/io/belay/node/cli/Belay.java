@@ -44,6 +44,7 @@ import io.belay.journal.tools.base.TerminalText;
 import io.belay.kv.StoreException;
 import io.belay.node.ConfigException;
 import io.belay.node.NodeRefusedException;
+import io.belay.node.ProductVersion;
 import org.agrona.concurrent.SystemEpochClock;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -63,7 +64,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
     description = "A replicated write-ahead journal: an append is acknowledged on two disks.",
     commandListHeading = "", // The list fills a screen.
     mixinStandardHelpOptions = true,
-    version = "belay 0.2.0",
+    version = "belay " + ProductVersion.TEXT,
     footer = {
         "To watch: cluster, dashboard, metrics, events, readers, doctor, config, drill.",
         "Also: tail, coordinator, link, files, rebuild, kv, crash; 'help exit-codes'."})

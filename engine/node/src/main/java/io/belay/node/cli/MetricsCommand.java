@@ -2,13 +2,18 @@ package io.belay.node.cli;
 
 import java.io.IOException;
 import java.net.HttpURLConnection;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 import io.belay.journal.tools.base.Stop;
 import io.belay.node.NodeStatus;
+import io.belay.node.Settings;
+import io.belay.node.watch.CoordinatorMetrics;
+import io.belay.node.watch.Expectations;
 import io.belay.node.watch.MachineNodes;
 import io.belay.node.watch.Metrics;
 import picocli.CommandLine.Command;
@@ -40,6 +45,11 @@ final class MetricsCommand implements Callable<Integer>
     @Option(names = "--once", description = "Prints the metrics, and ends.")
     private boolean isOnce;
 
+    @Option(names = "--coordinator", paramLabel = "DIR",
+        description = "Directory of a standalone coordinator; may be repeated (default: belay.coordination.directory, else " +
+            "those in /var/lib/belay).")
+    private List<Path> coordinatorDirectories = List.of();
+
     @Mixin
     private AllowedHosts hosts;
 
@@ -52,21 +62,25 @@ final class MetricsCommand implements Callable<Integer>
     @Override
     public Integer call() throws IOException
     {
-        final MachineNodes nodes = options.nodes(options.settings());
-        if (nodes.directories().isEmpty())
+        final Settings settings = options.settings();
+        final MachineNodes nodes = options.nodes(settings);
+        final Expectations expected = new Expectations(settings);
+        final CoordinatorMetrics coordinators = new CoordinatorMetrics(coordinatorDirectories, settings);
+        final Function<Boolean, String> scrape = (isOpen) -> Metrics.of(nodes.look(), expected, coordinators, isOpen);
+        if (nodes.directories().isEmpty() && coordinators.directories().isEmpty())
         {
             FilesAction.warn(spec.commandLine().getErr(), "so far " + nodes.whyNone());
         }
 
         if (isOnce)
         {
-            spec.commandLine().getOut().print(Metrics.of(nodes.look(), false));
+            spec.commandLine().getOut().print(scrape.apply(false));
             spec.commandLine().getOut().flush();
             return ExitCodes.OK;
         }
 
         final WebServer server = new WebServer(spec, listen, hosts)
-            .with("/metrics", (accepted) -> metrics(nodes.look(), accepted.contains(OPEN_METRICS)))
+            .with("/metrics", (accepted) -> metrics(scrape, accepted.contains(OPEN_METRICS)))
             .with("/healthz", (accepted) -> probe(nodes, (status) -> status.alive() && !status.isStalled()))
             .with("/readyz", (accepted) -> probe(nodes, (status) -> ExitCodes.OK == StatusCommand.codeWithoutBackups(status,
                 status.markets().stream().filter((market) -> !market.isSpare()).toList())));
@@ -78,11 +92,11 @@ final class MetricsCommand implements Callable<Integer>
         return ExitCodes.OK;
     }
 
-    private static WebServer.Answer metrics(final List<MachineNodes.Seen> seen, final boolean isOpenMetrics)
+    private static WebServer.Answer metrics(final Function<Boolean, String> scrape, final boolean isOpenMetrics)
     {
         return new WebServer.Answer(HttpURLConnection.HTTP_OK,
             (isOpenMetrics ? OPEN_METRICS + "; version=1.0.0" : "text/plain; version=0.0.4") + "; charset=utf-8",
-            Metrics.of(seen, isOpenMetrics));
+            scrape.apply(isOpenMetrics));
     }
 
     private static WebServer.Answer probe(final MachineNodes nodes, final Predicate<NodeStatus> isWell)

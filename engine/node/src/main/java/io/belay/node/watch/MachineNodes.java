@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.belay.fanout.NodeDirectories;
@@ -20,7 +21,7 @@ import io.belay.node.NodeStatus;
 public final class MachineNodes
 {
     /** Where the package's services keep theirs. */
-    private static final Path INSTALLED = Path.of("/var/lib/belay");
+    static final Path INSTALLED = Path.of("/var/lib/belay");
 
     private final Set<Path> directories = new TreeSet<>();
     private final Path driverDirectory;
@@ -103,6 +104,14 @@ public final class MachineNodes
         {
             return new Seen(directory, null, String.valueOf(ex.getMessage()));
         }
+    }
+
+    /** Returns the id of each node in a running node's configuration, by name. */
+    static Map<String, Integer> configuredAt(final NodeStatus node)
+    {
+        // Every market has the same table of names, in which coordinators have negative ids.
+        return node.markets().stream().limit(1).flatMap((market) -> market.nodes().entrySet().stream())
+            .filter((named) -> named.getKey() > 0).collect(Collectors.toMap(Map.Entry::getValue, Map.Entry::getKey));
     }
 
     /** Where they were looked for, for people. */

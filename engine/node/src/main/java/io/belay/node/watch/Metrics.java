@@ -16,6 +16,7 @@ import io.belay.node.MarketField;
 import io.belay.node.NodeCounters.NodeField;
 import io.belay.node.NodeStatus;
 import io.belay.node.NodeTotals;
+import io.belay.node.ProductVersion;
 import io.belay.sbe.client.RefusalCode;
 
 /**
@@ -82,17 +83,38 @@ public final class Metrics
     }
 
     /** @param isOpenMetrics else the text of Prometheus, version 0.0.4. */
-    public static String of(final List<MachineNodes.Seen> nodes, final boolean isOpenMetrics)
+    public static String of(
+        final List<MachineNodes.Seen> nodes,
+        final Expectations expected,
+        final CoordinatorMetrics coordinators,
+        final boolean isOpenMetrics)
     {
         final Metrics metrics = new Metrics(nodes, new MetricWriter(isOpenMetrics));
+        final List<NodeStatus> running = metrics.nodes.stream().map(Labelled::seen).toList();
+        metrics.versions();
+        expected.write(running, metrics.out);
         metrics.nodes();
         metrics.totals();
         metrics.markets();
         metrics.readers();
-        BackupMetrics.write(metrics.nodes.stream().map(Labelled::seen).toList(), metrics.out);
+        DriverMetrics.write(running, metrics.out);
+        coordinators.write(metrics.out);
+        BackupMetrics.write(running, metrics.out);
         PullerMetrics.write(nodes, metrics.out);
 
         return metrics.out.end();
+    }
+
+    /** After an upgrade, a node keeps its version until it is restarted. */
+    private void versions()
+    {
+        out.begin("belay_build_info", "gauge", "always 1: the label is the version of this exporter");
+        out.sample(MetricWriter.labels("version", ProductVersion.TEXT), 1);
+        out.begin("belay_node_info", "gauge", "always 1: the label is the version of the running node");
+        for (final Labelled<long[]> node : totals)
+        {
+            out.sample(node.and("version", ProductVersion.decode(node.seen[NodeTotals.VERSION]), node).labels, 1);
+        }
     }
 
     private void nodes()
@@ -140,6 +162,9 @@ public final class Metrics
             (shown) -> shown[NodeTotals.FAILOVERS]);
         number("belay_takeovers_total", "markets that the node has taken over in any way", totals,
             (shown) -> shown[NodeTotals.TAKEOVERS]);
+        number("belay_link_encryption_required", "the node is configured with belay.link=sealed",
+            totals.stream().filter((node) -> 0 != node.seen[NodeTotals.VERSION]).toList(),
+            (shown) -> shown[NodeTotals.ENCRYPTION_REQUIRED]);
         out.begin("belay_refusals_total", "counter", "appends refused, by the code that the client was told");
         for (final Labelled<long[]> node : totals)
         {
