@@ -5,6 +5,7 @@ import java.util.concurrent.TimeUnit;
 import io.belay.coordination.cluster.GroupLog;
 import io.belay.coordination.cluster.GroupMembers;
 import io.belay.coordination.cluster.GroupUnreachableException;
+import io.belay.replication.log.Notice;
 
 /**
  * Says when the coordinators cannot be asked: then this node does not go on alone. Of the thread that asks them.
@@ -49,7 +50,7 @@ final class GroupLosses implements GroupLog.Listener
     {
         if (null != untold && (wasFound || System.nanoTime() - startNs >= ELECTION_NS))
         {
-            errors.onError(untold);
+            errors.onError(wasFound ? untold : new Notice(untold.getMessage())); // They may be started after the node.
             untold = null;
         }
     }

@@ -5,6 +5,7 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 
+import io.belay.replication.log.Notice;
 import io.belay.replication.log.TroubleHandler;
 import org.agrona.concurrent.AtomicBuffer;
 import org.agrona.concurrent.EpochClock;
@@ -32,7 +33,7 @@ final class NodeErrors implements TroubleHandler
     @Override
     public void onError(final Throwable error)
     {
-        count.incrementAndGet();
+        count.addAndGet(error instanceof Notice ? 0 : 1);
         log.record(error);
         final String text = null == error.getMessage() ? error.toString() : error.getMessage();
         synchronized (said)
@@ -42,7 +43,7 @@ final class NodeErrors implements TroubleHandler
                 said.clear(); // Rather say something again than be silent about what is new.
             }
 
-            if (said.add(error.getClass().getName() + text))
+            if (said.add(text))
             {
                 out.println("belay: " + text);
             }
@@ -55,7 +56,7 @@ final class NodeErrors implements TroubleHandler
     {
         synchronized (said)
         {
-            said.remove(error.getClass().getName() + error.getMessage());
+            said.remove(error.getMessage());
             out.println("belay: " + text);
         }
     }

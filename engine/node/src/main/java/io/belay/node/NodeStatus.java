@@ -15,6 +15,7 @@ import io.aeron.CncFileDescriptor;
 import io.belay.journal.JournalFiles;
 import io.belay.journal.Permission;
 import io.belay.node.NodeCounters.NodeField;
+import io.belay.replication.log.Notice;
 import io.belay.replication.log.OwnerState;
 import org.agrona.concurrent.errors.ErrorLogReader;
 
@@ -503,6 +504,15 @@ public record NodeStatus(
         private static final Pattern CLASS_NAME =
             Pattern.compile("^(?:[a-z_]\\w*\\.)+(?:\\w+\\$)*(\\w+)(?:: (?:(?:ERROR|WARN|FATAL) - )?|$)");
 
+        /**
+         * @return whether it belongs to a normal start or stop. Such an entry is not counted as an error, and is listed only
+         *         while the node is waiting for a peer or for the coordinators.
+         */
+        public boolean isNotice()
+        {
+            return text.startsWith(Notice.class.getName());
+        }
+
         /** The same from another place in the code, which nobody is told. */
         private ObservedError and(final ObservedError other)
         {
@@ -562,7 +572,7 @@ public record NodeStatus(
             ErrorLogReader.read(mark.errors(), (count, firstMs, lastMs, text) ->
             {
                 final ObservedError error = new ObservedError(count, firstMs, lastMs, text);
-                errors.merge(error.firstLine(), error, ObservedError::and);
+                errors.merge(error.isNotice() + error.firstLine(), error, ObservedError::and);
             });
 
             final long livePid = livePid(directory);
@@ -581,6 +591,8 @@ public record NodeStatus(
             final boolean isStored = mayReadJournal && !isProcessAlive && table.markets().isEmpty();
             final boolean isAlive = isMarked && !counters.isEmpty();
             final List<Market> markets = isStored ? StoredMarkets.read(directory, mark.nodeId()) : table.markets();
+            final boolean isWaiting = SeenCoordinators.SILENT == counters.value(NodeField.COORDINATOR) ||
+                markets.stream().anyMatch((market) -> !market.isWell() || market.isShortOfDisks());
 
             return new NodeStatus(
                 mark.nodeName(),
@@ -600,7 +612,7 @@ public record NodeStatus(
                 mark.instance(),
                 counters.node(),
                 markets,
-                List.copyOf(errors.values()),
+                errors.values().stream().filter((error) -> isWaiting || !error.isNotice()).toList(),
                 SeenCoordinators.of(
                     table.names(), counters.value(NodeField.COORDINATOR), counters.value(NodeField.COORDINATORS_AWAY)),
                 SeenReaders.of(mark.aeronDirectory(), mark.nodeId(), mark.instance(), table.markets()),

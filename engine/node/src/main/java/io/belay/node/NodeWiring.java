@@ -120,8 +120,8 @@ final class NodeWiring implements AutoCloseable
         replication = new Replication(
             ownerConfig(), instance, nanoClock, new HybridLogicalClock(SystemEpochClock.INSTANCE), journal, sink, streams,
             errors);
-        silentOwners = new SilentOwners(
-            replication.journal()::heardCount, journalSecond, config.replicaTimeoutNs(), errors);
+        silentOwners = new SilentOwners(replication.journal()::heardCount, replication.owner()::hasAnnouncedStop,
+            journalSecond, config.replicaTimeoutNs(), errors);
         snapshots = FileSnapshotStore.open(config.snapshots(), errors);
         replication.keepSnapshots(
             snapshots, SystemEpochClock.INSTANCE, journal.newHolder("snapshots")::holdFrom, this::onNewestSnapshot);

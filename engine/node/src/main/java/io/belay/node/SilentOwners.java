@@ -1,7 +1,9 @@
 package io.belay.node;
 
+import java.util.function.IntPredicate;
 import java.util.function.IntUnaryOperator;
 
+import io.belay.replication.log.Notice;
 import io.belay.replication.log.ReplicationException;
 import io.belay.replication.log.TroubleHandler;
 import org.agrona.collections.Int2ObjectHashMap;
@@ -16,6 +18,7 @@ final class SilentOwners
     private static final long STEP_NS_MAX = 2 * GaugedAgent.INTERVAL_NS;
 
     private final IntUnaryOperator heardCounts;
+    private final IntPredicate isStopped;
     private final LastSecond second;
     private final long timeoutNs;
     private final TroubleHandler errorHandler;
@@ -37,13 +40,19 @@ final class SilentOwners
 
     /**
      * @param heardCounts  how often a node was heard, by its id.
+     * @param isStopped    whether a node has announced that it stops, by its id.
      * @param second       that tells the time.
      * @param timeoutNs    after which a node counts as silent.
      * @param errorHandler is told once a silence, and when that is over.
      */
     SilentOwners(
-        final IntUnaryOperator heardCounts, final LastSecond second, final long timeoutNs, final TroubleHandler errorHandler)
+        final IntUnaryOperator heardCounts,
+        final IntPredicate isStopped,
+        final LastSecond second,
+        final long timeoutNs,
+        final TroubleHandler errorHandler)
     {
+        this.isStopped = isStopped;
         this.heardCounts = heardCounts;
         this.second = second;
         this.timeoutNs = timeoutNs;
@@ -98,7 +107,9 @@ final class SilentOwners
         if (isMissed && !owner.isTold)
         {
             owner.isTold = true;
-            errorHandler.onError(silence(owner));
+            // An owner that was never heard may simply be started later than this node.
+            final boolean isExpected = 0 == owner.heardCount || isStopped.test(nodeId);
+            errorHandler.onError(isExpected ? new Notice(silence(owner).getMessage()) : silence(owner));
         }
 
         return isMissed;

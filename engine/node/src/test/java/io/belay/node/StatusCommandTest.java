@@ -123,10 +123,11 @@ class StatusCommandTest
         Await.until("standard error says it, too", () -> !alpha.err().isEmpty());
         assertEquals(1, alpha.err().lines().count(), alpha.err());
         assertFalse(run.out().contains("all is well now"), run::out);
+        assertTrue(run.out().contains("\nnotice 1 times") && run.out().contains("  errors 0\n"), run::out);
 
         cluster.start(BETA);
         alpha.awaitLive(BTC);
-        awaitStatus((out) -> out.contains("all is well now; reported before that:\nerror "));
+        awaitStatus((out) -> !out.contains("has not been heard yet"));
     }
 
     @Test
@@ -174,7 +175,7 @@ class StatusCommandTest
         alpha = cluster.start(ALPHA);
         final RunningNode beta = cluster.start(BETA);
         alpha.awaitLive(BTC);
-        beta.close();
+        beta.crash();
         alpha.awaitState(BTC, "REPAIRING");
         Await.until(
             "the error is shown", () -> !value(status(ALPHA, "--format", "json").out(), "errorCount").equals("0"));
@@ -183,6 +184,9 @@ class StatusCommandTest
         assertTrue(run.out().contains("standby beta is silent"), run::out);
         final CommandRun json = status(ALPHA, "--format", "json");
         assertTrue(json.out().contains("\"text\":\"standby beta is silent\""), json::out);
+
+        cluster.start(BETA);
+        awaitStatus((out) -> out.contains("all is well now; reported before that:\nerror "));
     }
 
     @Test

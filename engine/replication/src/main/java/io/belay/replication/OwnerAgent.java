@@ -229,6 +229,12 @@ public final class OwnerAgent implements Agent
         return markets.departure.isOver();
     }
 
+    /** For any thread: whether another node's absence is planned. */
+    public boolean hasAnnouncedStop(final int nodeId)
+    {
+        return links.hasAnnouncedStop(nodeId);
+    }
+
     public int sessionCount()
     {
         return sessions.size();

@@ -257,7 +257,8 @@ final class StatusScreen
         status.errors().stream()
             .sorted(Comparator.comparingLong(NodeStatus.ObservedError::lastMs).reversed())
             .limit(ERRORS_MAX)
-            .forEach((error) -> line("error " + Instant.ofEpochMilli(error.lastMs()).toString().substring(0, 19) +
+            .forEach((error) -> line((error.isNotice() ? "notice " : "error ") +
+                Instant.ofEpochMilli(error.lastMs()).toString().substring(0, 19) +
                 "Z " + ShortFigure.count(error.count()) + "x " + TerminalText.of(error.firstLine())));
     }
 

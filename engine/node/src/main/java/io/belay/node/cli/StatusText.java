@@ -248,7 +248,7 @@ final class StatusText
             }
             else
             {
-                out.printf(Locale.ROOT, "error %,d times, last %s: %s%n",
+                out.printf(Locale.ROOT, "%s %,d times, last %s: %s%n", error.isNotice() ? "notice" : "error",
                     error.count(), Instant.ofEpochMilli(error.lastMs()), TerminalText.of(error.firstLine()));
             }
         }

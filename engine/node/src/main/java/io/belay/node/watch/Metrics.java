@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 
 import io.belay.node.Figure;
 import io.belay.node.MarketField;
@@ -137,18 +138,23 @@ public final class Metrics
         flag("belay_coordinators_silent", "no leader of the coordinators answers", nodes,
             (node) -> node.coordinators().isSilent());
         number("belay_distinct_errors", "errors with different words since the node was started", nodes,
-            (node) -> node.errors().size());
+            (node) -> errorsOf(node).count());
         out.begin("belay_error_last_time_seconds", "gauge", "when an error was last seen, of the ten latest");
         for (final Labelled<NodeStatus> node : nodes)
         {
             final Map<String, Long> latest = new LinkedHashMap<>();
-            node.seen.errors().stream().sorted(Comparator.comparingLong(NodeStatus.ObservedError::lastMs).reversed())
+            errorsOf(node.seen).sorted(Comparator.comparingLong(NodeStatus.ObservedError::lastMs).reversed())
                 .limit(ERRORS_MAX).forEach((error) -> latest.putIfAbsent(shortened(error.firstLine()), error.lastMs() / 1000));
             for (final Map.Entry<String, Long> error : latest.entrySet())
             {
                 out.sample(node.and("error", error.getKey(), error).labels, error.getValue());
             }
         }
+    }
+
+    private static Stream<NodeStatus.ObservedError> errorsOf(final NodeStatus node)
+    {
+        return node.errors().stream().filter((error) -> !error.isNotice());
     }
 
     private static String shortened(final String text)

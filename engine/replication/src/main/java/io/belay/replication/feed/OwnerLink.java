@@ -21,6 +21,8 @@ public final class OwnerLink
     /** Whether the stream was too full for the last heartbeat. */
     boolean isHeartbeatPending;
 
+    private volatile boolean hasAnnouncedStop;
+    private long announcedStopNs;
     private long lastHeardNs;
     private long standbyInstance;
     private boolean alive;
@@ -44,6 +46,28 @@ public final class OwnerLink
     public boolean isAlive()
     {
         return alive;
+    }
+
+    /** Whether the peer's absence is planned: it last said that it was about to stop. Thread-safe. */
+    public boolean hasAnnouncedStop()
+    {
+        return hasAnnouncedStop;
+    }
+
+    /** The peer says that it is about to stop, and repeats that for as long as it runs. */
+    public void onStopAnnounced(final long nowNs)
+    {
+        announcedStopNs = nowNs;
+        hasAnnouncedStop = true;
+    }
+
+    /** An announced stop is over when the peer has restarted, or keeps running without repeating the announcement. */
+    void expireAnnouncedStop(final boolean hasRestarted, final long nowNs, final long timeoutNs)
+    {
+        if (hasAnnouncedStop && (hasRestarted || nowNs - announcedStopNs > timeoutNs))
+        {
+            hasAnnouncedStop = false;
+        }
     }
 
     /** The standby was heard; true when it is another incarnation than before, so that its sessions are gone. */

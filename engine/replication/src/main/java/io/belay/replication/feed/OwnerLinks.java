@@ -46,6 +46,14 @@ public final class OwnerLinks
         return null;
     }
 
+    /** See {@link OwnerLink#hasAnnouncedStop}. Thread-safe once all links have been added. */
+    public boolean hasAnnouncedStop(final int nodeId)
+    {
+        final OwnerLink link = to(nodeId);
+
+        return null != link && link.hasAnnouncedStop();
+    }
+
     /** A node that lives and does not leave, another one than that which has fallen silent; else the one that is given. */
     public int reachableBeside(final int silentNodeId, final IntPredicate isLeaving, final int otherwiseNodeId)
     {
@@ -75,7 +83,7 @@ public final class OwnerLinks
             {
                 link.silence = "standby " + link.standbyName +
                     " has not been heard yet; until it is, markets that need it take no appends";
-                node.report(link.silence, null);
+                node.reportCondition(link.silence, true); // Nodes may be started in any order.
             }
         }
     }
@@ -102,7 +110,7 @@ public final class OwnerLinks
     {
         if (!link.feeds.isEmpty())
         {
-            node.report(why, null);
+            node.reportCondition(why, link.hasAnnouncedStop());
         }
 
         for (int i = link.feeds.size() - 1; i >= 0; i--)
@@ -122,7 +130,8 @@ public final class OwnerLinks
 
         link.entries.allowBatches(0 != (features & Features.WAL_BATCH));
         final boolean wasAlive = link.isAlive();
-        if (link.heard(replicaInstance, nowNs))
+        final boolean isNew = link.heard(replicaInstance, nowNs);
+        if (isNew)
         {
             if (wasAlive)
             {
@@ -132,6 +141,8 @@ public final class OwnerLinks
             endSilence(link);
             link.feeds.forEach((feed) -> feed.market().onStandbyHeard());
         }
+
+        link.expireAnnouncedStop(isNew, nowNs, node.config().replicaTimeoutNs());
     }
 
     private void endSilence(final OwnerLink link)

@@ -96,6 +96,12 @@ public final class OwnerNode
         errorHandler.onError(new ReplicationException(text, cause));
     }
 
+    /** Reports a {@link Notice} if the condition is expected, and an error otherwise. */
+    public void reportCondition(final String text, final boolean isExpected)
+    {
+        errorHandler.onError(isExpected ? new Notice(text) : new ReplicationException(text, null));
+    }
+
     /** What was told with these words is over. */
     public void reportEnd(final String reported, final String text)
     {

@@ -3,7 +3,7 @@ package io.belay.replication.log;
 /**
  * Something that keeps a market from being live, for the error log: what, where and what to do.
  */
-public final class ReplicationException extends RuntimeException
+public sealed class ReplicationException extends RuntimeException permits Notice
 {
     private static final long serialVersionUID = 1L;
 

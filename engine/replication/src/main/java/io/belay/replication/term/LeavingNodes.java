@@ -4,6 +4,8 @@ import java.util.List;
 
 import io.belay.journal.EpochChain;
 import io.belay.replication.MarketDefinition;
+import io.belay.replication.feed.OwnerLink;
+import io.belay.replication.feed.OwnerLinks;
 import io.belay.replication.log.OwnerNode;
 import io.belay.replication.log.OwnerState;
 import io.belay.sbe.wal.HandoverCode;
@@ -30,13 +32,20 @@ final class LeavingNodes
 
     private final OwnerNode node;
     private final PeerNodes nodes;
+    private final OwnerLinks links;
     private final List<OwnerMarket> markets;
     private final Departure departure;
     private final BorrowedMarkets borrowed;
     private long nextNs;
 
-    LeavingNodes(final OwnerNode node, final PeerNodes nodes, final List<OwnerMarket> markets, final Departure departure)
+    LeavingNodes(
+        final OwnerNode node,
+        final PeerNodes nodes,
+        final OwnerLinks links,
+        final List<OwnerMarket> markets,
+        final Departure departure)
     {
+        this.links = links;
         this.node = node;
         this.nodes = nodes;
         this.markets = markets;
@@ -49,6 +58,11 @@ final class LeavingNodes
     HandoverCode onWord(final int nodeId, final long nowNs)
     {
         nodes.leavingNs.put(nodeId, nowNs);
+        final OwnerLink link = links.to(nodeId);
+        if (null != link)
+        {
+            link.onStopAnnounced(nowNs);
+        }
 
         return canGoOn() && isNeeded(nodeId, nowNs) ? HandoverCode.BUSY : HandoverCode.ACCEPTED;
     }

@@ -56,7 +56,7 @@ public final class OwnerMarkets
         this.shelf = shelf;
         canStore = () -> hasRoom.getAsBoolean() && !node.disk().isStalled();
         departure = new Departure(node, nodes, links, hasRoom);
-        leaving = new LeavingNodes(node, nodes, all, departure);
+        leaving = new LeavingNodes(node, nodes, links, all, departure);
     }
 
     /** A market that this node keeps, or may come to keep. Its links and peers are known by now. */

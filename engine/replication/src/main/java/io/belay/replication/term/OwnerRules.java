@@ -32,6 +32,7 @@ final class OwnerRules
     private final Heir heir;
     private final SoloRight right;
     private final StandbyReplacement replacement;
+    private boolean hasBeenLive;
     private boolean isStandbyAway;
     private long awaySinceNs;
     private int joinPatience = 1;
@@ -57,6 +58,12 @@ final class OwnerRules
         final MarketDefinition definition = market.definition;
 
         return node.id() == definition.ownerNodeId() ? market.again(definition.w(), definition.standbyNodeId()) : null;
+    }
+
+    /** Whether this node has taken appends for the market since it started. */
+    boolean hasBeenLive()
+    {
+        return hasBeenLive;
     }
 
     /** Often, while another node owns the market and nobody changes that. */
@@ -113,7 +120,8 @@ final class OwnerRules
             return null;
         }
 
-        market.report("the standby is away, and this node goes on alone: W=1", null);
+        market.reportCondition("the standby is away, and this node goes on alone: W=1",
+            !hasBeenLive || links.hasAnnouncedStop(market.term.partnerNodeId()));
         joinPatience = wasAlone ? Math.min(2 * joinPatience, JOIN_PATIENCE_MAX) : 1;
         isStandbyAway = false;
 
@@ -163,6 +171,7 @@ final class OwnerRules
     /** A term of this node is established, or has all its disks again. */
     void onLive()
     {
+        hasBeenLive = true;
         firstTerm.end();
         isStandbyAway = false;
         joinPatience = 1 == market.w() ? joinPatience : 1;

@@ -221,4 +221,9 @@ abstract class PlacedMarket implements ServedMarket
     {
         node.report("market " + name() + ": " + text, cause);
     }
+
+    void reportCondition(final String text, final boolean isExpected)
+    {
+        node.reportCondition("market " + name() + ": " + text, isExpected);
+    }
 }

@@ -295,7 +295,8 @@ final class Terms
         market.trouble(why);
         if (OwnerState.PASSING != market.state())
         {
-            market.report(why, null); // Else it was asked to.
+            // A restarted owner normally learns that its standby has taken over. One that is PASSING was asked to step down.
+            market.reportCondition(why, !market.rules.hasBeenLive());
         }
 
         final long nowNs = node.nanoTime();
