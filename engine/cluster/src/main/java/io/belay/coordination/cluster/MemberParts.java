@@ -20,7 +20,6 @@ import io.aeron.cluster.service.ClusteredServiceContainer;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.MinMulticastFlowControlSupplier;
 import io.aeron.driver.ThreadingMode;
-import io.aeron.security.AuthorisationService;
 import io.belay.transport.Channels;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.EpochClock;
@@ -59,6 +58,7 @@ final class MemberParts
     private final Supplier<IdleStrategy> idleStrategies;
     private final ThreadFactory threads;
     private final ErrorHandler errorHandler;
+    private final MemberAuthorisation authorisation = new MemberAuthorisation();
 
     /**
      * @param members        of the group.
@@ -136,6 +136,8 @@ final class MemberParts
             .controlChannel(own)
             .archiveClientContext(new AeronArchive.Context().controlResponseChannel(own))
             .replicationChannel(own)
+            .authenticatorSupplier(authorisation::archiveAuthenticator)
+            .authorisationServiceSupplier(() -> MemberAuthorisation.ARCHIVE)
             .recordingEventsEnabled(false)
             .threadingMode(ArchiveThreadingMode.SHARED)
             .threadFactory(threads)
@@ -156,6 +158,7 @@ final class MemberParts
             .aeron(aeron) // Else it would make one that goes by the wall clock.
             .ownsAeronClient(false)
             .errorHandler(errorHandler)
+            .credentialsSupplier(authorisation)
             .controlRequestChannel("aeron:ipc")
             .controlResponseChannel("aeron:ipc");
     }
@@ -211,7 +214,7 @@ final class MemberParts
             .startupCanvassTimeoutNs(CANVASS_TIMEOUT_NS)
             .maxConcurrentSessions(SESSIONS_MAX)
             .timerServiceSupplier(new PriorityHeapTimerServiceSupplier())
-            .authorisationServiceSupplier(() -> AuthorisationService.ALLOW_ALL)
+            .authorisationServiceSupplier(() -> MemberAuthorisation.CONSENSUS)
             .archiveContext(archiveClient(null))
             .threadFactory(telling(onEnd))
             .idleStrategySupplier(idleStrategies)
