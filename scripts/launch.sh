@@ -3,6 +3,7 @@
 
 JAVA_RELEASE_MIN=17
 EXIT_PRECONDITION=6
+CRASH_REPORTS_KEPT=20
 
 say()
 {
@@ -55,6 +56,22 @@ find_java()
     return 1
 }
 
+# Sets CRASH_REPORT to where the JVM of the command "$1" reports a crash, if systemd provides a directory for logs; the default would
+# be a private /tmp, which is deleted with the process. Old reports are deleted, so that a crash loop does not fill the disk.
+choose_crash_report()
+{
+    CRASH_REPORT=
+    [ -n "${LOGS_DIRECTORY:-}" ] || return 0
+
+    REPORTS=${LOGS_DIRECTORY%%:*}/hs_err_belay-${1##*/}_pid
+    CRASH_REPORT=$REPORTS%p.log
+    # shellcheck disable=SC2012
+    ls -1td -- "$REPORTS"*.log 2>/dev/null | sed "1,${CRASH_REPORTS_KEPT}d" | while IFS= read -r REPORT
+    do
+        rm -f -- "$REPORT" || :
+    done
+}
+
 # Becomes the program in the jar "$1", with the arguments behind it. What the JVM is told, and why:
 #   SerialGC        The paths that matter allocate nothing, so it hardly ever runs; it has the cheapest barriers, and no
 #                   threads of its own that take a core from an agent.
@@ -99,9 +116,11 @@ launch()
     # Threads inherit it: a park takes 4 microseconds in place of 55.
     { echo 1 >/proc/$$/timerslack_ns; } 2>/dev/null || :
 
+    choose_crash_report "${1:-}"
+
     # The flags of the user are meant to be split, and come last, so they win.
     # shellcheck disable=SC2086
-    exec $NICE "$JAVA" $UNSAFE_MEMORY \
+    exec $NICE "$JAVA" $UNSAFE_MEMORY ${CRASH_REPORT:+"-XX:ErrorFile=$CRASH_REPORT"} \
         -XX:+UseSerialGC $HEAP -Xmx1g -Xmn8m -XX:+CrashOnOutOfMemoryError -XX:-CreateCoredumpOnCrash -XX:-UsePerfData \
         $COMPILERS -Dchronicle.analytics.disable=true -Dfile.encoding=UTF-8 -Djdk.http.auth.tunneling.disabledSchemes= \
         ${JVM_OPTS:-} ${JAVA_OPTS:-} -jar "$LAUNCHED" "$@"
