@@ -2,6 +2,7 @@ package io.belay.client;
 
 import io.belay.sbe.client.HeldDecoder;
 import io.belay.sbe.client.OutcomeDecoder;
+import io.belay.transport.DriverNodes;
 import io.belay.transport.Nodes;
 import io.belay.transport.TransportException;
 import org.agrona.DirectBuffer;
@@ -52,6 +53,13 @@ final class Appends implements Session.Listener
             new Resends(inFlight, context.resendBufferLength, context.window);
         outcomes = new Outcomes(context, inFlight, resends, new Retries(context.resendBufferLength));
         blocking = new BlockingCalls(this, context, clock, outcomes);
+    }
+
+    /** Returns the directory of the client's media driver. */
+    String aeronDirectory()
+    {
+        return null != context.streams ?
+            context.streams.aeron().context().aeronDirectoryName() : DriverNodes.driverDirectory(context.aeronDirectoryName);
     }
 
     /** The node that the client was told to connect to grants it a session, or says why not. */

@@ -1,10 +1,16 @@
 package io.belay.client;
 
+import java.nio.file.Path;
+
 import io.belay.sbe.client.Command;
+import io.belay.transport.NodeCounter;
 import io.belay.wire.MarketId;
 
 /**
  * What an operator asks of a client's node: to change who keeps a market. All calls block until the change has ended.
+ * <p>
+ * The node logs the user and process id of the caller. If it has {@code belay.operators.group} set and this process is not in
+ * that group, every call returns {@link Change.Ending#REFUSED}.
  */
 public final class Operator
 {
@@ -92,11 +98,16 @@ public final class Operator
         final long timeoutNs)
     {
         final Session session = appends.sessions().home();
+        final Path socket = session.isRemote() ? null : NodeCounter.operatorSocket(appends.aeronDirectory(), session.nodeId());
+        try (CommandRegistration registration = new CommandRegistration(socket, timeoutNs))
+        {
+            return appends.blocking().ask(session, (correlationId) ->
+            {
+                final byte[] request = session.requests().encodeCommand(
+                    correlationId, session.id(), marketId, command, isLossAccepted, isVouched, nodeName);
 
-        return appends.blocking().ask(
-            session,
-            (correlationId) -> session.requests().command(
-                correlationId, session.id(), marketId, command, isLossAccepted, isVouched, nodeName),
-            timeoutNs).change();
+                return registration.poll(request) && session.requests().send(request);
+            }, timeoutNs).change();
+        }
     }
 }

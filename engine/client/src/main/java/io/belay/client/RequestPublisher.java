@@ -127,7 +127,8 @@ final class RequestPublisher
         return offer(open.limit());
     }
 
-    boolean command(
+    /** Returns the encoded request, which is both registered and {@linkplain #send sent}. */
+    byte[] encodeCommand(
         final long correlationId,
         final long sessionId,
         final long marketId,
@@ -145,8 +146,17 @@ final class RequestPublisher
             .lossAccepted(isLossAccepted ? BooleanType.T : BooleanType.F)
             .vouched(isVouched ? BooleanType.T : BooleanType.F)
             .nodeName(nodeName);
+        final byte[] encoded = new byte[request.limit()];
+        staging.getBytes(0, encoded);
 
-        return offer(request.limit());
+        return encoded;
+    }
+
+    boolean send(final byte[] encoded)
+    {
+        staging.putBytes(0, encoded);
+
+        return offer(encoded.length);
     }
 
     boolean heldRequest(final long sessionId)

@@ -257,6 +257,11 @@ final class Session implements ResponseAdapter.Listener
         return connection.node().nodeName();
     }
 
+    int nodeId()
+    {
+        return connection.node().nodeId();
+    }
+
     long id()
     {
         return id;

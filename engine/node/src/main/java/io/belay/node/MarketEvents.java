@@ -5,6 +5,7 @@ import java.util.Map;
 import io.belay.node.history.Event;
 import io.belay.replication.MarketDefinition;
 import io.belay.replication.OwnerView;
+import io.belay.replication.log.Caller;
 import io.belay.replication.log.OwnerEvents;
 import io.belay.replication.log.OwnerState;
 import org.agrona.SystemUtil;
@@ -166,11 +167,16 @@ final class MarketEvents implements OwnerEvents
 
     @Override
     public void onCommand(
-        final String command, final long marketId, final String ending, final String text, final long durationNs)
+        final String command,
+        final Caller caller,
+        final long marketId,
+        final String ending,
+        final String text,
+        final long durationNs)
     {
         final Course market = markets.get(marketId);
-        history.add(
-            Event.Kind.COMMAND, null == market ? null : market.configured.name(), command + ": " + ending, text, durationNs);
+        history.addCommand(Event.Kind.COMMAND, null == market ? null : market.configured.name(), command + ": " + ending, text,
+            durationNs, caller);
     }
 
     private void tell(final Course market, final Event.Kind kind, final String what, final String cause, final long durationNs)

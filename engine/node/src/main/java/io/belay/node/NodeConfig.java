@@ -18,6 +18,7 @@ import io.belay.journal.JournalFiles;
 import io.belay.journal.SnapshotConfig;
 import io.belay.journal.SnapshotFiles;
 import io.belay.journal.WriteMode;
+import io.belay.node.operators.OperatorGroup;
 import io.belay.replication.MarketDefinition;
 import io.belay.transport.Channels;
 import io.belay.wire.MarketNames;
@@ -56,6 +57,7 @@ import org.agrona.SystemUtil;
  * @param walTermBytes        of a WAL or append stream's buffer.
  * @param walMtuBytes         of a WAL stream's datagrams.
  * @param loopbackMtuBytes    upper limit of the same where all nodes have loopback addresses.
+ * @param operators           who may give operator commands.
  * @param link                how datagrams are protected; a driver inside and a coordinator inside seal by it.
  * @param group               that decides which node goes on alone, null where there is none.
  * @param coordinator         of that group which this node runs itself, null when it runs none.
@@ -91,6 +93,7 @@ public record NodeConfig(
     int walTermBytes,
     int walMtuBytes,
     int loopbackMtuBytes,
+    OperatorGroup operators,
     LinkConfig link,
     GroupMembers group,
     CoordinatorConfig coordinator,
@@ -266,6 +269,7 @@ public record NodeConfig(
             walMtuBytes(settings),
             settings.count("belay.wal.mtu.loopback",
                 settings.has("belay.wal.mtu") ? Integer.toString(walMtuBytes(settings)) : "65440", 1408, 65504),
+            new OperatorGroup(settings.text(OperatorGroup.KEY, "")),
             LinkSettings.from(settings),
             CoordinatorConfig.membersIn(settings),
             CoordinatorConfig.inside(settings, settings.path("belay.dir")),

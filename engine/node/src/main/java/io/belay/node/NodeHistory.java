@@ -7,16 +7,22 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
 
 import io.belay.node.history.Event;
 import io.belay.node.history.EventFile;
+import io.belay.replication.log.Caller;
 
 /** Takes a node's events from any thread, and writes them on one that may wait for the disk. */
 public final class NodeHistory
 {
     /** While the disk takes none. Later ones are left out. */
     private static final int WAITING_MAX = 100_000;
+    /** A command may be the remedy for a stalled disk, so it waits no longer than this for its fsync. */
+    private static final long SYNC_TIMEOUT_MS = 1_000;
 
     private final String node;
     private final EventFile file;
@@ -24,6 +30,8 @@ public final class NodeHistory
     private final Queue<Event> queue = new ConcurrentLinkedQueue<>();
     private final List<Event> waiting = new ArrayList<>();
     private final long startNs = System.nanoTime();
+    private final AtomicReference<CountDownLatch> waiter = new AtomicReference<>();
+    private volatile Thread writer;
     private volatile String failure;
     private boolean isRefused;
 
@@ -71,6 +79,45 @@ public final class NodeHistory
         queue.add(Event.of(node, kind, null == market ? List.of() : List.of(market), what, cause, durationNs));
     }
 
+    /** Adds an event of an operator command, which the writer fsyncs at once. Does not block. */
+    void addCommand(
+        final Event.Kind kind,
+        final String market,
+        final String what,
+        final String cause,
+        final long durationNs,
+        final Caller caller)
+    {
+        queue.add(Event.of(node, kind, null == market ? List.of() : List.of(market), what, cause, durationNs).by(caller));
+        LockSupport.unpark(writer);
+    }
+
+    /** Waits until the writer has tried to write the events added so far. Only one thread at a time may wait. */
+    void awaitWrite()
+    {
+        final CountDownLatch written = new CountDownLatch(1);
+        waiter.set(written);
+        LockSupport.unpark(writer);
+        try
+        {
+            if (!written.await(SYNC_TIMEOUT_MS, TimeUnit.MILLISECONDS))
+            {
+                err.println("belay: WARNING an operator command starts before it is logged, because " + EventFile.NAME +
+                    " was not fsynced within " + SYNC_TIMEOUT_MS + " ms; check the node's disk");
+            }
+        }
+        catch (final InterruptedException ex)
+        {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Names the thread that calls {@link #write} periodically, and parks in between. */
+    void writer(final Thread thread)
+    {
+        writer = thread;
+    }
+
     void onStart(final long lastActivityMs)
     {
         final Event last = lastStartOrStop();
@@ -109,6 +156,16 @@ public final class NodeHistory
 
     /** By one thread at a time. */
     void write()
+    {
+        final CountDownLatch written = waiter.getAndSet(null); // Taken first, so that the events it waits for are queued.
+        writeQueued();
+        if (null != written)
+        {
+            written.countDown();
+        }
+    }
+
+    private void writeQueued()
     {
         for (Event event = queue.poll(); null != event; event = queue.poll())
         {

@@ -26,6 +26,9 @@ import io.belay.journal.FileSnapshotStore;
 import io.belay.journal.HousekeepingIdleStrategy;
 import io.belay.journal.SnapshotStore;
 import io.belay.journal.StoredSnapshot;
+import io.belay.node.history.Event;
+import io.belay.node.operators.CommandRegistry;
+import io.belay.node.operators.OperatorSocket;
 import io.belay.replication.JournalFrameSink;
 import io.belay.replication.MarketDefinition;
 import io.belay.replication.OwnerAgent;
@@ -237,11 +240,41 @@ final class NodeWiring implements AutoCloseable
         live.open(journal.appendedSequence());
         final ColdTierFileCache coldTier = new ColdTierFileCache(() -> ColdTierFile.read(config.directory()), nanoClock);
         closeables.push(coldTier);
+        final CommandRegistry commands = wireCommands(history);
         startAll(new ReportDesk(config.self().name(), aeronStreams, streams.reportRequests(),
-            (target) -> NodeReport.encode(target, mark, gauges, table, coldTier.get()), history));
+            (target) -> NodeReport.encode(target, mark, gauges, table, coldTier.get())), history);
+        closeables.push(OperatorSocket.open(
+            NodeCounter.operatorSocket(aeronStreams.aeron().context().aeronDirectoryName(), config.self().id()), commands,
+            this::warn));
         showOthers();
         closeables.push(NodeCounter.publish(
             aeronStreams.aeron(), config.self().id(), streams.appendStreamId(), config.self().name()));
+    }
+
+    private CommandRegistry wireCommands(final NodeHistory history)
+    {
+        final Long2ObjectHashMap<String> names = marketNames();
+        final CommandRegistry commands = new CommandRegistry(config.operators(), config.directory(), (command, caller) ->
+        {
+            history.addCommand(Event.Kind.REQUEST, names.get(command.marketId()), command.inWords(), "", 0, caller);
+            history.awaitWrite();
+        }, this::warn);
+        replication.owner().authoriser(commands);
+
+        return commands;
+    }
+
+    private Long2ObjectHashMap<String> marketNames()
+    {
+        final Long2ObjectHashMap<String> names = new Long2ObjectHashMap<>();
+        roles.forEach((role) -> names.put(role.effective().marketId(), role.effective().name()));
+
+        return names;
+    }
+
+    private void warn(final String text)
+    {
+        errors.onError(new IllegalStateException(text));
     }
 
     /** Works as ever meanwhile. */
@@ -286,8 +319,7 @@ final class NodeWiring implements AutoCloseable
     {
         if (null != config.group())
         {
-            final Long2ObjectHashMap<String> names = new Long2ObjectHashMap<>();
-            roles.forEach((role) -> names.put(role.effective().marketId(), role.effective().name()));
+            final Long2ObjectHashMap<String> names = marketNames();
             final GroupLosses losses = new GroupLosses(errors);
             final GroupLog log = new GroupLog(config.group(), aeronStreams.aeron().context().aeronDirectoryName(),
                 config.self().endpoint(), losses);
@@ -355,7 +387,7 @@ final class NodeWiring implements AutoCloseable
         }
     }
 
-    private void startAll(final ReportDesk reports)
+    private void startAll(final ReportDesk reports, final NodeHistory history)
     {
         final Agent gaugedJournal = new GaugedAgent(replication.journal(), nanoClock, journalGauges);
         final Agent gaugedOwner = new GaugedAgent(gatheringOwner(), nanoClock, ownerGauges);
@@ -363,6 +395,8 @@ final class NodeWiring implements AutoCloseable
         final AgentThreads threads = new AgentThreads(failures::onAgentError);
         failures.watch(threads);
         closeables.push(threads);
+        final HistoryAgent events = new HistoryAgent(history);
+        threads.start(events, events);
         threads.start(reports, reports.idleStrategy());
         threads.start(journal.housekeeping(), new HousekeepingIdleStrategy());
         threads.start(snapshots, new BackoffIdleStrategy(0, 0, SNAPSHOT_PARK_MIN_NS, SNAPSHOT_PARK_MAX_NS));

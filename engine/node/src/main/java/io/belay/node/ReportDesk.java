@@ -28,8 +28,8 @@ import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.IdleStrategy;
 
 /**
- * Tells who asks at the node's endpoint how the node is, and writes its history. An agent with a thread of its own, so that it
- * holds up no other and answers for one that hangs. It copies what the others show anyway.
+ * Tells who asks at the node's endpoint how the node is. An agent with a thread of its own, so that it holds up no other and
+ * answers for one that hangs. It copies what the others show anyway.
  */
 final class ReportDesk implements Agent
 {
@@ -47,7 +47,6 @@ final class ReportDesk implements Agent
     private final Streams streams;
     private final InboundStream requests;
     private final ToIntFunction<MutableDirectBuffer> report;
-    private final NodeHistory history;
     private final List<Asker> askers = new ArrayList<>();
     private final MessageHandler onRequest = this::onRequest;
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
@@ -79,14 +78,12 @@ final class ReportDesk implements Agent
         final String name,
         final Streams streams,
         final InboundStream requests,
-        final ToIntFunction<MutableDirectBuffer> report,
-        final NodeHistory history)
+        final ToIntFunction<MutableDirectBuffer> report)
     {
         this.name = name;
         this.streams = streams;
         this.requests = requests;
         this.report = report;
-        this.history = history;
     }
 
     @Override
@@ -105,8 +102,6 @@ final class ReportDesk implements Agent
                 askers.remove(i).answers.close();
             }
         }
-
-        history.write();
 
         return 0;
     }

@@ -103,7 +103,7 @@ class ClusterStatusTest
         assertEquals(0, CommandRun.of(
             "handover", "--aeron-dir", cluster.aeronDirectory(), "--node", BETA, "--market", BTC, "--to", ALPHA).code());
         beta.close();
-        awaitKinds(BETA, "start", "failover", "one-disk", "two-disks", "stepped-down", "command", "stop");
+        awaitKinds(BETA, "start", "failover", "one-disk", "two-disks", "request", "stepped-down", "command", "stop");
         final String told = CommandRun.of("events", "--aeron-dir", cluster.aeronDirectory(), "--since", "1h").out();
         for (final String line : List.of(
             "beta +failover +BTC-USD: taken over from alpha \\(\\S+s\\); the owner was silent for 300ms",

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 
 import io.belay.transport.Await;
 
@@ -31,15 +32,23 @@ final class RefusingKernel implements AutoCloseable
         return attach(pid, directory, "delay_enter=1000000000"); // Microseconds.
     }
 
-    private static RefusingKernel attach(final long pid, final Path directory, final String what) throws IOException
+    /** Stalls the syncs of one file only. */
+    static RefusingKernel holdingSyncsOf(final Path file, final long pid, final Path directory) throws IOException
+    {
+        return attach(pid, directory, "delay_enter=1000000000", "-P", file.toString());
+    }
+
+    private static RefusingKernel attach(final long pid, final Path directory, final String what, final String... options)
+        throws IOException
     {
         final Path said = directory.resolve("strace");
         final Process strace;
         try
         {
-            strace = new ProcessBuilder("strace", "-f", "-o", "/dev/null", "-p", Long.toString(pid),
-                "-e", "trace=" + CALLS, "-e", "inject=" + CALLS + ":" + what)
-                .redirectErrorStream(true).redirectOutput(said.toFile()).start();
+            final ProcessBuilder builder = new ProcessBuilder("strace", "-f", "-o", "/dev/null", "-p", Long.toString(pid),
+                "-e", "trace=" + CALLS, "-e", "inject=" + CALLS + ":" + what);
+            builder.command().addAll(List.of(options));
+            strace = builder.redirectErrorStream(true).redirectOutput(said.toFile()).start();
         }
         catch (final IOException ex)
         {

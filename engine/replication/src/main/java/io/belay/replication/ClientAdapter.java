@@ -5,6 +5,7 @@ import io.belay.replication.client.ClientRequests;
 import io.belay.replication.client.ClientSession;
 import io.belay.replication.client.SessionRequest;
 import io.belay.replication.log.Defects;
+import io.belay.replication.log.OperatorCommand;
 import io.belay.replication.term.OperatorCommands;
 import io.belay.sbe.client.AppendBatchDecoder;
 import io.belay.sbe.client.AppendDecoder;
@@ -224,14 +225,7 @@ final class ClientAdapter implements MessageHandler
             return true;
         }
 
-        commands.onCommand(
-            session,
-            command.correlationId(),
-            command.command(),
-            command.marketId(),
-            BooleanType.T == command.lossAccepted(),
-            BooleanType.T == command.vouched(),
-            command.nodeName());
+        commands.onCommand(session, OperatorCommand.of(command));
 
         return true;
     }

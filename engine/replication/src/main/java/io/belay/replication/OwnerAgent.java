@@ -15,6 +15,7 @@ import io.belay.replication.feed.OwnerLink;
 import io.belay.replication.feed.OwnerLinks;
 import io.belay.replication.feed.WalPublisher;
 import io.belay.replication.log.Arbiter;
+import io.belay.replication.log.CommandAuthoriser;
 import io.belay.replication.log.Defects;
 import io.belay.replication.log.EntryPublisher;
 import io.belay.replication.log.MarketShelf;
@@ -139,6 +140,12 @@ public final class OwnerAgent implements Agent
     public void events(final OwnerEvents events)
     {
         node.events = events;
+    }
+
+    /** Call this before the agent starts. */
+    public void authoriser(final CommandAuthoriser authoriser)
+    {
+        node.authoriser = authoriser;
     }
 
     /** A node of the cluster, to be named to clients that look for an owner. Before the agent starts. */

@@ -3,6 +3,7 @@ package io.belay.transport;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -82,6 +83,16 @@ public record NodeCounter(int nodeId, int appendStreamId, String nodeName, long 
         final UnsafeBuffer label = new UnsafeBuffer((LABEL_PREFIX + nodeName).getBytes(UTF_8));
 
         return aeron.addCounter(TYPE_ID, key, 0, keyLength, label, 0, label.capacity());
+    }
+
+    /**
+     * @param aeronDirectory of the node's media driver.
+     * @param nodeId         of the node.
+     * @return the Unix socket on which the node identifies the callers of operator commands.
+     */
+    public static Path operatorSocket(final String aeronDirectory, final int nodeId)
+    {
+        return Path.of(aeronDirectory, "belay-node-" + nodeId + ".sock");
     }
 
     /**

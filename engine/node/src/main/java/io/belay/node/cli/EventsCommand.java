@@ -122,10 +122,11 @@ final class EventsCommand implements Callable<Integer>
         final String markets =
             event.markets().size() > NAMED_MAX ? event.markets().size() + " markets" : String.join(", ", event.markets());
 
-        return TerminalText.of(String.format(Locale.ROOT, "%s %s %-12s %s%s%s%s", event.time(),
+        return TerminalText.of(String.format(Locale.ROOT, "%s %s %-12s %s%s%s%s%s", event.time(),
             event.node() + " ".repeat(nodeWidth - event.node().length()), event.kind(),
             markets.isEmpty() ? "" : markets + ": ", event.what(),
             event.durationNs() > 0 ? " (" + ShortFigure.time(event.durationNs()) + ")" : "",
+            null == event.caller() ? "" : ", by " + event.caller().inWords(),
             event.cause().isEmpty() ? "" : "; " + event.cause())).replace('\n', ' ');
     }
 }

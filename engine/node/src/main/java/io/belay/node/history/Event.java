@@ -10,6 +10,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.belay.journal.tools.base.JsonLine;
+import io.belay.replication.log.Caller;
 
 /**
  * One line of a node's history.
@@ -21,8 +22,10 @@ import io.belay.journal.tools.base.JsonLine;
  * @param what       for people.
  * @param cause      for people; empty where none is known.
  * @param durationNs of what has ended with it, see {@link Kind}; the longest, of several markets. 0 for none.
+ * @param caller     who gave the command; null for other kinds, and in the lines of earlier versions.
  */
-public record Event(long timeMs, String node, String kind, List<String> markets, String what, String cause, long durationNs)
+public record Event(
+    long timeMs, String node, String kind, List<String> markets, String what, String cause, long durationNs, Caller caller)
 {
     /** What can happen, with what its duration is of. */
     public enum Kind
@@ -33,6 +36,8 @@ public record Event(long timeMs, String node, String kind, List<String> markets,
         STOP,
         /** It did not start. */
         REFUSED,
+        /** An operator command was received, and has not started yet. */
+        REQUEST,
         /** An operator's; how long that took. */
         COMMAND,
         /** The node has begun to own markets; how long until they took appends. */
@@ -68,7 +73,13 @@ public record Event(long timeMs, String node, String kind, List<String> markets,
         final String cause,
         final long durationNs)
     {
-        return new Event(System.currentTimeMillis(), node, kind.word(), markets, what, cause, durationNs);
+        return new Event(System.currentTimeMillis(), node, kind.word(), markets, what, cause, durationNs, null);
+    }
+
+    /** Returns this event with a caller. Such an event is fsynced. */
+    public Event by(final Caller givenBy)
+    {
+        return new Event(timeMs, node, kind, markets, what, cause, durationNs, givenBy);
     }
 
     /** UTC, to the millisecond. */
@@ -96,8 +107,34 @@ public record Event(long timeMs, String node, String kind, List<String> markets,
         line.text("what", what);
         line.text("cause", cause);
         line.number("durationNs", durationNs);
+        if (null != caller)
+        {
+            if (caller.user().isEmpty())
+            {
+                line.absent("user");
+            }
+            else
+            {
+                line.text("user", caller.user());
+            }
+
+            putId(line, "uid", caller.uid());
+            putId(line, "pid", caller.pid());
+        }
 
         return line.take();
+    }
+
+    private static void putId(final JsonLine line, final String name, final long id)
+    {
+        if (Caller.NO_ID == id)
+        {
+            line.absent(name);
+        }
+        else
+        {
+            line.number(name, id);
+        }
     }
 
     /** Null for a line that is none, as one that a crash has torn. */
@@ -111,11 +148,24 @@ public record Event(long timeMs, String node, String kind, List<String> markets,
                 Instant.parse(json.get("time").getAsString()).toEpochMilli(), json.get("node").getAsString(),
                 json.get("kind").getAsString(),
                 json.getAsJsonArray("markets").asList().stream().map(JsonElement::getAsString).toList(),
-                json.get("what").getAsString(), json.get("cause").getAsString(), json.get("durationNs").getAsLong());
+                json.get("what").getAsString(), json.get("cause").getAsString(), json.get("durationNs").getAsLong(),
+                json.has("user") ? callerIn(json) : null);
         }
         catch (final RuntimeException ex)
         {
             return null;
         }
+    }
+
+    private static Caller callerIn(final JsonObject json)
+    {
+        final JsonElement user = json.get("user");
+
+        return new Caller(user.isJsonNull() ? "" : user.getAsString(), idIn(json.get("uid")), idIn(json.get("pid")));
+    }
+
+    private static long idIn(final JsonElement id)
+    {
+        return id.isJsonNull() ? Caller.NO_ID : id.getAsLong();
     }
 }

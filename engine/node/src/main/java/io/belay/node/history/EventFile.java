@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.RandomAccessFile;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -22,7 +23,8 @@ import java.util.stream.Stream;
 
 /**
  * The history in a node's directory: a JSON object a line. A full file becomes {@code events.jsonl.1}, and so on, and the oldest
- * goes. Nothing is synced, for that would delay the journal when it matters most: a power cut may take the last lines.
+ * goes. Operator commands are fsynced. Other events are not, because that would delay the journal during a failover, so a power
+ * cut can lose the last of them.
  */
 public final class EventFile
 {
@@ -71,12 +73,26 @@ public final class EventFile
             try
             {
                 Files.writeString(file(0), (isTorn ? "\n" : "") + lines, StandardOpenOption.APPEND);
+                if (events.stream().anyMatch((event) -> null != event.caller()))
+                {
+                    file.getFD().sync();
+                    syncDirectory();
+                }
             }
             catch (final IOException ex)
             {
                 file.setLength(length);
                 throw ex;
             }
+        }
+    }
+
+    /** The file may be new, or have been renamed. */
+    private void syncDirectory() throws IOException
+    {
+        try (FileChannel channel = FileChannel.open(directory))
+        {
+            channel.force(true);
         }
     }
 
@@ -87,7 +103,7 @@ public final class EventFile
         for (final Event event : events)
         {
             // The second event of a market never joins a first one, so each market's stay in their order.
-            final Object key = 1 != event.markets().size() ? new Object() :
+            final Object key = 1 != event.markets().size() || null != event.caller() ? new Object() :
                 List.of(turns.merge(event.markets().get(0), 1, Integer::sum), event.kind(), event.what(), event.cause());
             groups.computeIfAbsent(key, (same) -> new ArrayList<>()).add(event);
         }
@@ -95,7 +111,7 @@ public final class EventFile
         return groups.values().stream().map((like) -> new Event(
             like.get(0).timeMs(), like.get(0).node(), like.get(0).kind(),
             like.stream().flatMap((event) -> event.markets().stream()).toList(), like.get(0).what(), like.get(0).cause(),
-            like.stream().mapToLong(Event::durationNs).max().orElse(0))).toList();
+            like.stream().mapToLong(Event::durationNs).max().orElse(0), like.get(0).caller())).toList();
     }
 
     private void roll() throws IOException

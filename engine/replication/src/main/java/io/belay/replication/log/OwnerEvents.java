@@ -20,7 +20,12 @@ public interface OwnerEvents
 
     /** An operator's command has ended, as DONE, REFUSED or FAILED. The market is 0 for all of a node. */
     default void onCommand(
-        final String command, final long marketId, final String ending, final String text, final long durationNs)
+        final String command,
+        final Caller caller,
+        final long marketId,
+        final String ending,
+        final String text,
+        final long durationNs)
     {
     }
 }

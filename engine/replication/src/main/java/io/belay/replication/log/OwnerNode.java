@@ -24,6 +24,8 @@ public final class OwnerNode
     public Arbiter arbiter = Arbiter.NOBODY;
     /** Known before the agent starts. */
     public OwnerEvents events = OwnerEvents.NONE;
+    /** Set before the agent starts. */
+    public CommandAuthoriser authoriser = CommandAuthoriser.NONE;
     /** How many markets are configured. */
     public int marketCount;
 

@@ -4,6 +4,7 @@ import java.util.List;
 
 import io.belay.replication.client.ClientPublisher;
 import io.belay.replication.client.ClientSession;
+import io.belay.replication.log.Caller;
 import io.belay.replication.log.OwnerNode;
 import io.belay.sbe.client.CommandCode;
 
@@ -20,6 +21,7 @@ final class CommandReply
     private final long startNs;
     private final CommandGroup group;
     private String command = "";
+    private Caller caller = Caller.UNKNOWN;
     private CommandCode code;
     private String text;
     private long marketId;
@@ -51,9 +53,10 @@ final class CommandReply
     }
 
     /** As it stands in the node's history. */
-    CommandReply of(final String words)
+    CommandReply of(final String words, final Caller givenBy)
     {
         command = words;
+        caller = givenBy;
         return this;
     }
 
@@ -88,7 +91,7 @@ final class CommandReply
         if (null == group)
         {
             answered.add(this);
-            node.events.onCommand(command, marketId, how.name(), words, durationNs);
+            node.events.onCommand(command, caller, marketId, how.name(), words, durationNs);
         }
         else
         {

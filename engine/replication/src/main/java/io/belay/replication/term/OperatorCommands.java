@@ -8,6 +8,8 @@ import io.belay.replication.client.ClientPublisher;
 import io.belay.replication.client.ClientSession;
 import io.belay.replication.feed.OwnerLinks;
 import io.belay.replication.feed.ReplicaWords;
+import io.belay.replication.log.CommandAuthoriser;
+import io.belay.replication.log.OperatorCommand;
 import io.belay.replication.log.OwnerNode;
 import io.belay.replication.log.OwnerState;
 import io.belay.sbe.client.Command;
@@ -48,26 +50,26 @@ public final class OperatorCommands
     }
 
     /** An operator's command: answered when it has ended. */
-    public void onCommand(
-        final ClientSession session,
-        final long correlationId,
-        final Command command,
-        final long marketId,
-        final boolean isLossAccepted,
-        final boolean isVouched,
-        final String nodeName)
+    public void onCommand(final ClientSession session, final OperatorCommand request)
     {
-        final CommandReply reply = new CommandReply(node, nodes, replies, session, correlationId, null)
-            .of(inWords(command, marketId, nodeName) + (isLossAccepted ? " --accept-loss" : "") +
-                (isVouched ? " --old-disk-is-wiped" : ""));
+        final Command command = request.type();
+        final long marketId = request.marketId();
+        final String nodeName = request.nodeName();
+        final CommandAuthoriser.Decision decision = node.authoriser.authorise(request);
+        final CommandReply reply = new CommandReply(node, nodes, replies, session, request.correlationId(), null)
+            .of(request.inWords(), decision.caller());
         final OwnerMarket market = markets.get(marketId);
         if (session.isRemote)
         {
             reply.refused(market, "commands are taken on the node's own machine only");
         }
+        else if (null != decision.refusal())
+        {
+            reply.refused(market, decision.refusal());
+        }
         else if (0 == marketId && Command.PROMOTE == command)
         {
-            promoteAllOf(session, correlationId, nodeName, reply, isLossAccepted);
+            promoteAllOf(session, request.correlationId(), nodeName, reply, request.isLossAccepted());
         }
         else if (null == market)
         {
@@ -87,21 +89,11 @@ public final class OperatorCommands
         {
             switch (command)
             {
-                case PROMOTE -> promote(market, reply, isLossAccepted);
+                case PROMOTE -> promote(market, reply, request.isLossAccepted());
                 case HANDOVER -> handOver(market, reply, nodeName);
-                default -> assign(market, reply, nodeName, isLossAccepted, isVouched);
+                default -> assign(market, reply, nodeName, request.isLossAccepted(), request.isVouched());
             }
         }
-    }
-
-    private static String inWords(final Command command, final long marketId, final String nodeName)
-    {
-        return switch (command)
-        {
-            case PROMOTE -> 0 == marketId ? "promote --all-of " + nodeName : "promote";
-            case HANDOVER -> "handover --to " + nodeName;
-            default -> "assign --standby " + (nodeName.isEmpty() ? "none" : nodeName);
-        };
     }
 
     private void promoteAllOf(

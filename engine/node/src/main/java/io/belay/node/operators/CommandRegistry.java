@@ -1,0 +1,110 @@
+package io.belay.node.operators;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.SocketChannel;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+
+import io.belay.replication.log.Caller;
+import io.belay.replication.log.CommandAuthoriser;
+import io.belay.replication.log.OperatorCommand;
+import io.belay.sbe.client.CommandRequestDecoder;
+import io.belay.sbe.client.MessageHeaderDecoder;
+import io.belay.wire.Defect;
+import io.belay.wire.Entry;
+import io.belay.wire.MessageGuard;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * Holds the decisions on commands that were registered on the {@link OperatorSocket}, until the owner agent receives them.
+ * A decision applies once, and only to a request that is equal in every field: other users of the shared memory can read an
+ * operator's session id, so it is not enough to authorise the session.
+ */
+public final class CommandRegistry implements CommandAuthoriser
+{
+    /** Clients that die after registering leave their decisions behind, so only the newest are kept. */
+    static final int DECISIONS_MAX = 1024;
+
+    private final OperatorGroup group;
+    private final PeerCredentials credentials;
+    private final BiConsumer<OperatorCommand, Caller> log;
+    private final Consumer<String> warnings;
+    private final Map<Object, Decision> decisions = new ConcurrentHashMap<>();
+    private final Deque<Object> keys = new ArrayDeque<>();
+    private volatile String whyUnidentified = "upgrade the 'belay' command or client library; if it is current, check that it " +
+        "may write to the node's socket in aeron.dir, and try again";
+
+    /**
+     * @param log      records a command before it can run, on the socket's thread. It may block for a bounded time.
+     * @param warnings is told of problems, on any thread.
+     */
+    public CommandRegistry(
+        final OperatorGroup group,
+        final Path nodeDirectory,
+        final BiConsumer<OperatorCommand, Caller> log,
+        final Consumer<String> warnings)
+    {
+        this.group = group;
+        this.log = log;
+        this.warnings = warnings;
+        credentials = new PeerCredentials(nodeDirectory);
+    }
+
+    @Override
+    public Decision authorise(final OperatorCommand command)
+    {
+        final Decision decision = decisions.remove(command.key());
+
+        return null != decision ? decision : new Decision(Caller.UNKNOWN, group.refusalOfUnidentified(whyUnidentified));
+    }
+
+    /** Ignores anything but a valid {@code CommandRequest}. */
+    void register(final SocketChannel connection, final ByteBuffer request) throws IOException
+    {
+        final UnsafeBuffer buffer = new UnsafeBuffer(request);
+        if (Defect.NONE != MessageGuard.check(buffer, 0, request.limit()) ||
+            CommandRequestDecoder.TEMPLATE_ID != Entry.templateId(buffer, 0))
+        {
+            return;
+        }
+
+        final OperatorCommand command =
+            OperatorCommand.of(new CommandRequestDecoder().wrapAndApplyHeader(buffer, 0, new MessageHeaderDecoder()));
+        final PeerCredentials.Peer peer = credentials.of(connection);
+        if (null != peer.problem())
+        {
+            warnings.accept("operator commands are logged without their process id: " + peer.problem());
+        }
+
+        final Decision decision = new Decision(peer.caller(), group.refusalOf(peer));
+        log.accept(command, peer.caller());
+        if (DECISIONS_MAX == keys.size())
+        {
+            decisions.remove(keys.remove());
+        }
+
+        keys.add(command.key());
+        decisions.putIfAbsent(command.key(), decision);
+    }
+
+    void checkGroup()
+    {
+        final String problem = group.problem();
+        if (null != problem)
+        {
+            warnings.accept("all operator commands are refused: " + problem);
+        }
+    }
+
+    void onNoSocket(final String reason)
+    {
+        whyUnidentified = reason;
+        warnings.accept("the callers of operator commands cannot be identified: " + reason);
+    }
+}

@@ -1,0 +1,91 @@
+package io.belay.node.operators;
+
+import java.io.IOException;
+import java.nio.file.FileSystems;
+import java.nio.file.attribute.GroupPrincipal;
+import java.nio.file.attribute.UserPrincipalNotFoundException;
+
+/**
+ * The Unix group whose members may give operator commands. As for a file, the groups of the calling process count, not the
+ * entries of its user in the group database. No user is exempt.
+ *
+ * @param name of the group, or its numeric id; empty if everybody may give commands.
+ */
+public record OperatorGroup(String name)
+{
+    public static final String KEY = "belay.operators.group";
+
+    /** Returns why no caller can be authorised, or null. Looks the group up, which can block. */
+    String problem()
+    {
+        try
+        {
+            if (!name.isEmpty())
+            {
+                id();
+            }
+
+            return null;
+        }
+        catch (final IOException ex)
+        {
+            return ex.getMessage();
+        }
+    }
+
+    /** Returns why a process may not give commands, or null if it may. Looks the group up, which can block. */
+    String refusalOf(final PeerCredentials.Peer peer)
+    {
+        try
+        {
+            if (name.isEmpty() || peer.groupIds().contains(id()))
+            {
+                return null;
+            }
+        }
+        catch (final IOException ex)
+        {
+            return "permission denied: " + ex.getMessage();
+        }
+
+        return null == peer.problem() ?
+            "permission denied: this process of user " + peer.caller().user() + " is not in " + inWords() +
+                "; add the user to the group and log in again, or use 'sudo -g " + name + "'" :
+            "permission denied: the node cannot check for " + inWords() + " among supplementary groups (" + peer.problem() +
+                "); make it the primary group with 'sg " + name + "'";
+    }
+
+    /** Returns why a command of an unidentified caller may not run, or null if it may. */
+    String refusalOfUnidentified(final String reason)
+    {
+        return name.isEmpty() ? null :
+            "permission denied: only " + inWords() + " may give commands, and the caller is not identified: " + reason;
+    }
+
+    private String inWords()
+    {
+        return "the group " + name + " (" + KEY + ")";
+    }
+
+    private int id() throws IOException
+    {
+        try
+        {
+            return idOf(FileSystems.getDefault().getUserPrincipalLookupService().lookupPrincipalByGroupName(name));
+        }
+        catch (final UserPrincipalNotFoundException ex)
+        {
+            throw new IOException(inWords() + " does not exist on the node's machine; create it, or correct the setting", ex);
+        }
+        catch (final IOException ex)
+        {
+            throw new IOException(inWords() + " cannot be looked up (" + ex.getMessage() + "); try again", ex);
+        }
+    }
+
+    /** The JDK exposes the id of a group only as its hash code. */
+    static int idOf(final GroupPrincipal group)
+    {
+        return group.hashCode();
+    }
+}

@@ -1,0 +1,181 @@
+package io.belay.node.operators;
+
+import java.io.IOException;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.Selector;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+
+import org.agrona.CloseHelper;
+
+/**
+ * The Unix socket on which a client registers an operator command before it sends the command through shared memory, which
+ * cannot tell who wrote a message. The client writes the request and shuts down its output; the node passes the request to
+ * {@link CommandRegistry}, and closes the connection to acknowledge it.
+ * <p>
+ * The socket has a thread of its own, on which a slow client delays no other. No failure here stops the node.
+ */
+public final class OperatorSocket implements AutoCloseable
+{
+    /** Beyond this, the oldest connection is closed. */
+    static final int CONNECTIONS_MAX = 64;
+
+    private static final int REQUEST_BYTES_MAX = 4096;
+    private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long CLOSE_TIMEOUT_MS = 500;
+
+    private final Path path;
+    private final CommandRegistry registry;
+    private final Consumer<String> warnings;
+    private final Deque<SocketChannel> connections = new ArrayDeque<>();
+    private final Thread thread = new Thread(this::run, "belay-operators");
+    private ServerSocketChannel server;
+    private Selector selector;
+    private volatile boolean isClosed;
+
+    private OperatorSocket(final Path path, final CommandRegistry registry, final Consumer<String> warnings)
+    {
+        this.path = path;
+        this.registry = registry;
+        this.warnings = warnings;
+    }
+
+    /**
+     * Starts to listen, in place of the socket of an earlier run. If that fails, all callers remain unidentified.
+     *
+     * @param warnings is told of problems, on any thread.
+     */
+    public static OperatorSocket open(final Path path, final CommandRegistry registry, final Consumer<String> warnings)
+    {
+        final OperatorSocket socket = new OperatorSocket(path, registry, warnings);
+        try
+        {
+            socket.listen();
+        }
+        catch (final IOException ex)
+        {
+            CloseHelper.quietCloseAll(socket.server, socket.selector);
+            registry.onNoSocket("the node cannot listen on " + path + " (" + ex.getMessage() + "); check aeron.dir, whose " +
+                "path must not be longer than 84 bytes, and restart the node");
+        }
+
+        return socket;
+    }
+
+    private void listen() throws IOException
+    {
+        Files.deleteIfExists(path);
+        selector = Selector.open();
+        server = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
+        server.bind(UnixDomainSocketAddress.of(path), CONNECTIONS_MAX);
+        Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rw-rw----"));
+        server.configureBlocking(false).register(selector, SelectionKey.OP_ACCEPT);
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    private void run()
+    {
+        registry.checkGroup();
+        while (!isClosed && !thread.isInterrupted())
+        {
+            try
+            {
+                selector.select();
+                for (final SelectionKey key : selector.selectedKeys().toArray(new SelectionKey[0]))
+                {
+                    selector.selectedKeys().remove(key);
+                    onReady(key);
+                }
+            }
+            catch (final IOException | RuntimeException | LinkageError ex)
+            {
+                warnings.accept("the caller of an operator command cannot be identified on " + path + ": " + ex);
+                LockSupport.parkNanos(RETRY_NS);
+            }
+        }
+
+        connections.forEach(CloseHelper::quietClose);
+        CloseHelper.quietCloseAll(server, selector);
+    }
+
+    private void onReady(final SelectionKey key) throws IOException
+    {
+        if (server == key.channel())
+        {
+            accept();
+        }
+        else if (key.isValid())
+        {
+            read((SocketChannel)key.channel(), (ByteBuffer)key.attachment());
+        }
+    }
+
+    private void accept() throws IOException
+    {
+        final SocketChannel connection = server.accept();
+        if (null != connection)
+        {
+            if (CONNECTIONS_MAX == connections.size())
+            {
+                connections.remove().close();
+            }
+
+            connections.add(connection);
+            connection.configureBlocking(false).register(selector, SelectionKey.OP_READ, ByteBuffer.allocate(REQUEST_BYTES_MAX));
+        }
+    }
+
+    private void read(final SocketChannel connection, final ByteBuffer request) throws IOException
+    {
+        boolean isFinished = true;
+        try
+        {
+            if (connection.read(request) < 0)
+            {
+                registry.register(connection, request.flip());
+            }
+            else
+            {
+                isFinished = !request.hasRemaining();
+            }
+        }
+        finally
+        {
+            if (isFinished)
+            {
+                connections.remove(connection);
+                connection.close();
+            }
+        }
+    }
+
+    @Override
+    public void close()
+    {
+        isClosed = true;
+        if (thread.isAlive())
+        {
+            selector.wakeup();
+            try
+            {
+                thread.join(CLOSE_TIMEOUT_MS); // A name service that hangs must not delay the node's shutdown.
+            }
+            catch (final InterruptedException ex)
+            {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+}

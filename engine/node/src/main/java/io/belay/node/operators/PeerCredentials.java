@@ -1,0 +1,118 @@
+package io.belay.node.operators;
+
+import java.io.IOException;
+import java.nio.channels.SocketChannel;
+import java.nio.file.Path;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+import io.belay.kv.lmdb.NativeCode;
+import io.belay.replication.log.Caller;
+import jdk.net.ExtendedSocketOptions;
+import jdk.net.UnixDomainPrincipal;
+import jnr.ffi.LibraryLoader;
+import jnr.ffi.Platform;
+
+/**
+ * Asks the kernel which process has connected to a Unix socket. Java reports only the user and the primary group, so the process
+ * id and the supplementary groups are read by native calls. Not thread-safe.
+ */
+final class PeerCredentials
+{
+    // The values of x86-64 and arm64.
+    private static final int SOL_SOCKET = 1;
+    private static final int SO_PEERCRED = 17;
+    private static final int SO_PEERGROUPS = 59;
+    private static final int UCRED_INTS = 3;
+    private static final int UCRED_PID = 0;
+    private static final int UCRED_UID = 1;
+    private static final int GROUPS_USUAL = 64;
+
+    private final Path nodeDirectory;
+    private LibC libC;
+
+    /** What is needed of the C library. */
+    public interface LibC
+    {
+        int getsockopt(int descriptor, int level, int option, int[] value, int[] lengthBytes);
+    }
+
+    /**
+     * A connected process.
+     *
+     * @param caller   its user and process id.
+     * @param groupIds its groups when it connected.
+     * @param problem  why only its user and primary group are known, or null if everything is.
+     */
+    record Peer(Caller caller, Set<Integer> groupIds, String problem)
+    {
+    }
+
+    /** @param nodeDirectory where native code is unpacked if the temporary directory is mounted {@code noexec}. */
+    PeerCredentials(final Path nodeDirectory)
+    {
+        this.nodeDirectory = nodeDirectory;
+    }
+
+    Peer of(final SocketChannel channel) throws IOException
+    {
+        final UnixDomainPrincipal principal = channel.getOption(ExtendedSocketOptions.SO_PEERCRED);
+        final String user = principal.user().getName();
+        final int groupId = OperatorGroup.idOf(principal.group());
+        try
+        {
+            load();
+            final int descriptor = (int)Class.forName("sun.nio.ch.SelChImpl").getMethod("getFDVal").invoke(channel);
+            final int[] ucred = option(descriptor, SO_PEERCRED, UCRED_INTS).toArray();
+            final long pid = 0 == ucred[UCRED_PID] ? Caller.NO_ID : ucred[UCRED_PID]; // It is in another PID namespace.
+
+            return new Peer(new Caller(user, Integer.toUnsignedLong(ucred[UCRED_UID]), pid),
+                IntStream.concat(IntStream.of(groupId), option(descriptor, SO_PEERGROUPS, GROUPS_USUAL)).boxed()
+                    .collect(Collectors.toSet()),
+                null);
+        }
+        catch (final IOException | ReflectiveOperationException | LinkageError ex)
+        {
+            return new Peer(new Caller(user, Caller.NO_ID, Caller.NO_ID), Set.of(groupId), ex.toString());
+        }
+    }
+
+    /** Loads the native code, unless that is done. */
+    private void load() throws IOException
+    {
+        if (null == libC)
+        {
+            try
+            {
+                NativeCode.load(Path.of(System.getProperty("java.io.tmpdir"))); // The node's disk may be full or stalled.
+            }
+            catch (final IOException ex)
+            {
+                NativeCode.load(nodeDirectory);
+            }
+
+            libC = LibraryLoader.create(LibC.class).failImmediately()
+                .load(Platform.getNativePlatform().getStandardCLibraryName());
+        }
+    }
+
+    private IntStream option(final int descriptor, final int option, final int capacity) throws IOException
+    {
+        final int[] value = new int[capacity];
+        final int[] lengthBytes = { capacity * Integer.BYTES };
+        final int result = libC.getsockopt(descriptor, SOL_SOCKET, option, value, lengthBytes);
+        final int count = lengthBytes[0] / Integer.BYTES;
+        if (count > capacity)
+        {
+            return option(descriptor, option, count); // The kernel has reported the length that it needs.
+        }
+
+        if (0 != result)
+        {
+            throw new IOException("the kernel does not support socket option " + option + "; Linux 4.13 or later is needed");
+        }
+
+        return IntStream.of(value).limit(count);
+    }
+}

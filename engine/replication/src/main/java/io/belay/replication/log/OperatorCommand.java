@@ -1,0 +1,47 @@
+package io.belay.replication.log;
+
+import java.util.List;
+
+import io.belay.sbe.client.BooleanType;
+import io.belay.sbe.client.Command;
+import io.belay.sbe.client.CommandRequestDecoder;
+
+/**
+ * A decoded {@code CommandRequest}.
+ *
+ * @param sessionId      of the client that sent it.
+ * @param correlationId  of the request in that session.
+ * @param marketId       0 to promote all markets of a node.
+ * @param type           of the command.
+ * @param isLossAccepted {@code --accept-loss}.
+ * @param isVouched      {@code --old-disk-is-wiped}.
+ * @param nodeName       the node that the command names, or empty.
+ */
+public record OperatorCommand(
+    long sessionId, long correlationId, long marketId, Command type, boolean isLossAccepted, boolean isVouched, String nodeName)
+{
+    public static OperatorCommand of(final CommandRequestDecoder request)
+    {
+        return new OperatorCommand(request.clientSession(), request.correlationId(), request.marketId(), request.command(),
+            BooleanType.T == request.lossAccepted(), BooleanType.T == request.vouched(), request.nodeName());
+    }
+
+    /** Returns a map key. A record's own {@code equals} is linked at its first call, which would stall the owner agent. */
+    public List<Object> key()
+    {
+        return List.of(sessionId, correlationId, marketId, type, isLossAccepted, isVouched, nodeName);
+    }
+
+    /** Returns the command as an operator types it, without the market. */
+    public String inWords()
+    {
+        final String words = switch (type)
+        {
+            case PROMOTE -> 0 == marketId ? "promote --all-of " + nodeName : "promote";
+            case HANDOVER -> "handover --to " + nodeName;
+            default -> "assign --standby " + (nodeName.isEmpty() ? "none" : nodeName);
+        };
+
+        return words + (isLossAccepted ? " --accept-loss" : "") + (isVouched ? " --old-disk-is-wiped" : "");
+    }
+}
