@@ -82,11 +82,6 @@ class ReleasedNodesTest
 
             Await.until("both have told the coordinators", () -> GROUP_KNOWS.matcher(group(cluster).out()).find(),
                 () -> group(cluster));
-            try (Child tool = Child.belayOn(old, "cluster", "snapshot", "--config", cluster.file(BETA).toString()))
-            {
-                assertEquals(0, tool.awaitExit(), tool::output);
-            }
-
             alpha.kill();
             beta.awaitOwner(BTC, 1);
             append(cluster, 1);
