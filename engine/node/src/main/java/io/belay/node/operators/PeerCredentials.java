@@ -7,12 +7,16 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
+import com.kenai.jffi.ArrayFlags;
+import com.kenai.jffi.Function;
+import com.kenai.jffi.HeapInvocationBuffer;
+import com.kenai.jffi.Invoker;
+import com.kenai.jffi.Library;
+import com.kenai.jffi.Type;
 import io.belay.kv.lmdb.NativeCode;
 import io.belay.replication.log.Caller;
 import jdk.net.ExtendedSocketOptions;
 import jdk.net.UnixDomainPrincipal;
-import jnr.ffi.LibraryLoader;
-import jnr.ffi.Platform;
 
 /**
  * Asks the kernel which process has connected to a Unix socket. Java reports only the user and the primary group, so the process
@@ -30,13 +34,7 @@ final class PeerCredentials
     private static final int GROUPS_USUAL = 64;
 
     private final Path nodeDirectory;
-    private LibC libC;
-
-    /** What is needed of the C library. */
-    public interface LibC
-    {
-        int getsockopt(int descriptor, int level, int option, int[] value, int[] lengthBytes);
-    }
+    private Function getsockopt;
 
     /**
      * A connected process.
@@ -78,22 +76,19 @@ final class PeerCredentials
         }
     }
 
-    /** Loads the native code, unless that is done. */
+    /** The first command waits for this, so it uses jffi directly: jnr-ffi takes 200 ms more to generate a binding. */
     private void load() throws IOException
     {
-        if (null == libC)
+        if (null == getsockopt)
         {
-            try
+            NativeCode.loadJffi(nodeDirectory);
+            final long address = Library.getDefault().getSymbolAddress("getsockopt");
+            if (0 == address)
             {
-                NativeCode.load(Path.of(System.getProperty("java.io.tmpdir"))); // The node's disk may be full or stalled.
-            }
-            catch (final IOException ex)
-            {
-                NativeCode.load(nodeDirectory);
+                throw new IOException("getsockopt is not found in the C library");
             }
 
-            libC = LibraryLoader.create(LibC.class).failImmediately()
-                .load(Platform.getNativePlatform().getStandardCLibraryName());
+            getsockopt = new Function(address, Type.SINT, Type.SINT, Type.SINT, Type.SINT, Type.POINTER, Type.POINTER);
         }
     }
 
@@ -101,7 +96,13 @@ final class PeerCredentials
     {
         final int[] value = new int[capacity];
         final int[] lengthBytes = { capacity * Integer.BYTES };
-        final int result = libC.getsockopt(descriptor, SOL_SOCKET, option, value, lengthBytes);
+        final HeapInvocationBuffer arguments = new HeapInvocationBuffer(getsockopt);
+        arguments.putInt(descriptor);
+        arguments.putInt(SOL_SOCKET);
+        arguments.putInt(option);
+        arguments.putArray(value, 0, capacity, ArrayFlags.OUT);
+        arguments.putArray(lengthBytes, 0, 1, ArrayFlags.IN | ArrayFlags.OUT);
+        final int result = Invoker.getInstance().invokeInt(getsockopt, arguments);
         final int count = lengthBytes[0] / Integer.BYTES;
         if (count > capacity)
         {

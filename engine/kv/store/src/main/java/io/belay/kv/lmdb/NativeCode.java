@@ -10,6 +10,7 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
+import com.kenai.jffi.Invoker;
 import jnr.ffi.LibraryLoader;
 import jnr.ffi.Platform;
 import org.agrona.IoUtil;
@@ -18,7 +19,8 @@ import org.lmdbjava.Meta;
 /** Loads LMDB, which its jar unpacks into a folder first, and does to files what Java cannot. */
 public final class NativeCode
 {
-    private static final List<String> FOLDER_PROPERTIES = List.of("lmdbjava.extract.dir", "jffi.extract.dir");
+    private static final String JFFI_FOLDER = "jffi.extract.dir";
+    private static final List<String> FOLDER_PROPERTIES = List.of("lmdbjava.extract.dir", JFFI_FOLDER);
     private static final int O_WRONLY = 1;
     private static final int ENOSPC = 28;
     private static final int WRITE_AND_WAIT = 7;
@@ -81,6 +83,30 @@ public final class NativeCode
         {
             Locale.setDefault(Locale.Category.FORMAT, format);
             IoUtil.delete(unpacked.toFile(), true); // What is loaded stays, and a process that is killed leaves nothing.
+        }
+    }
+
+    /**
+     * Loads only jffi, the library that makes native calls, in a quarter of the time that {@link #load} takes.
+     *
+     * @param folder to unpack into if the directory for temporary files does not let programs run.
+     * @throws IOException when there is no directory to unpack into.
+     */
+    public static synchronized void loadJffi(final Path folder) throws IOException
+    {
+        final Path unpacked = firstThatExecutes(List.of(Path.of(System.getProperty("java.io.tmpdir")), folder));
+        final Locale format = Locale.getDefault(Locale.Category.FORMAT);
+        final String named = System.setProperty(JFFI_FOLDER, unpacked.toString());
+        try
+        {
+            Locale.setDefault(Locale.Category.FORMAT, Locale.ROOT);
+            Invoker.getInstance();
+        }
+        finally
+        {
+            Locale.setDefault(Locale.Category.FORMAT, format);
+            System.getProperties().compute(JFFI_FOLDER, (key, value) -> named);
+            IoUtil.delete(unpacked.toFile(), true);
         }
     }
 
