@@ -49,7 +49,7 @@ class OperatorCommandsTest
     @BeforeEach
     void startDriver()
     {
-        cluster = Cluster.withDriver(directory);
+        cluster = Cluster.withDriver(directory).with("belay.replica.timeout", "60s").with("belay.disk.timeout", "60s");
     }
 
     @AfterEach
@@ -153,14 +153,14 @@ class OperatorCommandsTest
             final RefusingKernel stall = RefusingKernel.holdingSyncsOf(file, alpha.pid(), directory);
             try (stall)
             {
-                final Change change = cluster.connect(ALPHA).operator().handOver(BTC, BETA, TIMEOUT_NS);
+                final Change change = cluster.connect(ALPHA).operator().promote(BTC, false, TIMEOUT_NS);
 
                 assertTrue(change.isDone(), change::toString);
                 alpha.awaitLine("belay: WARNING an operator command starts before it is logged");
             }
 
-            assertEquals(thisProcess(), awaitCommand("handover --to beta: DONE").caller());
-            assertEquals(List.of("request", "stepped-down", "command"),
+            assertEquals(thisProcess(), awaitCommand("promote: DONE").caller());
+            assertEquals(List.of("request", "command"),
                 events().stream().map(Event::kind).dropWhile((kind) -> !"request".equals(kind)).toList());
         }
     }

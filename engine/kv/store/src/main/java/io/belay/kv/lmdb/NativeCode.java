@@ -94,7 +94,13 @@ public final class NativeCode
      */
     public static synchronized void loadJffi(final Path folder) throws IOException
     {
-        final Path unpacked = firstThatExecutes(List.of(Path.of(System.getProperty("java.io.tmpdir")), folder));
+        if (null != libC)
+        {
+            return;
+        }
+
+        final Path first = Path.of(System.getProperty(FOLDER_PROPERTIES.get(0), System.getProperty("java.io.tmpdir")));
+        final Path unpacked = firstThatExecutes(List.of(first, folder));
         final Locale format = Locale.getDefault(Locale.Category.FORMAT);
         final String named = System.setProperty(JFFI_FOLDER, unpacked.toString());
         try
