@@ -42,6 +42,8 @@ public enum MarketField
     /** See {@link MayGoAlone}. */
     ALONE(22, "mayGoAlone", Unit.TEXT, "who may run the market at W=1", (market) -> market.mayGoAlone().toString()),
     CONFIG_DIFFERS(9, "configDiffers", Unit.FLAG, "the configuration names other nodes than the journal, which wins"),
+    SPARE(24, "spare", Unit.FLAG, "the market's owner has confirmed that the node is neither its standby nor about to be",
+        NodeStatus.Market::isConfirmedSpare),
     /** W as the configuration says. */
     CONFIGURED_W(18),
     /** Id of the node that owns the market, as far as this one knows; 0 for nobody. */

@@ -57,6 +57,11 @@ final class MarketGauges
     /** What the owner agent knew at its last refresh. */
     private volatile boolean isOwner;
     private volatile int knownOwnerId;
+    /** The owner that has confirmed that this node is a spare, and its W. */
+    private volatile int spareOfNodeId = MarketDefinition.NOBODY;
+    private volatile int spareW;
+    /** Whether the journal agent, at its last refresh, received the market from no owner. */
+    private volatile boolean isUnfed;
 
     MarketGauges(
         final MarketTable table,
@@ -102,13 +107,24 @@ final class MarketGauges
         }
 
         final int state = stateOfStandby(silentOwners);
+        isUnfed = WAITING == state || RELEASED == state || OWNER_SILENT == state;
+        final int confirmedBy = isUnfed ? spareOfNodeId : MarketDefinition.NOBODY;
         if (lock.tryLock())
         {
             try
             {
-                if (!replica.isOwned())
+                if (replica.isOwned())
+                {
+                    return;
+                }
+
+                if (MarketDefinition.NOBODY == confirmedBy)
                 {
                     publishReplica(state, followsAnother ? followed : knownOwnerId);
+                }
+                else
+                {
+                    publishSpare(confirmedBy);
                 }
             }
             finally
@@ -124,21 +140,44 @@ final class MarketGauges
         final EpochChain chain = replica.chain();
         final int newest = chain.newestEstablished();
         final boolean isEstablished = newest >= 0 && chain.epoch(newest) == replica.epoch();
+        setReplicaFields();
+        publish(FOLLOWING == state && !isEstablished ? OPENED : state,
+            newest < 0 ? initialW : chain.w(newest), ownerNodeId, chain);
+    }
+
+    /** The local journal is out of date, so the standby that it names is not shown. */
+    private void publishSpare(final int ownerNodeId)
+    {
+        setReplicaFields();
+        setState(RELEASED, spareW, ownerNodeId, replica.chain());
+        row.set(MarketField.ROLE, NEITHER);
+        row.set(MarketField.STANDBY_NODE, MarketDefinition.NOBODY);
+        row.set(MarketField.SPARE, 1);
+        row.publish();
+    }
+
+    private void setReplicaFields()
+    {
         role = OWNER == role || replica.isFollowing(nodeId) ? STANDBY : role;
         row.set(MarketField.EPOCH, replica.epoch());
         row.set(MarketField.POSITION, replica.durablePosition());
         row.set(MarketField.TXID, replica.durableTxid());
         row.set(MarketField.COMMITTED_TXID, replica.committedTxid());
-        publish(FOLLOWING == state && !isEstablished ? OPENED : state,
-            newest < 0 ? initialW : chain.w(newest), ownerNodeId, chain);
     }
 
     private void publish(final int state, final int w, final int ownerNodeId, final EpochChain chain)
+    {
+        setState(state, w, ownerNodeId, chain);
+        row.publish();
+    }
+
+    private void setState(final int state, final int w, final int ownerNodeId, final EpochChain chain)
     {
         final int newest = chain.newestEstablished();
         final int standbyNodeId = newest < 0 ? MarketDefinition.NOBODY : chain.standbyNodeId(newest);
         row.set(MarketField.ROLE, role);
         row.set(MarketField.STATE, state);
+        row.set(MarketField.SPARE, 0);
         row.set(MarketField.W, w);
         row.set(MarketField.OWNER_NODE, ownerNodeId);
         // A standby that is taking over has no standby until its epoch is established.
@@ -152,8 +191,6 @@ final class MarketGauges
                 row.set(field, 0);
             }
         }
-
-        row.publish();
     }
 
     /** Whoever owns the market may be silent, or speak and feed another node in place of this one. */
@@ -211,6 +248,9 @@ final class MarketGauges
         final boolean wasOwner = isOwner;
         knownOwnerId = owner.ownerNodeId();
         isOwner = owner.isOwner();
+        owner.spareCheck().poll(isUnfed);
+        spareW = owner.spareCheck().w();
+        spareOfNodeId = owner.spareCheck().ownerNodeId();
         totals.add(owner);
         if (second.isOver())
         {

@@ -189,7 +189,17 @@ public record NodeStatus(
         }
 
         /**
-         * @return whether this node has no part in the market now: others hold it, or nobody does yet.
+         * @return whether the market's owner has confirmed, within the last seconds, that this node is neither its standby nor
+         *         about to become it.
+         */
+        public boolean isConfirmedSpare()
+        {
+            return NEITHER == value(MarketField.ROLE) && 0 != value(MarketField.SPARE);
+        }
+
+        /**
+         * @return whether this node takes no part in the market now. This includes a standby that its owner has not reached yet,
+         *         so it does not imply health: see {@link #isConfirmedSpare()}.
          */
         public boolean isSpare()
         {

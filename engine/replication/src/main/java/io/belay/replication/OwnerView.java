@@ -4,6 +4,7 @@ import io.belay.clock.TimeBuckets;
 import io.belay.journal.EpochChain;
 import io.belay.replication.log.OwnerState;
 import io.belay.replication.term.OwnerMarket;
+import io.belay.replication.term.SpareCheck;
 import io.belay.wire.Epoch;
 
 /**
@@ -38,6 +39,12 @@ public final class OwnerView
     public int ownerNodeId()
     {
         return market.ownerNodeId();
+    }
+
+    /** Whether this node is a spare for the market. It sends requests only while it is polled. */
+    public SpareCheck spareCheck()
+    {
+        return market.spare;
     }
 
     /** The epochs to report with {@link #state}. An owner knows that its epoch is established before its journal does. */

@@ -11,6 +11,7 @@ import io.belay.journal.tools.base.Stop;
 import io.belay.node.NodeStatus;
 import io.belay.node.watch.MachineNodes;
 import io.belay.node.watch.Metrics;
+import io.belay.node.watch.Readiness;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -26,7 +27,7 @@ import picocli.CommandLine.Spec;
         "Reads shared memory when it is asked, so no node notices it. It goes on while nodes and driver come and go.",
         "  /metrics  as Prometheus' text, or OpenMetrics where that is accepted",
         "  /healthz  200 while each node runs, else 503",
-        "  /readyz   200 while 'belay status' is healthy, backups aside, else 503"},
+        "  /readyz   200 while the peer of each node may be stopped, else 503"},
     footer = {"Exit codes: 0 with --once, 2 wrong command line or configuration, 6 cannot", "listen there, 143 terminated."},
     mixinStandardHelpOptions = true)
 final class MetricsCommand implements Callable<Integer>
@@ -65,8 +66,7 @@ final class MetricsCommand implements Callable<Integer>
         final WebServer server = new WebServer(spec, listen)
             .with("/metrics", (accepted) -> metrics(nodes.look(), accepted.contains(OPEN_METRICS)))
             .with("/healthz", (accepted) -> probe(nodes, (status) -> status.alive() && !status.isStalled()))
-            .with("/readyz", (accepted) -> probe(nodes, (status) -> ExitCodes.OK == StatusCommand.codeWithoutBackups(status,
-                status.markets().stream().filter((market) -> !market.isSpare()).toList())));
+            .with("/readyz", (accepted) -> readiness(nodes));
         try (Stop stop = new Stop())
         {
             server.run("/metrics", stop);
@@ -80,6 +80,16 @@ final class MetricsCommand implements Callable<Integer>
         return new WebServer.Answer(HttpURLConnection.HTTP_OK,
             (isOpenMetrics ? OPEN_METRICS + "; version=1.0.0" : "text/plain; version=0.0.4") + "; charset=utf-8",
             Metrics.of(seen, isOpenMetrics));
+    }
+
+    private static WebServer.Answer readiness(final MachineNodes nodes)
+    {
+        final List<MachineNodes.Seen> all = nodes.look();
+        final List<String> problems =
+            all.isEmpty() ? List.of(nodes.whyNone()) : all.stream().map(Readiness::problems).flatMap(List::stream).toList();
+
+        return problems.isEmpty() ? WebServer.Answer.text(HttpURLConnection.HTTP_OK, "ok") :
+            WebServer.Answer.text(HttpURLConnection.HTTP_UNAVAILABLE, String.join("\n", problems));
     }
 
     private static WebServer.Answer probe(final MachineNodes nodes, final Predicate<NodeStatus> isWell)

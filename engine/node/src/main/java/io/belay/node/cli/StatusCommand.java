@@ -60,7 +60,7 @@ import picocli.CommandLine.Spec;
         "  WAITING        no owner has come yet, or none that feeds this node",
         "  OWNER_SILENT   the owner's node is not heard; the row says what comes next",
         "  RELEASED       the owner feeds this node no more; 'belay assign --standby'",
-        "                 brings it back",
+        "                 brings it back. Healthy once the row says 'spare'",
         "  BROKEN         something was lost or not stored; it is asked for again",
         "  DIVERGED       holds entries that the owner lacks; see the errors at the",
         "                 owner",
@@ -235,7 +235,7 @@ public final class StatusCommand implements Callable<Integer>
         return ExitCodes.OK == code && hasBadBackup ? ExitCodes.NEGATIVE : code;
     }
 
-    static int codeWithoutBackups(final NodeStatus status, final List<NodeStatus.Market> markets)
+    private static int codeWithoutBackups(final NodeStatus status, final List<NodeStatus.Market> markets)
     {
         if (status.starting())
         {

@@ -268,6 +268,11 @@ final class StatusText
             notes.add(status.values().isEmpty() ? "as its journal has it" : "as it was last seen");
         }
 
+        if (status.alive() && market.isConfirmedSpare())
+        {
+            notes.add("spare: " + market.owner() + " owns it and does not need this node");
+        }
+
         if (market.isShortOfDisks())
         {
             notes.add("on one disk only");

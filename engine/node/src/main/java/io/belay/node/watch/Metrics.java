@@ -179,7 +179,8 @@ public final class Metrics
             NodeStatus.Market::isShortOfDisks);
         for (final MarketField field : MarketField.values())
         {
-            final Figure<NodeStatus.Market> figure = Figure.of(field);
+            // A spare has no series for a market, so that figure would always be 0.
+            final Figure<NodeStatus.Market> figure = MarketField.SPARE == field ? null : Figure.of(field);
             // A standby has zeros for what only an owner knows.
             final boolean isOwners = null != figure && figure.name().matches("w|.*Lag.*|ack.*|standby.*");
             figure("belay_market_", figure, isOwners ? owned : markets);

@@ -27,6 +27,7 @@ public final class OwnerMarket extends PlacedMarket implements FedMarket
     public final ClientMarket clients;
     public final Quorum quorum;
     public final ReplicaReports reports;
+    public final SpareCheck spare;
     final MarketReplicas replicas;
     final Terms terms;
     final OwnerRules rules;
@@ -61,6 +62,7 @@ public final class OwnerMarket extends PlacedMarket implements FedMarket
         join = new StandbyJoin(this, quorum, clients.admission, nodes, node.nanoTime());
         terms = new Terms(this, node);
         reports = new ReplicaReports(this, node, nodes);
+        spare = new SpareCheck(this, node, nodes);
     }
 
     @Override

@@ -159,7 +159,7 @@ public final class PeerAdapter implements MessageHandler
         }
     }
 
-    /** Another node is about to own a market that it may not know all of. */
+    /** Another node is about to own a market that it may not know all of, or asks whether it is a spare. */
     private void onHoldingRequest(final HoldingRequestDecoder asked)
     {
         final PeerPublisher asker = nodes.publisher(asked.fromNodeId());
@@ -167,8 +167,16 @@ public final class PeerAdapter implements MessageHandler
         if (asked.toNodeId() == node.id() && null != asker && isToLive)
         {
             final OwnerMarket market = markets.get(asked.marketId());
-            final Holding own = null == market ? Holding.NOTHING : Holding.of(node.id(), market.place());
-            asker.holding(asked.inquiry(), asked.marketId(), own.epoch(), own.position(), own.txid()); // Asked again when lost.
+            if (SpareCheck.REQUEST != asked.inquiry())
+            {
+                // The request is repeated if the answer is lost.
+                final Holding own = null == market ? Holding.NOTHING : Holding.of(node.id(), market.place());
+                asker.holding(asked.inquiry(), asked.marketId(), own.epoch(), own.position(), own.txid());
+            }
+            else if (null != market)
+            {
+                market.spare.onRequest(asker);
+            }
         }
     }
 
@@ -177,6 +185,13 @@ public final class PeerAdapter implements MessageHandler
         final OwnerMarket market = markets.get(said.marketId());
         if (said.toNodeId() != node.id() || null == market || null == nodes.publisher(said.fromNodeId()))
         {
+            return;
+        }
+
+        if (SpareCheck.isConfirmation(said.inquiry()))
+        {
+            market.spare.onConfirmation(said.fromNodeId(), said.inquiry());
+
             return;
         }
 

@@ -1,0 +1,116 @@
+package io.belay.replication.term;
+
+import io.belay.replication.MarketDefinition;
+import io.belay.replication.log.OwnerNode;
+import io.belay.replication.log.OwnerState;
+
+/**
+ * Finds out whether this node is a spare for a market. A node that receives no entries cannot tell that from its own journal: it
+ * may be a standby that the owner has not reached yet. So it asks the other nodes, and only a live owner answers.
+ * <p>
+ * The result is for monitoring. No replication decision depends on it. Runs on the owner agent's thread and allocates nothing.
+ */
+public final class SpareCheck
+{
+    /** The inquiry of the request. Earlier versions return it unchanged, which confirms nothing. */
+    static final long REQUEST = 2;
+
+    private static final long SPARE_AT_W1 = 3;
+    private static final long SPARE_AT_W2 = 4;
+
+    private static final long INTERVAL_NS_MIN = 500_000_000L;
+    /** Limits the requests that an owner gets from one spare to 500 a second. */
+    private static final long INTERVAL_NS_PER_MARKET = 2_000_000L;
+    /** A confirmation outlasts a hand-over or a lost message, but not a dead owner. */
+    private static final int VALID_INTERVALS = 4;
+
+    private final PlacedMarket market;
+    private final OwnerNode node;
+    private final PeerNodes nodes;
+    private int ownerNodeId = MarketDefinition.NOBODY;
+    private int w;
+    private boolean isAsking;
+    private long nextRequestNs;
+    private long expiryNs;
+
+    SpareCheck(final PlacedMarket market, final OwnerNode node, final PeerNodes nodes)
+    {
+        this.market = market;
+        this.node = node;
+        this.nodes = nodes;
+    }
+
+    /**
+     * Sends a request if one is due, and drops a confirmation that is out of date. Call it several times a second.
+     *
+     * @param isUnfed whether no owner sends the market to this node's journal.
+     */
+    public void poll(final boolean isUnfed)
+    {
+        if (!isUnfed || market.isOwner())
+        {
+            isAsking = false;
+            ownerNodeId = MarketDefinition.NOBODY;
+
+            return;
+        }
+
+        final long nowNs = node.nanoTime();
+        final long marketId = market.log().marketId();
+        if (!isAsking)
+        {
+            isAsking = true;
+            nextRequestNs = nowNs + Math.floorMod(marketId, intervalNs()); // Spreads the requests of many markets.
+        }
+
+        if (nowNs - nextRequestNs >= 0)
+        {
+            nextRequestNs = nowNs + intervalNs();
+            nodes.askHoldings(REQUEST, marketId, MarketDefinition.NOBODY);
+        }
+
+        if (nowNs - expiryNs >= 0)
+        {
+            ownerNodeId = MarketDefinition.NOBODY;
+        }
+    }
+
+    /** The owner that has confirmed that this node is a spare; {@link MarketDefinition#NOBODY} without a confirmation. */
+    public int ownerNodeId()
+    {
+        return ownerNodeId;
+    }
+
+    /** The market's W according to that owner. */
+    public int w()
+    {
+        return w;
+    }
+
+    private long intervalNs()
+    {
+        return Math.max(INTERVAL_NS_MIN, node.marketCount * INTERVAL_NS_PER_MARKET);
+    }
+
+    /** At the owner. A node that is to be the standby again once it has caught up is not a spare. */
+    void onRequest(final PeerPublisher asker)
+    {
+        if (OwnerState.LIVE == market.state() && !node.disk().isStalled() && asker.nodeId() != market.term.partnerNodeId())
+        {
+            final long inquiry = 1 == market.term.w() ? SPARE_AT_W1 : SPARE_AT_W2;
+            asker.holding(inquiry, market.log().marketId(), market.epoch(), 0, 0);
+        }
+    }
+
+    static boolean isConfirmation(final long inquiry)
+    {
+        return SPARE_AT_W1 == inquiry || SPARE_AT_W2 == inquiry;
+    }
+
+    void onConfirmation(final int fromNodeId, final long inquiry)
+    {
+        ownerNodeId = fromNodeId;
+        w = SPARE_AT_W1 == inquiry ? 1 : 2;
+        expiryNs = node.nanoTime() + VALID_INTERVALS * intervalNs();
+    }
+}
