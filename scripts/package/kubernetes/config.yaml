@@ -1,5 +1,5 @@
-# A pair of nodes and three coordinators, for Kubernetes 1.29 or later on three machines or more. These files are checked
-# against the schema, and were never run on a cluster. Before you apply them, make the namespace and the secret of the links:
+# A pair of nodes and three coordinators, for Kubernetes 1.30 or later on three machines or more. These files are tested with a
+# real control plane, but not with a real kubelet or network plugin. Before you apply them, create the namespace and the secret:
 #   kubectl create namespace belay
 #   belay link new | kubectl -n belay create secret generic link --from-file=secret=/dev/stdin
 apiVersion: v1

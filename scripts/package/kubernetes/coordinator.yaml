@@ -24,6 +24,7 @@ metadata:
   namespace: belay
 spec:
   maxUnavailable: 1
+  unhealthyPodEvictionPolicy: IfHealthyBudget
   selector:
     matchLabels: {app.kubernetes.io/name: belay, app.kubernetes.io/component: coordinator}
 ---
@@ -37,6 +38,7 @@ spec:
   replicas: 3
   # One after the other, the first would wait for ever to be ready.
   podManagementPolicy: Parallel
+  minReadySeconds: 10
   selector:
     matchLabels: {app.kubernetes.io/name: belay, app.kubernetes.io/component: coordinator}
   template:
@@ -68,10 +70,10 @@ spec:
             - name: BELAY_COORDINATION_MEMBER
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
             - {name: BELAY_COORDINATION_DIRECTORY, value: /var/lib/belay/coordinator}
-          # Ready is: all three take part. An update waits for that. Seldom, since each look starts a JVM.
+          # Ready means that there is a leader and this coordinator takes part. Each probe starts a JVM, so they are rare.
           readinessProbe:
             exec:
-              command: [belay, cluster, members, --config, /etc/belay/belay.properties]
+              command: [belay, cluster, members, --self, --config, /etc/belay/belay.properties]
             periodSeconds: 30
             timeoutSeconds: 25
             failureThreshold: 1

@@ -14,8 +14,8 @@ spec:
     - {name: clients, port: 20125, protocol: UDP}
     - {name: metrics, port: 9464, protocol: TCP}
 ---
-# While one node is away or behind, neither is ready: so the other one is not evicted. Nor are they ready while a coordinator
-# is away: drain a machine that has both with --pod-selector=app.kubernetes.io/component=node first.
+# A node is ready when its peer may be stopped, so a pod can be evicted only while the other one is ready. Drain one machine at a
+# time: kubectl drain MACHINE --ignore-daemonsets --delete-emptydir-data
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
@@ -23,6 +23,8 @@ metadata:
   namespace: belay
 spec:
   maxUnavailable: 1
+  # AlwaysAllow would also evict an unready pod that has the only current replica.
+  unhealthyPodEvictionPolicy: IfHealthyBudget
   selector:
     matchLabels: {app.kubernetes.io/name: belay, app.kubernetes.io/component: node}
 ---
@@ -34,8 +36,10 @@ metadata:
 spec:
   serviceName: node
   replicas: 2
-  # One after the other, the first would wait for ever to be ready.
+  # With OrderedReady the first pod would wait for its standby for ever. With Parallel an update needs update-policy.yaml.
   podManagementPolicy: Parallel
+  # Lets markets return to a restarted node before the next one stops.
+  minReadySeconds: 10
   selector:
     matchLabels: {app.kubernetes.io/name: belay, app.kubernetes.io/component: node}
   template:
@@ -101,7 +105,7 @@ spec:
           args: [metrics, /var/lib/belay/node, --listen, "0.0.0.0:9464"]
           ports:
             - {name: metrics, containerPort: 9464}
-          # Ready is: all markets are on two disks, and the coordinators are there. An update waits for that.
+          # Ready means that the other node may be stopped now. The body of a 503 says why not.
           readinessProbe:
             httpGet: {path: /readyz, port: metrics}
             periodSeconds: 2

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.stream.Stream;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.belay.node.CoordinatorConfig;
 import io.belay.node.NodeConfig;
 import io.belay.node.Settings;
@@ -92,6 +93,31 @@ class KubernetesTest
             assertEquals(labels, pod(role).getAffinity().getPodAntiAffinity()
                 .getRequiredDuringSchedulingIgnoredDuringExecution().get(0).getLabelSelector().getMatchLabels());
         }
+    }
+
+    @Test
+    void shouldAdmitOtherPodsOnlyToTheClientAndMetricsPorts() throws IOException
+    {
+        final JsonNode all = manifests.policy("NetworkPolicy", "belay").get("spec");
+        assertEquals("{\"matchLabels\":{\"app.kubernetes.io/name\":\"belay\"}}", all.get("podSelector").toString());
+        assertEquals("[{\"from\":[{\"podSelector\":" + all.get("podSelector") + "}],\"ports\":[{\"protocol\":\"UDP\"}]}]",
+            all.get("ingress").toString());
+
+        final JsonNode nodes = manifests.policy("NetworkPolicy", "node").get("spec");
+        final Map<String, String> selected = new HashMap<>();
+        nodes.at("/podSelector/matchLabels").properties()
+            .forEach((each) -> selected.put(each.getKey(), each.getValue().asText()));
+        assertEquals(set("node").getTemplate().getMetadata().getLabels(), selected);
+
+        final List<String> opened = new ArrayList<>();
+        for (final JsonNode rule : nodes.get("ingress"))
+        {
+            assertTrue(!rule.path("from").isEmpty() && !rule.path("ports").isEmpty(), "an empty list admits everything");
+            rule.get("ports").forEach((port) -> opened.add(port.get("protocol").asText() + " " + port.get("port")));
+        }
+
+        assertEquals(List.of("UDP " + settings("node", 0).text("belay.node.node-0.clients", null).replaceFirst(".*:", ""),
+            "TCP " + pod("node").getContainers().get(1).getPorts().get(0).getContainerPort()), opened);
     }
 
     @Test

@@ -22,9 +22,17 @@ import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 
-/** Objects of Kubernetes, read into the types that were made from its schema. What these do not know is refused. */
-record Manifests(List<HasMetadata> objects)
+/**
+ * Objects of Kubernetes, read into the types that were made from its schema. What these do not know is refused.
+ *
+ * @param objects  that have such a type.
+ * @param policies that have none here. The API server in {@link KubernetesRolloutTest} validates them.
+ */
+record Manifests(List<HasMetadata> objects, List<JsonNode> policies)
 {
+    private static final List<String> POLICY_KINDS = List.of("networking.k8s.io/v1 NetworkPolicy",
+        "admissionregistration.k8s.io/v1 ValidatingAdmissionPolicy",
+        "admissionregistration.k8s.io/v1 ValidatingAdmissionPolicyBinding");
     private static final List<Class<? extends HasMetadata>> TYPES =
         List.of(ConfigMap.class, Service.class, StatefulSet.class, PodDisruptionBudget.class);
     private static final ObjectMapper YAML = YAMLMapper.builder()
@@ -52,18 +60,32 @@ record Manifests(List<HasMetadata> objects)
     static Manifests parse(final String yaml) throws IOException
     {
         final List<HasMetadata> objects = new ArrayList<>();
+        final List<JsonNode> policies = new ArrayList<>();
         try (MappingIterator<JsonNode> documents = YAML.readerFor(JsonNode.class).readValues(yaml))
         {
             for (final JsonNode document : documents.readAll())
             {
                 final String kind = document.path("apiVersion").asText() + " " + document.path("kind").asText();
+                if (POLICY_KINDS.contains(kind))
+                {
+                    policies.add(document);
+                    continue;
+                }
+
                 objects.add(YAML.treeToValue(document, TYPES.stream()
                     .filter((type) -> kind.equals(HasMetadata.getApiVersion(type) + " " + HasMetadata.getKind(type)))
                     .findAny().orElseThrow(() -> new IOException("no such kind: " + kind))));
             }
         }
 
-        return new Manifests(objects);
+        return new Manifests(objects, policies);
+    }
+
+    JsonNode policy(final String kind, final String name)
+    {
+        return policies.stream()
+            .filter((each) -> kind.equals(each.path("kind").asText()) && name.equals(each.at("/metadata/name").asText()))
+            .findAny().orElseThrow(() -> new AssertionError("no " + kind + " " + name));
     }
 
     <T extends HasMetadata> T named(final Class<T> type, final String name)

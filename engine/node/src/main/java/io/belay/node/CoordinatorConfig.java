@@ -47,18 +47,29 @@ public record CoordinatorConfig(GroupMembers members, String name, Path director
     private static CoordinatorConfig read(final Settings settings, final Path fallback)
     {
         final GroupMembers members = requireMembersIn(settings);
+        final String name = requireMemberIn(settings, members).name();
+
+        return new CoordinatorConfig(
+            members, name, null == fallback || settings.isSet(DIRECTORY) ? settings.path(DIRECTORY) : fallback);
+    }
+
+    /**
+     * @param settings to read.
+     * @param members  of the group.
+     * @return the member that {@code belay.coordination.member} names.
+     * @throws ConfigException when that is not set, or names none of the members.
+     */
+    public static GroupMembers.Member requireMemberIn(final Settings settings, final GroupMembers members)
+    {
         final String name = settings.text(MEMBER, null);
         try
         {
-            members.named(name);
+            return members.named(name);
         }
         catch (final IllegalArgumentException ex)
         {
             throw settings.wrong(MEMBER, name, ex.getMessage());
         }
-
-        return new CoordinatorConfig(
-            members, name, null == fallback || settings.isSet(DIRECTORY) ? settings.path(DIRECTORY) : fallback);
     }
 
     /**

@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -113,12 +115,30 @@ class CoordinatorTest
         Await.until("the others go on", () -> 1 == cluster("members", file).code(), () -> cluster("members", file));
         assertTrue(cluster("status", file).out().contains(
             "the others decide. AWAY: " + members.all().get(0).name() + ". With one more lost nobody decides"));
+        assertRefusal(2, "belay.coordination.member", "cluster", "members", "--self", "--config", file.toString());
+        assertEquals(1, probe(file, "c1").code(), "a coordinator that is away is not ready");
+        Await.until("the others are ready", () -> 0 == probe(file, "c2").code(), () -> probe(file, "c2"));
 
         running.remove().close();
         Await.until("nobody decides", () -> 4 == cluster("members", file).code(), () -> cluster("members", file));
         final CommandRun one = cluster("members", file);
         assertEquals(1, one.out().lines().filter((line) -> line.endsWith("THERE")).count(), one::out);
         assertTrue(one.out().contains("no leader answers"), one::out);
+    }
+
+    private CommandRun probe(final Path file, final String member)
+    {
+        final Path own = directory.resolve(member + ".properties");
+        try
+        {
+            Files.writeString(own, Files.readString(file) + "\nbelay.coordination.member=" + member);
+        }
+        catch (final IOException ex)
+        {
+            throw new UncheckedIOException(ex);
+        }
+
+        return CommandRun.of("cluster", "members", "--self", "--config", own.toString());
     }
 
     private static CommandRun cluster(final String command, final Path file)

@@ -1,11 +1,14 @@
 package io.belay.node.cli;
 
 import java.io.PrintWriter;
+import java.util.List;
 import java.util.concurrent.Callable;
 
 import io.belay.coordination.cluster.GroupInquiry;
+import io.belay.coordination.cluster.GroupMembers;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /** Asks nodes and coordinators. Needs no media driver: it has one of its own for that moment. */
@@ -51,14 +54,19 @@ public final class ClusterCommand implements Callable<Integer>
         mixinStandardHelpOptions = true)
     static class Members extends GroupCommand
     {
+        @Option(names = "--self", description = "For a readiness probe: exit status 1 only if the coordinator in " +
+            "belay.coordination.member takes no part.")
+        private boolean isSelfOnly;
+
         @Override
         int run(final PrintWriter out)
         {
+            final List<GroupMembers.Member> required = isSelfOnly ? List.of(localMember()) : members().all();
             final GroupInquiry.Findings findings = look();
             print(findings, out);
 
             return null == findings.leader() ? ExitCodes.UNREACHABLE :
-                members().all().stream().allMatch(findings::takesPart) ? ExitCodes.OK : ExitCodes.NEGATIVE;
+                required.stream().allMatch(findings::takesPart) ? ExitCodes.OK : ExitCodes.NEGATIVE;
         }
 
         void print(final GroupInquiry.Findings findings, final PrintWriter out)

@@ -85,6 +85,12 @@ abstract class GroupCommand implements Callable<Integer>
         return members;
     }
 
+    /** The coordinator that the configuration or the environment names as the local one. */
+    GroupMembers.Member localMember()
+    {
+        return CoordinatorConfig.requireMemberIn(settings, members);
+    }
+
     ParameterException usageError(final String text)
     {
         return new ParameterException(spec.commandLine(), text);
