@@ -34,10 +34,11 @@ final class DriverDirectory
     /** For who runs <code>belay driver</code>, and for who runs a node with a driver inside. */
     static final String CHOOSE_ANOTHER = "choose another directory (aeron.dir, or --dir of 'belay driver')";
 
-    /** The files of a driver, of its streams, and of the nodes and readers that use it. */
-    private static final Pattern MADE_HERE = Pattern.compile("(cnc|loss-report)\\.dat|life\\.lock|.+\\.logbuffer|" +
-        "belay-node-\\d+\\.(markets|live|kept|kept\\.new|driver\\.launch)|belay-driver\\.properties|" +
-        "belay-reader-.+\\.(row|row\\.new|lock)|belay-wake\\..+");
+    /** Aeron's files, the driver's lock, and the prefix of every other file that Belay creates in the directory. */
+    private static final Pattern MADE_HERE = Pattern.compile("(cnc|loss-report)\\.dat|life\\.lock|.+\\.logbuffer|belay-.+");
+    /** Files with that prefix that a user downloads or writes. A mistyped directory name must not delete them. */
+    private static final Pattern KEPT_BY_USERS = Pattern.compile("belay-(?!driver\\.properties$)" +
+        "(secret.*|.*\\.(jar|deb|tar|gz|zip|properties|service|ya?ml|json|txt|log|sh|key))");
     private static final Set<PosixFilePermission> OPEN_TO_GROUP = PosixFilePermissions.fromString("rwxrwx---");
     private static final long TIMEOUT_MS = 10_000;
     /** A driver renews its heartbeat each second; three of them mean that nobody is there. */
@@ -283,6 +284,11 @@ final class DriverDirectory
         }
     }
 
+    private static boolean isMadeHere(final String fileName)
+    {
+        return MADE_HERE.matcher(fileName).matches() && !KEPT_BY_USERS.matcher(fileName).matches();
+    }
+
     /** A driver that was killed while it removed its files may have left any of them. */
     private void requireDriverFilesOnly()
     {
@@ -295,7 +301,7 @@ final class DriverDirectory
         {
             final Optional<Path> stranger = entries
                 .filter((entry) -> !Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS))
-                .filter((entry) -> !MADE_HERE.matcher(entry.getFileName().toString()).matches())
+                .filter((entry) -> !isMadeHere(entry.getFileName().toString()))
                 .findFirst();
             if (stranger.isPresent())
             {

@@ -1,16 +1,12 @@
 package io.belay.driver;
 
-import io.aeron.Aeron;
-import io.aeron.ExclusivePublication;
-import io.aeron.Subscription;
-import io.aeron.exceptions.DriverTimeoutException;
-import org.agrona.IoUtil;
-import org.agrona.concurrent.IdleStrategy;
-import org.agrona.concurrent.UnsafeBuffer;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.File;
 import java.io.IOException;
@@ -30,13 +26,19 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import io.aeron.Aeron;
+import io.aeron.ExclusivePublication;
+import io.aeron.Subscription;
+import io.aeron.exceptions.DriverTimeoutException;
+import org.agrona.IoUtil;
+import org.agrona.concurrent.IdleStrategy;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class BelayDriverTest
@@ -127,6 +129,16 @@ class BelayDriverTest
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"belay-0.2.0.tar.gz", "belay-alpha.properties", "belay-secret"})
+    void shouldNotDeleteAUsersFileThatHasBelaysPrefix(final String name) throws IOException
+    {
+        final Path precious = Files.createFile(Files.createDirectories(Path.of(config.directory())).resolve(name));
+
+        assertThrows(DriverRefusedException.class, () -> BelayDriver.launch(config));
+        assertTrue(Files.exists(precious));
+    }
+
     @Test
     void shouldRefuseAFolderWhoseNamesOnlyLookLikeADrivers() throws IOException
     {
@@ -144,7 +156,8 @@ class BelayDriverTest
         final Path directory = Path.of(config.directory());
         Files.createFile(Files.createDirectories(directory).resolve("life.lock"));
         for (final String name : List.of(
-            "belay-node-1.markets", "belay-node-1.live", "belay-reader-risk.row", "belay-reader-risk.lock"))
+            "belay-node-1.markets", "belay-node-1.live", "belay-reader-risk.row", "belay-reader-risk.lock",
+            "belay-node-1.totals", "belay-kv-limits@alpha.lock", "belay-driver.properties", "belay-of-a-later-version"))
         {
             Files.createFile(directory.resolve(name));
         }

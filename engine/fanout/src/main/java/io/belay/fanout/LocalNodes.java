@@ -39,6 +39,11 @@ record LocalNodes(Path driverDirectory, String nodeName, List<String> markets, P
 
             return chosen;
         }
+        catch (final ReaderException ex)
+        {
+            all.stream().filter((log) -> null == nodeName || nodeName.equals(log.nodeName())).forEach(LocalNodes::requireAccess);
+            throw ex;
+        }
         finally
         {
             all.remove(chosen);
@@ -152,6 +157,17 @@ record LocalNodes(Path driverDirectory, String nodeName, List<String> markets, P
         catch (final NoSuchFileException ex)
         {
             return null; // Its node is beginning anew.
+        }
+    }
+
+    /** A node whose journal this user may not read is not absent. */
+    private static void requireAccess(final LiveLog log)
+    {
+        final Path lock = JournalFiles.lockFile(log.journal());
+        if (Permission.isMissing(lock))
+        {
+            throw new ReaderException(ReaderException.Code.NO_NODE, "node '" + log.nodeName() + "' cannot be read: " +
+                Permission.refusal(lock) + ". A node admits its group to its journal with umask 0027");
         }
     }
 

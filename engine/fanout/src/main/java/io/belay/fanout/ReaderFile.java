@@ -2,10 +2,12 @@ package io.belay.fanout;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
+import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.UUID;
 
+import io.belay.wake.SharedAccess;
 import io.belay.wire.lock.LifeLocks;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -46,7 +48,7 @@ final class ReaderFile
     static final int ERROR_OFFSET = 384;
 
     /** Which readers live. */
-    static final LifeLocks LOCKS = new LifeLocks();
+    static final LifeLocks LOCKS = new LifeLocks(SharedAccess::grant);
 
     private static final String PREFIX = "belay-reader-";
     private static final String SUFFIX = ".row";
@@ -70,6 +72,20 @@ final class ReaderFile
 
         return PREFIX + (encoded.length() <= KEY_LENGTH_MAX ? encoded : encoded.substring(0, KEY_LENGTH_MAX / 2) +
             NAMELESS + UUID.nameUUIDFromBytes(reader.getBytes(StandardCharsets.UTF_8))) + SUFFIX;
+    }
+
+    /** The reader's name as far as the name of its file shows it; empty if it has none. */
+    static String readerOf(final String fileName)
+    {
+        final String encoded = fileName.substring(PREFIX.length(), fileName.length() - SUFFIX.length());
+        try
+        {
+            return isNameless(fileName) ? "" : URLDecoder.decode(encoded, StandardCharsets.UTF_8);
+        }
+        catch (final IllegalArgumentException ex)
+        {
+            return encoded; // A long name was cut within an escape sequence.
+        }
     }
 
     static boolean isReader(final String fileName)

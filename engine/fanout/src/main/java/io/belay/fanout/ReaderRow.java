@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.lang.invoke.VarHandle;
 import java.nio.MappedByteBuffer;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
@@ -38,16 +39,16 @@ final class ReaderRow implements AutoCloseable
     private final Path file;
     private final LifeLocks.Held lock;
     private final UnsafeBuffer buffer;
-    private final boolean isNamed;
+    private final String name;
     private long rateNs = System.nanoTime();
     private long frameCount;
 
-    private ReaderRow(final Path file, final LifeLocks.Held lock, final UnsafeBuffer buffer, final boolean isNamed)
+    private ReaderRow(final Path file, final LifeLocks.Held lock, final UnsafeBuffer buffer, final String name)
     {
         this.file = file;
         this.lock = lock;
         this.buffer = buffer;
-        this.isNamed = isNamed;
+        this.name = name;
     }
 
     /**
@@ -81,6 +82,7 @@ final class ReaderRow implements AutoCloseable
         catch (final IOException ex)
         {
             buffer = new UnsafeBuffer(new byte[length]); // To be seen is worth less than to read.
+            warnUnseen(name, file, ex);
         }
 
         buffer.putInt(ReaderFile.MARKETS_OFFSET, marketCount, LITTLE_ENDIAN);
@@ -90,7 +92,17 @@ final class ReaderRow implements AutoCloseable
         buffer.putByte(ReaderFile.READS_BATCHES_OFFSET, (byte)1);
         ReaderFile.putText(buffer, ReaderFile.NAME_OFFSET, ReaderFile.ERROR_OFFSET, name);
 
-        return new ReaderRow(file, lock, buffer, !name.isEmpty());
+        return new ReaderRow(file, lock, buffer, name);
+    }
+
+    private static void warnUnseen(final String name, final Path file, final IOException cause)
+    {
+        if (!name.isEmpty() && !(cause instanceof NoSuchFileException)) // Otherwise the driver has removed its directory.
+        {
+            System.getLogger(ReaderRow.class.getName()).log(System.Logger.Level.WARNING, "reader '" + name +
+                "' cannot publish its position in " + file + ": " + cause + ". It is not monitored, and the node keeps no " +
+                "files for it. Check the free space and the permissions there");
+        }
     }
 
     /**
@@ -104,7 +116,7 @@ final class ReaderRow implements AutoCloseable
     {
         try
         {
-            final List<SeenReader> gone = SeenReader.in(directory).stream()
+            final List<SeenReader> gone = SeenReader.in(directory).stream().filter((reader) -> !reader.isUnreadable())
                 .filter((reader) -> !name.isEmpty() && name.equals(reader.name()) && !reader.isAlive()).toList();
             if (!gone.isEmpty())
             {
@@ -224,9 +236,9 @@ final class ReaderRow implements AutoCloseable
                 Files.move(unfinished(file), file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
             }
         }
-        catch (final IOException ignore)
+        catch (final IOException ex)
         {
-            // As when there is no room: the reader goes on unseen.
+            warnUnseen(name, file, ex);
         }
     }
 
@@ -298,7 +310,7 @@ final class ReaderRow implements AutoCloseable
 
         try
         {
-            if (!isNamed)
+            if (name.isEmpty())
             {
                 remove(file);
             }

@@ -3,14 +3,12 @@ package io.belay.fanout;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -25,7 +23,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  *
  * @param name            of the reader, empty when it has none.
  * @param pid             of its process; that of the server for one on another machine.
- * @param nodeId          of the node that it reads, or read last; below 0 when that is another reader's own journal.
+ * @param nodeId          of the node that it reads, or read last; below 0 when that is another reader's own journal, and 0 when
+ *                        the reader {@link #isUnreadable is unreadable}.
  * @param isAlive         whether it is there.
  * @param silentNs        since it last said where it stands; it does so ten times a second while it is polled.
  * @param behindNs        since it last had all that was committed, or since its last frame was made, whichever is less; since it
@@ -51,6 +50,7 @@ public record SeenReader(
     private static final long FRESH_NS = 2_000_000_000L;
     /** Who reads while numbers are written looks once more. */
     private static final int LOOKS_MAX = 3;
+    private static final String UNREADABLE = "its position is unknown: ";
 
     /**
      * The last frame of a market that a reader has taken.
@@ -61,6 +61,14 @@ public record SeenReader(
      */
     public record Market(long id, long position, long txid)
     {
+    }
+
+    /**
+     * @return whether the reader's file exists but cannot be read, so that only its name is known. {@link #error} says why.
+     */
+    public boolean isUnreadable()
+    {
+        return 0 == nodeId && error.startsWith(UNREADABLE);
     }
 
     /**
@@ -153,9 +161,17 @@ public record SeenReader(
 
             return null == buffer ? null : decode(buffer, file);
         }
-        catch (final IOException ex)
+        catch (final NoSuchFileException ex)
         {
             return null;
+        }
+        catch (final IOException ex)
+        {
+            final String error = UNREADABLE + "cannot read " + file + " (" + ex.getClass().getSimpleName() +
+                "). Upgrade the reader's Belay library, or give the file the group of its directory and mode 660";
+
+            return new SeenReader(ReaderFile.readerOf(file.getFileName().toString()), 0, 0, isAlive(file, Long.MAX_VALUE),
+                Long.MAX_VALUE, 0, 0, 0, error, new ArrayList<>());
         }
     }
 
@@ -174,16 +190,11 @@ public record SeenReader(
             return null; // To open a pipe would wait for its writer.
         }
 
-        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS))
+        try (InputStream in = Files.newInputStream(file, LinkOption.NOFOLLOW_LINKS))
         {
-            final int length = (int)Math.min(channel.size(), ReaderFile.length(marketsMax));
-            final ByteBuffer bytes = ByteBuffer.allocate(length);
-            while (bytes.hasRemaining() && channel.read(bytes) >= 0)
-            {
-                // Until all is there.
-            }
+            final byte[] bytes = in.readNBytes(ReaderFile.length(marketsMax));
 
-            return bytes.hasRemaining() || length < ReaderFile.HEADER_LENGTH ? null : new UnsafeBuffer(bytes.array());
+            return bytes.length < ReaderFile.HEADER_LENGTH ? null : new UnsafeBuffer(bytes);
         }
     }
 

@@ -11,6 +11,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
+import io.belay.wake.SharedAccess;
+
 /**
  * What a node tells {@code belay status} of the files that it keeps for readers: a small text in the media driver's directory,
  * first the run of the node, then a line for each reader with the bytes and its name. It is replaced as a whole.
@@ -39,6 +41,7 @@ final class KeptForReaders
             text.append(bytes).append(' ').append(URLEncoder.encode(name, StandardCharsets.UTF_8)).append('\n'));
         final Path next = file.resolveSibling(file.getFileName() + ".new");
         Files.writeString(next, text);
+        SharedAccess.grant(next);
         Files.move(next, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         last = Map.copyOf(bytesByReader);
     }

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
+import io.belay.journal.Permission;
 import io.belay.replication.log.OwnerState;
 import io.belay.transport.SharedFile;
 import io.belay.wire.Epoch;
@@ -203,6 +204,8 @@ final class MarketTable
         final MappedByteBuffer mapping = SharedFile.map(file(aeronDirectory, nodeId).toPath(), HEADER_LENGTH);
         if (null == mapping)
         {
+            Permission.require(file(aeronDirectory, nodeId).toPath()); // An unreadable table is not an empty one.
+
             return Contents.NOTHING;
         }
 

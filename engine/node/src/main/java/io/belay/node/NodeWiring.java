@@ -408,7 +408,7 @@ final class NodeWiring implements AutoCloseable
             final String directory = aeronStreams.aeron().context().aeronDirectoryName();
             agents.add(new ReaderHolds(
                 Path.of(directory), new KeptForReaders(directory, config.self().id(), instance),
-                Set.copyOf(shownMarkets.keySet()), journal, config, nanoClock));
+                Set.copyOf(shownMarkets.keySet()), journal, config, nanoClock, errors::note));
         }
 
         return new CompositeAgent(agents)

@@ -1,9 +1,14 @@
 package io.belay.node;
 
 import java.io.IOException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 import io.belay.fanout.SeenReader;
 import io.belay.files.FilesConfig;
@@ -31,7 +36,9 @@ final class ReaderHolds implements Agent
     private final ChronicleJournal journal;
     private final EntryHolder holder;
     private final NanoClock clock;
+    private final Consumer<String> log;
     private final long startNs;
+    private Set<String> unreadable = Set.of();
     private long lookedNs;
 
     /**
@@ -41,6 +48,7 @@ final class ReaderHolds implements Agent
      * @param journal         of the node.
      * @param config          of the node.
      * @param clock           monotonic time.
+     * @param log             of the node.
      */
     ReaderHolds(
         final Path driverDirectory,
@@ -48,13 +56,15 @@ final class ReaderHolds implements Agent
         final Set<Long> marketIds,
         final ChronicleJournal journal,
         final NodeConfig config,
-        final NanoClock clock)
+        final NanoClock clock,
+        final Consumer<String> log)
     {
         this.driverDirectory = driverDirectory;
         this.shown = shown;
         this.marketIds = marketIds;
         this.journal = journal;
         this.clock = clock;
+        this.log = log;
         coldReader = FilesConfig.readerName(config.self().name());
         hasColdTier = config.hasColdTier();
         holder = journal.newHolder("readers", config.readersKeepBytes());
@@ -82,11 +92,13 @@ final class ReaderHolds implements Agent
         long from = mayReturn ? 1 : Long.MAX_VALUE;
         try
         {
-            for (final SeenReader reader : SeenReader.in(driverDirectory))
+            final List<SeenReader> named = SeenReader.in(driverDirectory).stream().filter((r) -> !r.name().isEmpty()).toList();
+            reportUnreadable(named);
+            for (final SeenReader reader : named)
             {
-                if (!reader.name().isEmpty() && reader.nodeId() > 0) // A copy keeps all that its readers need.
+                if (reader.nodeId() > 0 || reader.isUnreadable()) // A copy keeps all that its readers need.
                 {
-                    final long needed = neededFrom(reader);
+                    final long needed = reader.isUnreadable() ? 1 : neededFrom(reader);
                     from = Math.min(from, needed);
                     keptBytes.put(reader.name(), journal.heldBytes(needed));
                 }
@@ -106,6 +118,21 @@ final class ReaderHolds implements Agent
         {
             // The driver and its directory are gone, and the node will notice. Until then all is held as it was.
         }
+    }
+
+    private void reportUnreadable(final List<SeenReader> readers)
+    {
+        final Set<String> names = new HashSet<>();
+        for (final SeenReader reader : readers)
+        {
+            if (reader.isUnreadable() && names.add(reader.name()) && !unreadable.contains(reader.name()))
+            {
+                log.accept("keeping all files up to belay.readers.keep.bytes for reader '" +
+                    URLEncoder.encode(reader.name(), StandardCharsets.UTF_8) + "', because " + reader.error());
+            }
+        }
+
+        unreadable = names;
     }
 
     /** A reader that has lost its place needs a snapshot and no old file. The cold tier's takes whatever is left. */

@@ -1,6 +1,8 @@
 package io.belay.node;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -34,14 +36,18 @@ final class SeenReaders
         try
         {
             return SeenReader.in(Path.of(aeronDirectory)).stream()
-                .filter((reader) -> nodeId == reader.nodeId())
+                .filter((reader) -> nodeId == reader.nodeId() || (reader.isUnreadable() && !reader.name().isEmpty()))
                 .map((reader) -> reader(reader, committed, kept.getOrDefault(reader.name(), 0L)))
                 .sorted(Comparator.comparing(NodeStatus.Reader::name))
                 .toList();
         }
-        catch (final IOException ex)
+        catch (final NoSuchFileException ex)
         {
             return List.of(); // The driver has just gone, and its directory with it.
+        }
+        catch (final IOException ex)
+        {
+            throw new UncheckedIOException("cannot list the readers in " + aeronDirectory + ": " + ex, ex);
         }
     }
 

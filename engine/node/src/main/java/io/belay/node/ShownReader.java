@@ -84,7 +84,8 @@ public record ShownReader(NodeStatus.Reader reader, String node, boolean isLagKn
 
             return new ShownReader(
                 SeenReaders.reader(seen, committed, keptBytes.getOrDefault(seen.name(), 0L)),
-                seen.nodeId() < 0 ? "(a copy)" : names.getOrDefault((int)seen.nodeId(), "id-" + seen.nodeId()),
+                seen.isUnreadable() ? "(unknown)" :
+                    seen.nodeId() < 0 ? "(a copy)" : names.getOrDefault((int)seen.nodeId(), "id-" + seen.nodeId()),
                 !committed.isEmpty(),
                 seen.markets().stream()
                     .map((market) -> new Place(marketNames.getOrDefault(market.id(), "id-" + Long.toUnsignedString(market.id())),

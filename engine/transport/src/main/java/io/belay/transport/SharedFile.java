@@ -12,6 +12,8 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Set;
 
+import io.belay.wake.SharedAccess;
+
 /** Files by which other processes show themselves, and which they delete and make again while somebody looks. */
 public final class SharedFile
 {
@@ -36,6 +38,7 @@ public final class SharedFile
         try (FileChannel channel = FileChannel.open(
             file, StandardOpenOption.CREATE_NEW, StandardOpenOption.READ, StandardOpenOption.WRITE))
         {
+            SharedAccess.grant(file);
             final ByteBuffer zeros = ByteBuffer.allocate(PIECE_BYTES);
             while (channel.position() < length)
             {

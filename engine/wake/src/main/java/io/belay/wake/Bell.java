@@ -40,7 +40,7 @@ final class Bell implements AutoCloseable
         try
         {
             server.bind(UnixDomainSocketAddress.of(path), RINGERS_WAITING_MAX);
-            WakeTable.letIn(path);
+            SharedAccess.grant(path);
             server.configureBlocking(false);
             opened = Selector.open();
             server.register(opened, SelectionKey.OP_ACCEPT, this);

@@ -7,7 +7,6 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.concurrent.ThreadLocalRandom;
 
 import org.agrona.BitUtil;
@@ -73,7 +72,7 @@ final class WakeTable
         try
         {
             Files.write(unfinished, new byte[LENGTH], StandardOpenOption.CREATE_NEW);
-            letIn(unfinished);
+            SharedAccess.grant(unfinished);
             Files.createLink(file, unfinished);
         }
         catch (final FileAlreadyExistsException ignore)
@@ -84,12 +83,6 @@ final class WakeTable
         {
             Files.deleteIfExists(unfinished);
         }
-    }
-
-    /** Whoever may enter the driver's directory shares what is in it, whatever the umask of its maker was. */
-    static void letIn(final Path file) throws IOException
-    {
-        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-rw----"));
     }
 
     private static String randomId()

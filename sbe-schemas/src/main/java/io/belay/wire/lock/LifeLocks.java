@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 
 import org.agrona.CloseHelper;
 
@@ -33,6 +34,21 @@ public final class LifeLocks
 
     /** What this process has open, by file rather than by path, for several paths may lead to one file. */
     private final Map<Object, Held> open = new HashMap<>();
+    private final Consumer<Path> onCreated;
+
+    /** For files that keep the mode and group they are created with. */
+    public LifeLocks()
+    {
+        this((path) -> { });
+    }
+
+    /**
+     * @param onCreated called for each new file before it is locked, so it may open the file.
+     */
+    public LifeLocks(final Consumer<Path> onCreated)
+    {
+        this.onCreated = onCreated;
+    }
 
     /** A file that this process has locked. */
     public final class Held implements AutoCloseable
@@ -82,13 +98,19 @@ public final class LifeLocks
      */
     public synchronized Held tryHold(final Path path) throws IOException
     {
-        if (open.containsKey(fileAt(path)) && isHeld(path))
+        final Object existing = fileAt(path);
+        if (open.containsKey(existing) && isHeld(path))
         {
             return null;
         }
 
         final FileChannel channel =
             FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
+        if (null == existing)
+        {
+            onCreated.accept(path);
+        }
+
         final Object file = Objects.requireNonNullElse(fileAt(path), channel);
         final Held held = lock(file, channel, false);
         if (null != held && !held.isAt(path))

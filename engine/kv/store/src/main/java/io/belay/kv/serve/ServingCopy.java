@@ -30,6 +30,7 @@ import io.belay.transport.PatientNames;
 import io.belay.transport.SourceListener;
 import io.belay.transport.Streams;
 import io.belay.transport.TransportException;
+import io.belay.wake.SharedAccess;
 import io.belay.wake.Sleeper;
 import io.belay.wake.WakeIdleStrategy;
 import io.belay.wire.lock.LifeLocks;
@@ -44,6 +45,7 @@ final class ServingCopy implements StoreServer.Self, AutoCloseable
     private static final int PUTS_A_TURN = 4;
     private static final long CHORES_NS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final long READER_RETRY_NS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final LifeLocks SHARED_LOCKS = new LifeLocks(SharedAccess::grant);
     private static final long CONNECT_NS = TimeUnit.SECONDS.toNanos(1);
     /** A standby does not wake its copy: so long that sleeps while frames come, or a client waits. */
     private static final long NAP_NS = TimeUnit.MILLISECONDS.toNanos(5);
@@ -125,7 +127,7 @@ final class ServingCopy implements StoreServer.Self, AutoCloseable
     /** @throws IOException when another process serves this copy, or its address cannot be listened at. */
     void listen() throws IOException
     {
-        sign = Shard.LOCKS.tryHold(
+        sign = SHARED_LOCKS.tryHold(
             StoreStreams.file(Path.of(process.driverDirectory()), config.name(), process.node()), CONNECT_NS);
         if (null == sign)
         {
