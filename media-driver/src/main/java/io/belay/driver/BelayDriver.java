@@ -15,6 +15,7 @@ import io.belay.transport.MortalThreads;
 import io.belay.transport.PropertyLoan;
 import io.belay.transport.SteadyEpochClock;
 import io.belay.wire.lock.LifeLocks;
+import io.belay.wire.thread.Interrupts;
 import org.agrona.CloseHelper;
 
 /**
@@ -242,7 +243,7 @@ public final class BelayDriver implements AutoCloseable
             mediaDriver.context().dirDeleteOnShutdown(false); // What is there now belongs to the next driver.
         }
 
-        CloseHelper.closeAll(directoryWatch, link, lent, mediaDriver, wokenThread, lifeLock);
+        Interrupts.runCleared(() -> CloseHelper.closeAll(directoryWatch, link, lent, mediaDriver, wokenThread, lifeLock));
     }
 
     private static DriverNeeds needs(final DriverConfig config)

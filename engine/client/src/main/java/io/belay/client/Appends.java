@@ -2,8 +2,12 @@ package io.belay.client;
 
 import io.belay.sbe.client.HeldDecoder;
 import io.belay.sbe.client.OutcomeDecoder;
+import io.belay.transport.AeronStreams;
 import io.belay.transport.Nodes;
 import io.belay.transport.TransportException;
+import io.belay.wire.thread.CallGuard;
+import io.belay.wire.thread.Interrupts;
+import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -18,6 +22,8 @@ final class Appends implements Session.Listener
     private static final long SILENCE_NS = 150_000_000;
     /** Whoever says nothing for that long is dead, or as good as dead. */
     private static final long DEATH_NS = 2_000_000_000;
+    private static final String RECONNECT = "; close this client and connect again";
+    private static final String PAUSED = AeronStreams.PAUSED + RECONNECT;
 
     private final BelayClient.Context context;
     private final NanoClock clock;
@@ -29,7 +35,9 @@ final class Appends implements Session.Listener
     private final BlockingCalls blocking;
     private final SessionEnd end = new SessionEnd();
     private final Claim claim = new Claim();
+    private final CallGuard guard = new CallGuard("BelayClient", this::release);
     private final boolean isNewClient;
+    private AutoCloseable ownDriver;
     private long clientId;
     private int frameLengthMax;
     private int claimLengthMax;
@@ -125,6 +133,37 @@ final class Appends implements Session.Listener
         return blocking;
     }
 
+    CallGuard guard()
+    {
+        return guard;
+    }
+
+    /** Sets a media driver that is closed with the client; may be null. */
+    void ownDriver(final AutoCloseable driver)
+    {
+        ownDriver = driver;
+    }
+
+    @Override
+    public boolean isCancelled()
+    {
+        return Interrupts.isPending() || guard.isClosing();
+    }
+
+    /** Throws if a blocking call must end now. */
+    void requireNotCancelled(final String consequence)
+    {
+        if (guard.isClosing())
+        {
+            throw new BelayException(BelayException.Code.CLOSED, "the client is closed; " + consequence);
+        }
+
+        if (Interrupts.isPending())
+        {
+            throw BelayException.interrupted(consequence, null);
+        }
+    }
+
     SessionEnd end()
     {
         return end;
@@ -188,7 +227,7 @@ final class Appends implements Session.Listener
     {
         if (!sessions.isDriverAlive())
         {
-            end.by(BelayException.Code.DRIVER_LOST, "the media driver is lost; close this client and connect again");
+            end.by(BelayException.Code.DRIVER_LOST, sessions.wasPaused() ? PAUSED : "the media driver is lost" + RECONNECT);
         }
 
         for (Session ended = sessions.ended(); null != ended && !outcomes.hasFailed(); ended = sessions.ended())
@@ -219,8 +258,7 @@ final class Appends implements Session.Listener
             if (owners.isAlone(nowNs))
             {
                 end.by(BelayException.Code.NODE_LOST, sessions.home().end().reason() + ", and no other is there for " +
-                    context.outcomeTimeoutNs / 1_000_000 + " ms" + sessions.whyNoOther() +
-                    "; close this client and connect again");
+                    context.outcomeTimeoutNs / 1_000_000 + " ms" + sessions.whyNoOther() + RECONNECT);
             }
         }
     }
@@ -390,6 +428,7 @@ final class Appends implements Session.Listener
     {
         refuseInHandler("snapshot");
         end.requireOpen();
+        requireNotCancelled("nothing was sent");
 
         return owners.ownerOf(marketId).snapshots().store(marketId, txid, bytes, timeoutNs, progress);
     }
@@ -397,12 +436,16 @@ final class Appends implements Session.Listener
     /** Takes leave; what has no outcome by then becomes UNKNOWN. */
     void close()
     {
-        refuseInHandler("close");
-        if (end.isClosed())
+        if (guard.isInCall())
         {
-            return;
+            refuseInHandler("close");
         }
 
+        guard.close();
+    }
+
+    private void release()
+    {
         claim.abandon();
         sessions.leaveAll();
         isPolling = true;
@@ -417,6 +460,7 @@ final class Appends implements Session.Listener
             isPolling = false;
         }
         sessions.close();
+        CloseHelper.quietClose(ownDriver);
     }
 
     @Override

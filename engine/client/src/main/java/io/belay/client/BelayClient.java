@@ -20,7 +20,10 @@ import io.belay.transport.NodeNotFoundException;
 import io.belay.transport.NodeSearch;
 import io.belay.transport.Nodes;
 import io.belay.transport.ReachableNodes;
+import io.belay.wire.LibraryVersions;
 import io.belay.wire.MarketId;
+import io.belay.wire.thread.CallGuard;
+import io.belay.wire.thread.Interrupts;
 import org.agrona.BitUtil;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
@@ -33,8 +36,9 @@ import org.agrona.concurrent.SystemNanoClock;
 /**
  * What a trading process embeds: appends events to the node on its machine and hears when they are on W disks.
  * <p>
- * Of one thread: all calls, and those of its markets, come from it or are ordered by the caller. Each append that was
- * sent ends with exactly one {@link Outcome}.
+ * Not thread-safe: threads may use a client and its markets in turn, but a call that overlaps another thread's throws
+ * {@link IllegalStateException}. Any thread may {@link #close} it. An interrupt ends the current blocking call, leaves the
+ * interrupt flag set, and does not affect later calls. Each append that was sent ends with exactly one {@link Outcome}.
  * <p>
  * The client follows the owner of each market among the nodes of its machine, also when its node is started again; with
  * {@link Context#remote} to other machines, too.
@@ -48,12 +52,13 @@ public final class BelayClient implements AutoCloseable
     private final Appends appends;
     private final Operator operator;
     private final String nodeName;
-    private final BelayDriver driver;
+    private final CallGuard guard;
     private final Map<Long, Market> markets = new HashMap<>();
 
     private BelayClient(final Appends appends, final String nodeName, final BelayDriver driver)
     {
-        this.driver = driver;
+        appends.ownDriver(driver);
+        guard = appends.guard();
         this.appends = appends;
         this.nodeName = nodeName;
         operator = new Operator(appends);
@@ -64,9 +69,27 @@ public final class BelayClient implements AutoCloseable
      *
      * @param context of the client.
      * @return the client; the caller closes it.
-     * @throws BelayException with NO_DRIVER, NO_NODE, SEVERAL_NODES, REFUSED or TIMEOUT.
+     * @throws BelayException with NO_DRIVER, NO_NODE, SEVERAL_NODES, REFUSED, TIMEOUT or INTERRUPTED.
      */
     public static BelayClient connect(final Context context)
+    {
+        if (Interrupts.isPending())
+        {
+            throw BelayException.interrupted("the client is not connected", null);
+        }
+
+        try
+        {
+            return LibraryVersions.checkDuring(() -> create(context));
+        }
+        catch (final RuntimeException ex)
+        {
+            // An interrupt makes many steps fail, each with a misleading reason of its own.
+            throw Interrupts.isPending() ? BelayException.interrupted("the client is not connected", ex) : ex;
+        }
+    }
+
+    private static BelayClient create(final Context context)
     {
         final Context own = context.copy();
         final long startNs = System.nanoTime();
@@ -217,10 +240,23 @@ public final class BelayClient implements AutoCloseable
      * @param name of the market.
      * @return the market; the same one for the same name.
      * @throws IllegalArgumentException when no market can have that name.
-     * @throws BelayException           with UNKNOWN_MARKET, NOT_OWNER, REFUSED, TIMEOUT, or because the client is
+     * @throws BelayException           with UNKNOWN_MARKET, NOT_OWNER, REFUSED, TIMEOUT, INTERRUPTED, or because the client is
      *                                  closed or its node is gone.
      */
     public Market market(final String name)
+    {
+        final boolean isOutermost = guard.enter();
+        try
+        {
+            return openMarket(name);
+        }
+        finally
+        {
+            guard.exit(isOutermost);
+        }
+    }
+
+    private Market openMarket(final String name)
     {
         final long id = MarketId.of(name);
         final Market known = markets.get(id);
@@ -262,9 +298,14 @@ public final class BelayClient implements AutoCloseable
     public SnapshotOutcome snapshot(
         final String market, final long txid, final Path file, final long timeoutNs, final SnapshotProgress progress)
     {
+        final boolean isOutermost = guard.enter();
         try (SnapshotBytes bytes = SnapshotBytes.of(file))
         {
             return appends.store(MarketId.of(market), txid, bytes, timeoutNs, progress);
+        }
+        finally
+        {
+            guard.exit(isOutermost);
         }
     }
 
@@ -288,8 +329,16 @@ public final class BelayClient implements AutoCloseable
         final int length,
         final long timeoutNs)
     {
-        return appends.store(
-            MarketId.of(market), txid, SnapshotBytes.of(buffer, offset, length), timeoutNs, SnapshotProgress.NONE);
+        final boolean isOutermost = guard.enter();
+        try
+        {
+            return appends.store(
+                MarketId.of(market), txid, SnapshotBytes.of(buffer, offset, length), timeoutNs, SnapshotProgress.NONE);
+        }
+        finally
+        {
+            guard.exit(isOutermost);
+        }
     }
 
     /**
@@ -301,7 +350,15 @@ public final class BelayClient implements AutoCloseable
      */
     public int poll()
     {
-        return appends.poll();
+        final boolean isOutermost = guard.enter();
+        try
+        {
+            return appends.poll();
+        }
+        finally
+        {
+            guard.exit(isOutermost);
+        }
     }
 
     /**
@@ -311,7 +368,15 @@ public final class BelayClient implements AutoCloseable
      */
     public void beginBatch()
     {
-        appends.beginBatch();
+        final boolean isOutermost = guard.enter();
+        try
+        {
+            appends.beginBatch();
+        }
+        finally
+        {
+            guard.exit(isOutermost);
+        }
     }
 
     /**
@@ -323,7 +388,15 @@ public final class BelayClient implements AutoCloseable
      */
     public boolean flush()
     {
-        return appends.flush();
+        final boolean isOutermost = guard.enter();
+        try
+        {
+            return appends.flush();
+        }
+        finally
+        {
+            guard.exit(isOutermost);
+        }
     }
 
     /**
@@ -331,11 +404,19 @@ public final class BelayClient implements AutoCloseable
      * sleeps as well, as on machines with capped processor time, this thread blocks until the node has answered.
      *
      * @param timeoutNs to wait at the most; the thread may come back a moment later.
-     * @return how many outcomes were handed over; 0 when the time is up or the client is closed.
+     * @return how many outcomes were handed over; 0 when the time is up, the thread is interrupted or the client is closed.
      */
     public int await(final long timeoutNs)
     {
-        return appends.blocking().outcomes(timeoutNs);
+        final boolean isOutermost = guard.enter();
+        try
+        {
+            return appends.blocking().outcomes(timeoutNs);
+        }
+        finally
+        {
+            guard.exit(isOutermost);
+        }
     }
 
     /**
@@ -343,7 +424,15 @@ public final class BelayClient implements AutoCloseable
      */
     public boolean isUsable()
     {
-        return appends.end().isOpen();
+        return !guard.isClosing() && appends.end().isOpen();
+    }
+
+    /**
+     * @return whether the client is unusable because this process was paused for longer than the media driver's client timeout.
+     */
+    public boolean wasPaused()
+    {
+        return appends.sessions().wasPaused();
     }
 
     /**
@@ -413,12 +502,16 @@ public final class BelayClient implements AutoCloseable
     /**
      * Takes leave of the node. Whatever has no outcome by now becomes UNKNOWN and is handed over: await what matters
      * before. Idempotent; must not be called by an outcome handler. A process ends also when this was forgotten.
+     * <p>
+     * Called by another thread, such as a shutdown hook, it ends the blocking call in progress and waits for it to return, and
+     * for an open claim to be committed or aborted.
+     *
+     * @throws IllegalStateException if that takes more than two seconds. The client then closes when the other thread is done.
      */
     @Override
     public void close()
     {
         appends.close();
-        CloseHelper.quietClose(driver);
     }
 
     /** What a client is made of. Each setter answers this context; a connect takes a copy. */

@@ -14,7 +14,7 @@ public final class BelayException extends RuntimeException
     {
         /** No media driver runs in the directory. */
         NO_DRIVER,
-        /** The driver is gone: close the client and connect again. */
+        /** The driver is gone, or has disconnected this process after a pause: close the client and connect again. */
         DRIVER_LOST,
         /** No node, or not the one asked for, uses the driver. */
         NO_NODE,
@@ -33,7 +33,9 @@ public final class BelayException extends RuntimeException
         /** A later process with the same client id has appended to the market: this one may not any more. */
         REPLACED,
         /** The client is closed. */
-        CLOSED
+        CLOSED,
+        /** The thread was interrupted; its interrupt flag is still set. The client remains usable. */
+        INTERRUPTED
     }
 
     BelayException(final Code code, final String message)
@@ -46,6 +48,12 @@ public final class BelayException extends RuntimeException
     {
         super(message, cause);
         this.code = code;
+    }
+
+    static BelayException interrupted(final String consequence, final Throwable cause)
+    {
+        return new BelayException(
+            Code.INTERRUPTED, "thread '" + Thread.currentThread().getName() + "' was interrupted; " + consequence, cause);
     }
 
     /**

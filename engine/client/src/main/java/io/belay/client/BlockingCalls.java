@@ -53,6 +53,7 @@ final class BlockingCalls
     {
         appends.refuseInHandler("a blocking call");
         requireOpen(session);
+        appends.requireNotCancelled("nothing was sent");
         final Question asked = new Question(session, question);
         await(timeoutNs, session, asked::isAnswered);
 
@@ -175,7 +176,7 @@ final class BlockingCalls
         final long startNs = clock.nanoTime();
         int count = appends.poll();
         long leftNs = timeoutNs;
-        while (0 == count && leftNs > 0 && appends.end().isOpen())
+        while (0 == count && leftNs > 0 && appends.end().isOpen() && !appends.isCancelled())
         {
             if (context.idleStrategy instanceof WakeIdleStrategy waiting)
             {
@@ -217,6 +218,7 @@ final class BlockingCalls
                 return;
             }
             requireOpen(session);
+            appends.requireNotCancelled("the node may still act on the request");
             if (clock.nanoTime() - startNs >= timeoutNs)
             {
                 throw new BelayException(BelayException.Code.TIMEOUT, silence.get());
@@ -258,6 +260,8 @@ final class BlockingCalls
      */
     Outcome append(final Market market, final DirectBuffer buffer, final int offset, final int length)
     {
+        appends.end().requireOpen();
+        appends.requireNotCancelled("nothing was appended");
         final long startNs = clock.nanoTime();
         final long deadlineNs = startNs + context.outcomeTimeoutNs;
         long retryNs = RETRY_NS_MIN;
@@ -290,13 +294,14 @@ final class BlockingCalls
                 retryNs = Math.min(2 * retryNs, RETRY_NS_MAX);
             }
         }
-        while (deadlineNs - clock.nanoTime() > 0 && (null == last || isAnyHope(market)));
+        while (deadlineNs - clock.nanoTime() > 0 && (null == last || isAnyHope(market)) && !appends.isCancelled());
 
         if (null != last)
         {
             return null != unknown ? unknown : last;
         }
 
+        appends.requireNotCancelled("nothing was appended");
         appends.owners().requireOwner(market, clock.nanoTime());
 
         return new Outcome().begin(
@@ -318,7 +323,7 @@ final class BlockingCalls
     private void pause(final long pauseNs)
     {
         final long untilNs = clock.nanoTime() + pauseNs;
-        for (long leftNs = pauseNs; leftNs > 0; leftNs = untilNs - clock.nanoTime())
+        for (long leftNs = pauseNs; leftNs > 0 && !appends.isCancelled(); leftNs = untilNs - clock.nanoTime())
         {
             context.park.accept(Math.min(leftNs, POLL_INTERVAL_NS));
             appends.poll();
@@ -342,6 +347,11 @@ final class BlockingCalls
                 if (null == outcomes.awaited() && null != present && present != sentTo)
                 {
                     outcomes.giveUpAwaited(clock.nanoTime());
+                }
+
+                if (null == outcomes.awaited() && appends.isCancelled())
+                {
+                    outcomes.cancelAwaited(clock.nanoTime());
                 }
             }
 

@@ -45,6 +45,7 @@ final class FirstNode
                 throw notFound();
             }
 
+            appends.requireNotCancelled("the client is not connected");
             context.park.accept(LOOK_INTERVAL_NS);
         }
     }

@@ -1,5 +1,6 @@
 package io.belay.client;
 
+import io.belay.wire.thread.CallGuard;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
@@ -12,6 +13,7 @@ public final class Market
     public static final long TRY_LATER = -1;
 
     private final Appends appends;
+    private final CallGuard guard;
     private final String name;
     private final long id;
     private final Whereabouts whereabouts = new Whereabouts();
@@ -23,6 +25,7 @@ public final class Market
         this.appends = appends;
         this.name = name;
         this.id = id;
+        guard = appends.guard();
     }
 
     Whereabouts whereabouts()
@@ -83,7 +86,15 @@ public final class Market
      */
     public long append(final DirectBuffer buffer, final int offset, final int length)
     {
-        return appends.append(this, buffer, offset, length);
+        final boolean isOutermost = guard.enter();
+        try
+        {
+            return appends.append(this, buffer, offset, length);
+        }
+        finally
+        {
+            guard.exit(isOutermost);
+        }
     }
 
     /**
@@ -106,7 +117,15 @@ public final class Market
      */
     public long retry(final long sequence, final DirectBuffer buffer, final int offset, final int length)
     {
-        return appends.retry(this, sequence, buffer, offset, length);
+        final boolean isOutermost = guard.enter();
+        try
+        {
+            return appends.retry(this, sequence, buffer, offset, length);
+        }
+        finally
+        {
+            guard.exit(isOutermost);
+        }
     }
 
     /**
@@ -121,7 +140,16 @@ public final class Market
      */
     public long claim(final int length)
     {
-        return appends.claim(this, length);
+        final boolean isOutermost = guard.enter();
+        try
+        {
+            return appends.claim(this, length);
+        }
+        finally
+        {
+            guard.lendMemory(appends.claim().isOpen());
+            guard.exit(isOutermost);
+        }
     }
 
     /**
@@ -156,13 +184,31 @@ public final class Market
      */
     public void commit()
     {
-        appends.commit(this);
+        final boolean isOutermost = guard.enter();
+        try
+        {
+            appends.commit(this);
+        }
+        finally
+        {
+            guard.lendMemory(appends.claim().isOpen());
+            guard.exit(isOutermost);
+        }
     }
 
     /** Gives up a claimed append; its client sequence is used by the next one. */
     public void abort()
     {
-        appends.claim().abort(this);
+        final boolean isOutermost = guard.enter();
+        try
+        {
+            appends.claim().abort(this);
+        }
+        finally
+        {
+            guard.lendMemory(appends.claim().isOpen());
+            guard.exit(isOutermost);
+        }
     }
 
     /**
@@ -173,16 +219,27 @@ public final class Market
      * each time up to 50 milliseconds. After that it answers the last refusal, with WINDOW_FULL when nothing could be
      * sent. Any other refusal is answered at once. It waits for an append that was sent as long again, so it takes
      * twice the timeout at the most. Must not be called by an outcome handler.
+     * <p>
+     * An interrupt, or a close by another thread, ends the wait. An append that was sent is then UNKNOWN: {@link #retry} it.
      *
      * @param buffer that holds the bytes.
      * @param offset where they begin.
      * @param length how many.
      * @return how it ended; the caller's own copy.
      * @throws IllegalArgumentException when they are longer than the node takes.
-     * @throws BelayException           when the client is closed or its node is gone before it was sent.
+     * @throws BelayException           when the client is closed, its node is gone or the thread is interrupted before
+     *                                  it was sent.
      */
     public Outcome appendAndAwait(final DirectBuffer buffer, final int offset, final int length)
     {
-        return appends.appendAndAwait(this, buffer, offset, length);
+        final boolean isOutermost = guard.enter();
+        try
+        {
+            return appends.appendAndAwait(this, buffer, offset, length);
+        }
+        finally
+        {
+            guard.exit(isOutermost);
+        }
     }
 }

@@ -91,12 +91,20 @@ public final class Operator
         final String nodeName,
         final long timeoutNs)
     {
-        final Session session = appends.sessions().home();
+        final boolean isOutermost = appends.guard().enter();
+        try
+        {
+            final Session session = appends.sessions().home();
 
-        return appends.blocking().ask(
-            session,
-            (correlationId) -> session.requests().command(
-                correlationId, session.id(), marketId, command, isLossAccepted, isVouched, nodeName),
-            timeoutNs).change();
+            return appends.blocking().ask(
+                session,
+                (correlationId) -> session.requests().command(
+                    correlationId, session.id(), marketId, command, isLossAccepted, isVouched, nodeName),
+                timeoutNs).change();
+        }
+        finally
+        {
+            appends.guard().exit(isOutermost);
+        }
     }
 }

@@ -253,11 +253,20 @@ final class Outcomes
     /** Nobody will say more of the append awaited, unless it is sent again by itself. */
     void giveUpAwaited(final long nowNs)
     {
-        if (null == resends && null == retries.get(awaitedSequence))
+        if (null == resends)
+        {
+            cancelAwaited(nowNs);
+        }
+    }
+
+    /** Ends the awaited append now, as its timeout would. */
+    void cancelAwaited(final long nowNs)
+    {
+        if (null == retries.get(awaitedSequence))
         {
             giveUp(awaitedSequence, nowNs);
         }
-        else if (null == resends)
+        else
         {
             giveUpRetried(awaitedSequence, nowNs);
         }

@@ -75,6 +75,9 @@ final class Session implements ResponseAdapter.Listener
         /** Whether nothing more is to be taken now. */
         boolean isInterrupted();
 
+        /** Whether a blocking call must end, because its thread is interrupted or the client is being closed. */
+        boolean isCancelled();
+
         /** For calls that wait: leads to all that any node says. */
         int poll();
     }
@@ -93,7 +96,7 @@ final class Session implements ResponseAdapter.Listener
         adapter = new ResponseAdapter(this, clock);
         requests = new RequestPublisher(connection.requests());
         snapshots = new SnapshotCalls(
-            () -> id, connection.requests(), listener::poll, end::requireOpen, clock, idleStrategy);
+            () -> id, connection.requests(), listener::poll, end::requireOpen, listener::isCancelled, clock, idleStrategy);
     }
 
     /** For snapshots of the markets that the node owns. */

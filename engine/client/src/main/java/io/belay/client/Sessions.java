@@ -91,6 +91,11 @@ final class Sessions implements AutoCloseable
         return nodes.isDriverAlive();
     }
 
+    boolean wasPaused()
+    {
+        return nodes.wasPaused();
+    }
+
     boolean isAnyBesideHome()
     {
         return sessions.size() > 1;

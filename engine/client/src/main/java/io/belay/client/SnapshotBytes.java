@@ -2,14 +2,12 @@ package io.belay.client;
 
 import java.io.EOFException;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 
 import org.agrona.DirectBuffer;
 
@@ -67,9 +65,9 @@ interface SnapshotBytes extends AutoCloseable
                     path.toString(), null, "only a regular file says how long it is; write the snapshot into one first");
             }
 
-            final FileChannel channel = FileChannel.open(path, StandardOpenOption.READ);
+            final RandomAccessFile file = new RandomAccessFile(path.toFile(), "r"); // An interrupt would close a channel.
 
-            return new FileBytes(path, channel, channel.size());
+            return new FileBytes(path, file, file.length());
         }
         catch (final IOException ex)
         {
@@ -78,21 +76,20 @@ interface SnapshotBytes extends AutoCloseable
     }
 
     /** Of a file. */
-    record FileBytes(Path path, FileChannel channel, long length) implements SnapshotBytes
+    record FileBytes(Path path, RandomAccessFile file, long length) implements SnapshotBytes
     {
         @Override
         public void read(final long offset, final byte[] target, final int count)
         {
-            final ByteBuffer bytes = ByteBuffer.wrap(target, 0, count);
             try
             {
-                while (bytes.hasRemaining())
-                {
-                    if (channel.read(bytes, offset + bytes.position()) < 0)
-                    {
-                        throw new EOFException("it has become shorter than " + length + " bytes");
-                    }
-                }
+                file.seek(offset);
+                file.readFully(target, 0, count);
+            }
+            catch (final EOFException ex)
+            {
+                throw new UncheckedIOException(
+                    "snapshot " + path + " cannot be read: it has become shorter than " + length + " bytes", ex);
             }
             catch (final IOException ex)
             {
@@ -105,7 +102,7 @@ interface SnapshotBytes extends AutoCloseable
         {
             try
             {
-                channel.close();
+                file.close();
             }
             catch (final IOException ex)
             {

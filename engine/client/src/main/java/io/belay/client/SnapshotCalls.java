@@ -2,6 +2,7 @@ package io.belay.client;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
+import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 
@@ -9,6 +10,7 @@ import io.belay.sbe.client.MessageHeaderDecoder;
 import io.belay.sbe.client.SnapshotPutAnswerDecoder;
 import io.belay.transport.OutboundStream;
 import io.belay.transport.TransportException;
+import io.belay.wire.thread.Interrupts;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.NanoClock;
@@ -24,6 +26,7 @@ final class SnapshotCalls
     private final SnapshotPublisher publisher;
     private final IntSupplier poll;
     private final Runnable requireUsable;
+    private final BooleanSupplier isCancelled;
     private final NanoClock clock;
     private final IdleStrategy idleStrategy;
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
@@ -36,6 +39,7 @@ final class SnapshotCalls
      * @param requests      to the node.
      * @param poll          of the session: it leads to {@link #onAnswer}.
      * @param requireUsable throws when the session is at its end.
+     * @param isCancelled   whether to stop waiting.
      * @param clock         of the client.
      * @param idleStrategy  while nothing comes.
      */
@@ -44,6 +48,7 @@ final class SnapshotCalls
         final OutboundStream requests,
         final IntSupplier poll,
         final Runnable requireUsable,
+        final BooleanSupplier isCancelled,
         final NanoClock clock,
         final IdleStrategy idleStrategy)
     {
@@ -51,6 +56,7 @@ final class SnapshotCalls
         publisher = new SnapshotPublisher(requests);
         this.poll = poll;
         this.requireUsable = requireUsable;
+        this.isCancelled = isCancelled;
         this.clock = clock;
         this.idleStrategy = idleStrategy;
     }
@@ -100,6 +106,11 @@ final class SnapshotCalls
             {
                 upload.end(SnapshotResult.UNKNOWN, "the node took " + told + " of " + upload.totalLength() +
                     " bytes within " + timeoutNs / 1_000_000 + " ms");
+            }
+            if (!upload.hasEnded() && isCancelled.getAsBoolean())
+            {
+                upload.end(SnapshotResult.UNKNOWN, (Interrupts.isPending() ? "the thread was interrupted" :
+                    "the client was closed") + " after the node took " + told + " of " + upload.totalLength() + " bytes");
             }
             if (!upload.hasEnded())
             {

@@ -21,6 +21,7 @@ import io.belay.sbe.client.SnapshotCode;
 import io.belay.transport.InboundStream;
 import io.belay.transport.MemoryStreams;
 import io.belay.transport.OutboundStream;
+import io.belay.wire.thread.Interrupts;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
@@ -48,7 +49,7 @@ class SnapshotCallsTest
     private Path directory;
 
     private final SnapshotCalls calls = new SnapshotCalls(
-        () -> 42, requests, this::poll, this::requireUsable, () -> nowNs, new Idling());
+        () -> 42, requests, this::poll, this::requireUsable, Interrupts::isPending, () -> nowNs, new Idling());
 
     private int poll()
     {

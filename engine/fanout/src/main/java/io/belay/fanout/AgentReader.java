@@ -3,6 +3,7 @@ package io.belay.fanout;
 import java.util.Objects;
 
 import io.belay.wake.Sleeper;
+import io.belay.wire.thread.CallGuard;
 
 /**
  * A reader for a thread that waits for more than frames, and so sleeps on a {@link Sleeper} of its own. The owner's node wakes
@@ -13,6 +14,8 @@ import io.belay.wake.Sleeper;
 public final class AgentReader implements AutoCloseable
 {
     private final LocalFrames frames;
+    private final CallGuard guard;
+    private final ClosableHandler closable;
 
     /**
      * @param context of which driver, node, name, markets and positions count; a copy is taken.
@@ -29,6 +32,8 @@ public final class AgentReader implements AutoCloseable
 
         copy.sleeper = Objects.requireNonNull(sleeper, "sleeper");
         frames = new LocalFrames(copy, sleeper);
+        guard = new CallGuard("AgentReader", frames::close);
+        closable = new ClosableHandler(guard);
     }
 
     /**
@@ -41,7 +46,15 @@ public final class AgentReader implements AutoCloseable
      */
     public int poll(final FrameHandler handler, final int limit)
     {
-        return frames.poll(handler, limit);
+        final boolean isOutermost = guard.enter();
+        try
+        {
+            return guard.isClosing() ? 0 : frames.poll(closable.around(handler), limit);
+        }
+        finally
+        {
+            guard.exit(isOutermost);
+        }
     }
 
     /**
@@ -79,6 +92,6 @@ public final class AgentReader implements AutoCloseable
     @Override
     public void close()
     {
-        frames.close();
+        guard.close();
     }
 }

@@ -6,6 +6,7 @@ import java.util.Deque;
 import java.util.Map;
 
 import io.belay.journal.EntryHandler;
+import io.belay.wire.thread.Interrupts;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 
@@ -64,8 +65,17 @@ final class ArchiveLog implements FollowedLog
         }
         catch (final IOException ex)
         {
+            if (Interrupts.isPending())
+            {
+                throw ReaderException.interrupted(ex);
+            }
+
             throw new ReaderException(
                 ReaderException.Code.DAMAGED, "market '" + market + "' cannot be read from the archive: " + ex.getMessage(), ex);
+        }
+        catch (final RuntimeException ex)
+        {
+            throw Interrupts.isPending() ? ReaderException.interrupted(ex) : ex;
         }
     }
 

@@ -6,6 +6,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 
+import io.belay.wire.thread.Interrupts;
 import org.agrona.CloseHelper;
 
 /**
@@ -89,12 +90,12 @@ final class ArchivedFrames implements FrameSource
     @Override
     public int poll(final FrameHandler handler, final int limit)
     {
+        handed.begin(handler);
         if (null != archived)
         {
-            return pollArchive(handler, limit);
+            return Interrupts.isPending() ? 0 : pollArchive(limit); // Reading the archive blocks.
         }
 
-        handed.begin(handler);
         try
         {
             if (null == node)
@@ -108,7 +109,7 @@ final class ArchivedFrames implements FrameSource
         }
         catch (final ReaderException ex)
         {
-            if (null != node || ReaderException.Code.NO_NODE != ex.code()) // Else it is waited for, as by each reader.
+            if (null != node || !ex.isTransient()) // Else it is waited for, as by each reader.
             {
                 onRefusal(ex);
             }
@@ -117,11 +118,11 @@ final class ArchivedFrames implements FrameSource
         }
     }
 
-    private int pollArchive(final FrameHandler handler, final int limit)
+    private int pollArchive(final int limit)
     {
         try
         {
-            final int count = archived.poll(handler, limit);
+            final int count = archived.poll(handed, limit);
             if (log.isOver() && !archived.hasMore())
             {
                 close();
@@ -134,6 +135,11 @@ final class ArchivedFrames implements FrameSource
             close(); // Who polls again begins where the markets stand.
             tried.clear();
             isBegun = false;
+            if (ReaderException.Code.INTERRUPTED == ex.code())
+            {
+                return handed.count();
+            }
+
             throw ex;
         }
     }

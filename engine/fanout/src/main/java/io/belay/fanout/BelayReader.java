@@ -11,12 +11,16 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 import io.belay.driver.BelayDriver;
 import io.belay.driver.DriverRefusedException;
 import io.belay.driver.LinkConfig;
 import io.belay.wake.Sleeper;
+import io.belay.wire.LibraryVersions;
 import io.belay.wire.MarketId;
+import io.belay.wire.thread.CallGuard;
+import io.belay.wire.thread.Interrupts;
 import org.agrona.CloseHelper;
 
 /**
@@ -26,7 +30,9 @@ import org.agrona.CloseHelper;
  * <p>
  * It reads a node of its own machine, or what a server sends that runs beside one elsewhere ({@link Context#from}).
  * <p>
- * Of one thread.
+ * Not thread-safe: threads may use a reader in turn, but a call that overlaps another thread's throws
+ * {@link IllegalStateException}. Any thread, and a handler, may {@link #close} it. An interrupt ends the current call, leaves the
+ * interrupt flag set, and does not affect later calls.
  */
 public final class BelayReader implements AutoCloseable
 {
@@ -36,7 +42,9 @@ public final class BelayReader implements AutoCloseable
     private final AtomicLong jumpCount;
     private final ReaderDirectory directory;
     private final BelayDriver driver;
-    private boolean isClosed;
+    private final CallGuard guard = new CallGuard("BelayReader", this::release);
+    private final ClosableHandler closable = new ClosableHandler(guard);
+    private boolean isCloseReported;
 
     private BelayReader(
         final FrameSource source, final AtomicLong jumpCount, final ReaderDirectory directory, final BelayDriver driver)
@@ -52,9 +60,32 @@ public final class BelayReader implements AutoCloseable
      *
      * @param context of which a copy is taken.
      * @return a reader that stands where the context says.
-     * @throws ReaderException when there is no such node or server, or no such market.
+     * @throws ReaderException when there is no such node or server, or no such market, or the thread is interrupted.
      */
     public static BelayReader connect(final Context context)
+    {
+        return interruptibly(() -> create(context));
+    }
+
+    /** An interrupt makes many steps fail, each with a misleading reason of its own. */
+    private static <T> T interruptibly(final Supplier<T> call)
+    {
+        if (Interrupts.isPending())
+        {
+            throw ReaderException.interrupted(null);
+        }
+
+        try
+        {
+            return LibraryVersions.checkDuring(call);
+        }
+        catch (final RuntimeException ex)
+        {
+            throw Interrupts.isPending() ? ReaderException.interrupted(ex) : ex;
+        }
+    }
+
+    private static BelayReader create(final Context context)
     {
         if (null != context.journal && WhenGone.STOP != context.whenGone)
         {
@@ -98,7 +129,7 @@ public final class BelayReader implements AutoCloseable
 
         final long ms = null == time ? 0 : Math.max(0, Math.min(time.toEpochMilli(), Long.MAX_VALUE >> HLC_COUNTER_BITS));
 
-        return ExtentSearch.of(context, ms << HLC_COUNTER_BITS);
+        return interruptibly(() -> ExtentSearch.of(context, ms << HLC_COUNTER_BITS));
     }
 
     /** One of its own where none runs. */
@@ -142,12 +173,12 @@ public final class BelayReader implements AutoCloseable
      */
     public int poll(final FrameHandler handler, final int limit)
     {
-        if (isClosed)
-        {
-            throw new IllegalStateException("the reader is closed");
-        }
+        return await(handler, limit, 0);
+    }
 
-        final int count = source.poll(handler, limit);
+    private int pollOnce(final FrameHandler handler, final int limit)
+    {
+        final int count = source.poll(closable.around(handler), limit);
         if (null != directory)
         {
             directory.doHousekeeping();
@@ -162,17 +193,53 @@ public final class BelayReader implements AutoCloseable
      * @param handler   of the frames.
      * @param limit     how many at the most.
      * @param timeoutNs to wait at the most; the thread may come back a moment later.
-     * @return how many were handed over; 0 when the time is up.
+     * @return how many were handed over; 0 when the time is up, the thread is interrupted, or the reader is closed meanwhile.
      */
     public int await(final FrameHandler handler, final int limit, final long timeoutNs)
     {
+        final boolean isOutermost = guard.enter();
+        try
+        {
+            if (guard.isClosing())
+            {
+                return reportClose();
+            }
+
+            if (!isOutermost)
+            {
+                throw new IllegalStateException("a handler must not poll its own reader");
+            }
+
+            return timeoutNs > 0 ? awaitFrames(handler, limit, timeoutNs) : pollOnce(handler, limit);
+        }
+        finally
+        {
+            guard.exit(isOutermost);
+        }
+    }
+
+    /** Another thread may close the reader between a loop's {@link #isOpen} and its poll, so the first such poll returns 0. */
+    private int reportClose()
+    {
+        if (isCloseReported || !guard.isClosedByAnotherThread())
+        {
+            throw new IllegalStateException("the reader is closed");
+        }
+
+        isCloseReported = true;
+
+        return 0;
+    }
+
+    private int awaitFrames(final FrameHandler handler, final int limit, final long timeoutNs)
+    {
         final long deadlineNs = System.nanoTime() + timeoutNs;
-        int count = poll(handler, limit);
+        int count = pollOnce(handler, limit);
         long leftNs = deadlineNs - System.nanoTime();
-        while (0 == count && leftNs > 0 && !Thread.currentThread().isInterrupted())
+        while (0 == count && leftNs > 0 && !Interrupts.isPending() && !guard.isClosing())
         {
             source.idle(leftNs);
-            count = poll(handler, limit);
+            count = pollOnce(handler, limit);
             leftNs = deadlineNs - System.nanoTime();
         }
 
@@ -188,7 +255,15 @@ public final class BelayReader implements AutoCloseable
      */
     public Map<String, ReadPosition> positions()
     {
-        return source.positions();
+        final boolean isOutermost = guard.enter();
+        try
+        {
+            return source.positions();
+        }
+        finally
+        {
+            guard.exit(isOutermost);
+        }
     }
 
     /**
@@ -198,9 +273,17 @@ public final class BelayReader implements AutoCloseable
      */
     public void store()
     {
-        if (null != directory)
+        final boolean isOutermost = guard.enter();
+        try
         {
-            directory.store(source.positions());
+            if (null != directory)
+            {
+                directory.store(source.positions());
+            }
+        }
+        finally
+        {
+            guard.exit(isOutermost);
         }
     }
 
@@ -209,7 +292,7 @@ public final class BelayReader implements AutoCloseable
      */
     public String nodeName()
     {
-        return isClosed ? "" : source.nodeName();
+        return guard.isClosing() ? "" : source.nodeName();
     }
 
     /**
@@ -217,7 +300,7 @@ public final class BelayReader implements AutoCloseable
      */
     public boolean isOpen()
     {
-        return !isClosed;
+        return !guard.isClosing();
     }
 
     /**
@@ -236,10 +319,20 @@ public final class BelayReader implements AutoCloseable
         return jumpCount.get();
     }
 
+    /**
+     * Closes the reader; no frame is delivered afterwards. Idempotent. Called by a handler, it takes effect when the handler
+     * returns. Called by another thread, such as a shutdown hook, it ends that thread's {@link #await} and waits for it.
+     *
+     * @throws IllegalStateException if that thread's handler does not return within two seconds. The reader closes when it does.
+     */
     @Override
     public void close()
     {
-        isClosed = true;
+        guard.close();
+    }
+
+    private void release()
+    {
         CloseHelper.quietCloseAll(source, directory, driver);
     }
 

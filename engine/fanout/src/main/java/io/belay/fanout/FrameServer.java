@@ -166,8 +166,8 @@ public final class FrameServer implements AutoCloseable
         }
         catch (final TransportException ex)
         {
-            throw new ReaderException(
-                ReaderException.Code.NO_NODE, "the media driver of this machine is gone: " + ex.getMessage(), ex);
+            throw new ReaderException(ReaderException.Code.NO_NODE,
+                streams.describeLoss("the media driver of this machine is gone: " + ex.getMessage()), ex);
         }
     }
 

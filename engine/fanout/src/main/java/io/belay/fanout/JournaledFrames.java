@@ -13,6 +13,7 @@ import io.belay.journal.JournalFullException;
 import io.belay.journal.MarketHistory;
 import io.belay.journal.Watermarks;
 import io.belay.wire.MarketId;
+import io.belay.wire.thread.Interrupts;
 import org.agrona.DirectBuffer;
 
 /**
@@ -97,7 +98,8 @@ public final class JournaledFrames implements FrameSource
         }
         catch (final ReaderException ex)
         {
-            refusal = ex; // It comes again: first all is handed over that came before.
+            // It comes again: first all is handed over that came before.
+            refusal = ReaderException.Code.INTERRUPTED == ex.code() ? null : ex;
         }
 
         try
@@ -149,6 +151,11 @@ public final class JournaledFrames implements FrameSource
         }
         catch (final JournalFullException ex)
         {
+            if (Interrupts.isPending())
+            {
+                throw ReaderException.interrupted(ex); // It has stopped the preparation of the next file.
+            }
+
             throw new ReaderException(ReaderException.Code.NO_JOURNAL, "the disk of the reader's own journal is full. It holds " +
                 "all that came before: make room, then read on, and nothing is missing", ex);
         }

@@ -145,7 +145,7 @@ final class JumpingFrames implements FrameSource
         }
         catch (final ReaderException ex)
         {
-            if (ReaderException.Code.NO_NODE != ex.code()) // Else it is waited for, as by each reader.
+            if (!ex.isTransient()) // Else it is waited for, as by each reader.
             {
                 throw ex;
             }

@@ -222,7 +222,11 @@ final class LocalFrames implements FrameSource
         {
             final ReaderException told = ReaderException.Code.RETIRED == ex.code() ?
                 NewestSnapshots.named(ex, nodeDirectory, frames.positions()) : ex;
-            row.error(told.getMessage());
+            if (ReaderException.Code.INTERRUPTED != ex.code())
+            {
+                row.error(told.getMessage());
+            }
+
             throw told;
         }
     }

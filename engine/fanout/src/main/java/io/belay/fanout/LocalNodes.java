@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 
 import io.belay.journal.JournalFiles;
 import io.belay.journal.Permission;
+import io.belay.wire.thread.Interrupts;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -120,6 +121,11 @@ record LocalNodes(Path driverDirectory, String nodeName, List<String> markets, P
 
     /** Null while it is being made. Members of the node's group may only look, and read from the journal's files then. */
     private static LiveLog map(final Path file) throws IOException
+    {
+        return Interrupts.deferDuring(() -> mapAsPermitted(file));
+    }
+
+    private static LiveLog mapAsPermitted(final Path file) throws IOException
     {
         try
         {

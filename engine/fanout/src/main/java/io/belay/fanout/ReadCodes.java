@@ -13,7 +13,7 @@ final class ReadCodes
     {
         return switch (code)
         {
-            case NO_NODE -> ReadCode.NO_NODE;
+            case NO_NODE, INTERRUPTED -> ReadCode.NO_NODE;
             case UNKNOWN_MARKET -> ReadCode.UNKNOWN_MARKET;
             case RETIRED -> ReadCode.RETIRED;
             case ANOTHER_HISTORY -> ReadCode.ANOTHER_HISTORY;

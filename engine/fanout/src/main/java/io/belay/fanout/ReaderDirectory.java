@@ -17,6 +17,7 @@ import io.belay.journal.Permission;
 import io.belay.journal.WriteMode;
 import io.belay.journal.tools.KeptNames;
 import io.belay.transport.DriverNodes;
+import io.belay.wire.thread.Interrupts;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.SystemEpochClock;
 
@@ -35,6 +36,7 @@ public final class ReaderDirectory implements AutoCloseable
     private final ChronicleJournal journal;
     private final ResumeFile file;
     private final Map<String, ReadPosition> handled;
+    private final Runnable housekeeping;
     private CopyLog copy;
 
     private ReaderDirectory(final Path path, final ChronicleJournal journal, final ResumeFile file)
@@ -43,6 +45,7 @@ public final class ReaderDirectory implements AutoCloseable
         this.journal = journal;
         this.file = file;
         handled = new HashMap<>(file.load());
+        housekeeping = () -> journal.housekeeping().doWork();
     }
 
     static Path journalIn(final Path directory)
@@ -158,7 +161,7 @@ public final class ReaderDirectory implements AutoCloseable
     /** A piece of what there is to do beside taking entries. */
     void doHousekeeping()
     {
-        journal.housekeeping().doWork();
+        Interrupts.runCleared(housekeeping); // With the flag set, each step would fail and start again.
         if (null != copy)
         {
             copy.beat();

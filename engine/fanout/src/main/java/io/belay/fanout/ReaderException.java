@@ -31,7 +31,9 @@ public final class ReaderException extends RuntimeException
         /** Another reader of the same name has taken this one's place at the server. */
         REPLACED,
         /** The name is that of another reader; or the server has too many readers, or cannot read what was asked. */
-        REFUSED
+        REFUSED,
+        /** The thread was interrupted while the reader was connecting. Its interrupt flag is still set. */
+        INTERRUPTED
     }
 
     ReaderException(final Code code, final String message)
@@ -49,6 +51,17 @@ public final class ReaderException extends RuntimeException
         super(message, cause);
         this.code = code;
         this.market = market;
+    }
+
+    static ReaderException interrupted(final Throwable cause)
+    {
+        return new ReaderException(Code.INTERRUPTED, "thread '" + Thread.currentThread().getName() + "' was interrupted", cause);
+    }
+
+    /** Whether a reader that is connected should simply try again at its next poll. */
+    boolean isTransient()
+    {
+        return Code.NO_NODE == code || Code.INTERRUPTED == code;
     }
 
     /** About one market, with whose name the text begins. */

@@ -17,6 +17,7 @@ import io.belay.transport.Streams;
 import io.belay.transport.TransportException;
 import io.belay.wake.Sleeper;
 import io.belay.wake.WakeIdleStrategy;
+import io.belay.wire.thread.Interrupts;
 import org.agrona.CloseHelper;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.SystemNanoClock;
@@ -45,7 +46,7 @@ final class RemoteLink implements FrameSource
         this.streams = streams;
         this.sleeper = sleeper;
         idle = LocalFrames.idleStrategy(sleeper);
-        final Streams thread = streams.ofThread(sleeper);
+        final Streams thread = streams.ofCaller(sleeper);
         frames = new RemoteFrames(
             context, servers.stream().map((server) -> line(thread, server)).toList(), SystemNanoClock.INSTANCE,
             () -> ThreadLocalRandom.current().nextLong());
@@ -77,6 +78,11 @@ final class RemoteLink implements FrameSource
         catch (final RuntimeException ex)
         {
             CloseHelper.quietCloseAll(streams, sleeper);
+            if (Interrupts.isPending())
+            {
+                throw ReaderException.interrupted(ex);
+            }
+
             throw ex instanceof ReaderException told ? told : new ReaderException(
                 ReaderException.Code.REFUSED, "server " + context.server + " cannot be asked: " + ex.getMessage(), ex);
         }
@@ -106,7 +112,7 @@ final class RemoteLink implements FrameSource
                 return;
             }
 
-            if (System.nanoTime() - startNs > servers.size() * CONNECT_NS)
+            if (System.nanoTime() - startNs > servers.size() * CONNECT_NS || Interrupts.isPending())
             {
                 throw new ReaderException(ReaderException.Code.NO_NODE, "no server answers at " + String.join(" or ", servers) +
                     ". Start it beside a node there with 'belay serve', and let UDP through, both ways. Where links are " +
@@ -140,8 +146,8 @@ final class RemoteLink implements FrameSource
         }
         catch (final TransportException ex)
         {
-            throw new ReaderException(
-                ReaderException.Code.NO_NODE, "the media driver of this machine is gone: " + ex.getMessage(), ex);
+            throw new ReaderException(ReaderException.Code.NO_NODE,
+                streams.describeLoss("the media driver of this machine is gone: " + ex.getMessage()), ex);
         }
     }
 

@@ -12,6 +12,7 @@ import java.util.TreeMap;
 import io.belay.journal.OutputFile;
 import io.belay.wire.MarketId;
 import io.belay.wire.lock.LifeLocks;
+import io.belay.wire.thread.Interrupts;
 import org.agrona.CloseHelper;
 
 /**
@@ -174,7 +175,12 @@ public final class ResumeFile implements AutoCloseable
             .append(position.txid()).append(' ').append(market).append(' ').append(position.hlc()).append('\n'));
         try
         {
-            file.write((out) -> out.write(text.toString().getBytes(StandardCharsets.UTF_8)), WRITER);
+            Interrupts.deferDuring(() ->
+            {
+                file.write((out) -> out.write(text.toString().getBytes(StandardCharsets.UTF_8)), WRITER);
+
+                return file;
+            });
         }
         catch (final IOException ex)
         {

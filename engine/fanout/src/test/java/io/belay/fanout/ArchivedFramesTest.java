@@ -2,6 +2,7 @@ package io.belay.fanout;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.util.ArrayList;
@@ -16,6 +17,7 @@ import java.util.stream.Stream;
 import io.belay.journal.tools.WalEntries;
 import io.belay.wire.Entry;
 import io.belay.wire.MarketId;
+import io.belay.wire.thread.Interrupts;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
@@ -36,6 +38,7 @@ class ArchivedFramesTest
     private int openCount;
     private long damagedTxid = -1;
     private boolean isNodeGone;
+    private boolean isInterrupting;
     private FrameSource frames;
 
     private static List<DirectBuffer> history(final WalEntries entries)
@@ -63,6 +66,7 @@ class ArchivedFramesTest
                 final DirectBuffer entry = entries.hasNext() ? entries.next() : null;
                 if (null != entry && damagedTxid == Entry.txid(entry, 0))
                 {
+                    Interrupts.restore(isInterrupting);
                     throw new IOException("the bucket is out of reach");
                 }
 
@@ -335,5 +339,28 @@ class ArchivedFramesTest
         final List<Long> positions = new ArrayList<>();
         frames.poll((frame) -> positions.add(Entry.position(frame.entry(), 0)), 10);
         assertEquals(List.of(3L, 4L), positions);
+    }
+
+    @Test
+    void shouldResumeAndReportNoCorruptionWhenAnInterruptFailsTheArchive()
+    {
+        archive(0, 12);
+        keep(10, 20);
+        damagedTxid = 5;
+        isInterrupting = true;
+        connect(Map.of(MARKET, at(2)));
+        for (int i = 0; i < 10; i++)
+        {
+            frames.poll((frame) -> read.add(frame.txid()), 100);
+        }
+
+        assertTrue(Thread.interrupted());
+        damagedTxid = -1;
+        for (int i = 0; i < 10; i++)
+        {
+            frames.poll((frame) -> read.add(frame.txid()), 100);
+        }
+
+        assertEquals(LongStream.rangeClosed(3, 20).boxed().toList(), read);
     }
 }

@@ -1,6 +1,7 @@
 package io.belay.transport;
 
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 
@@ -12,6 +13,7 @@ import io.aeron.exceptions.ConductorServiceTimeoutException;
 import io.aeron.exceptions.DriverTimeoutException;
 import io.aeron.exceptions.RegistrationException;
 import io.belay.wake.Sleeper;
+import io.belay.wire.thread.Interrupts;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.status.CountersReader;
 
@@ -24,6 +26,13 @@ import org.agrona.concurrent.status.CountersReader;
  */
 public final class AeronStreams implements Streams, AutoCloseable
 {
+    /** Tells a user why a process that {@link #wasPaused was paused} cannot continue. */
+    public static final String PAUSED = "this process was paused (by a debugger, SIGSTOP or a long garbage collection) for " +
+        "longer than aeron.client.liveness.timeout, so the media driver has disconnected it";
+
+    private static final long REPORT_NS = TimeUnit.SECONDS.toNanos(1);
+    private static final long REPORT_POLL_NS = TimeUnit.MILLISECONDS.toNanos(1);
+
     /** What a client says that notices by its own counter that the driver gave it up. */
     private static final String HEARTBEAT_CLOSED = "unexpected close of heartbeat timestamp counter";
 
@@ -100,7 +109,8 @@ public final class AeronStreams implements Streams, AutoCloseable
     {
         try
         {
-            return connect(ofProgram(directory, clientName), errorHandler, (cause) -> {}, (waitedNs) -> waitedNs < timeoutNs);
+            return connect(ofProgram(directory, clientName), errorHandler, (cause) -> {},
+                (waitedNs) -> waitedNs < timeoutNs && !Interrupts.isPending());
         }
         catch (final AeronException ex)
         {
@@ -240,6 +250,17 @@ public final class AeronStreams implements Streams, AutoCloseable
         };
     }
 
+    /**
+     * As {@link #ofThread(Sleeper)}, for an application's thread: an interrupt fails only the stream that is being opened.
+     *
+     * @param sleeper of that thread.
+     * @return the same streams, opened for that thread.
+     */
+    public Streams ofCaller(final Sleeper sleeper)
+    {
+        return aeron.context().useConductorAgentInvoker() ? ofThread(sleeper) : new CallerStreams(this, sleeper);
+    }
+
     private OutboundStream outbound(final String channel, final int streamId, final Sleeper sleeper, final Sleeper driverThread)
     {
         return new AeronOutboundStream(opened(() -> aeron.addExclusivePublication(channel, streamId)), sleeper, driverThread);
@@ -256,7 +277,7 @@ public final class AeronStreams implements Streams, AutoCloseable
     }
 
     /** Whoever waits for the driver when it is lost gets what Aeron else reports. */
-    private <T> T opened(final Supplier<T> opening)
+    <T> T opened(final Supplier<T> opening)
     {
         sleep.beBrief();
         try
@@ -346,6 +367,33 @@ public final class AeronStreams implements Streams, AutoCloseable
         return watch.loss();
     }
 
+    /**
+     * For a caller that has met a closed stream or a lost driver. Aeron closes the streams before it reports why, so this may
+     * wait a moment for the report.
+     *
+     * @return whether the driver has disconnected this client because the process was paused.
+     */
+    public boolean wasPaused()
+    {
+        final long startNs = System.nanoTime();
+        while (!watch.wasPaused() && !isDriverLost(watch.loss()) && !aeron.isClosed() && hasEnded() &&
+            System.nanoTime() - startNs < REPORT_NS)
+        {
+            LockSupport.parkNanos(REPORT_POLL_NS);
+        }
+
+        return watch.wasPaused();
+    }
+
+    /**
+     * @param unlessPaused the message if the driver is at fault.
+     * @return that message, or one that says that this process {@link #wasPaused was paused}.
+     */
+    public String describeLoss(final String unlessPaused)
+    {
+        return wasPaused() ? PAUSED : unlessPaused;
+    }
+
     /** Closes the client, and with it each stream, when it was made here. Idempotent. */
     @Override
     public void close()
@@ -353,7 +401,7 @@ public final class AeronStreams implements Streams, AutoCloseable
         watch.expectClose();
         if (isOwner)
         {
-            aeron.close();
+            Interrupts.runCleared(aeron::close); // With the flag set, Aeron would not wait for its thread.
         }
     }
 }

@@ -14,6 +14,7 @@ import io.aeron.exceptions.AeronException;
 import io.belay.transport.NodeNotFoundException.Reason;
 import io.belay.wake.Sleeper;
 import io.belay.wake.WakeIdleStrategy;
+import io.belay.wire.thread.Interrupts;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.IdleStrategy;
 
@@ -80,7 +81,7 @@ public final class DriverNodes implements Nodes
                 {
                     return connection;
                 }
-                if (System.nanoTime() - deadlineNs > 0)
+                if (System.nanoTime() - deadlineNs > 0 || Interrupts.isPending())
                 {
                     throw notReached(search, connection);
                 }
@@ -133,7 +134,8 @@ public final class DriverNodes implements Nodes
                 throw ex;
             }
 
-            throw new TransportException("the media driver in " + directory() + " is lost; connect again", ex);
+            throw new TransportException(
+                streams.describeLoss("the media driver in " + directory() + " is lost") + "; connect again", ex);
         }
     }
 
@@ -158,7 +160,7 @@ public final class DriverNodes implements Nodes
     /** Streams of the client's thread. */
     Streams ofThread()
     {
-        return streams.ofThread(sleeper);
+        return streams.ofCaller(sleeper);
     }
 
     String endpointOf(final InboundStream stream)
@@ -175,11 +177,11 @@ public final class DriverNodes implements Nodes
         {
             final int responseStreamId =
                 RESPONSE_STREAM_BIT | (int)(streams.aeron().nextCorrelationId() & (RESPONSE_STREAM_BIT - 1));
-            responses = streams.ofThread(sleeper).inbound(Channels.ipc(), responseStreamId, listener);
+            responses = ofThread().inbound(Channels.ipc(), responseStreamId, listener);
 
             return new NodeConnection(
                 node,
-                streams.ofThread(sleeper).outbound(Channels.ipc(Channels.REQUEST_TERM_BYTES), node.appendStreamId()),
+                ofThread().outbound(Channels.ipc(Channels.REQUEST_TERM_BYTES), node.appendStreamId()),
                 responses,
                 responseStreamId);
         }
@@ -195,6 +197,12 @@ public final class DriverNodes implements Nodes
     public boolean isDriverAlive()
     {
         return streams.isDriverAlive();
+    }
+
+    @Override
+    public boolean wasPaused()
+    {
+        return streams.wasPaused();
     }
 
     /**
@@ -260,7 +268,7 @@ public final class DriverNodes implements Nodes
             final DriverTime time = new DriverTime(context);
             while (!time.isDriverAlive())
             {
-                if (System.nanoTime() - deadlineNs > 0)
+                if (System.nanoTime() - deadlineNs > 0 || Interrupts.isPending())
                 {
                     throw new NodeNotFoundException(Reason.NO_DRIVER, noDriver(directory));
                 }

@@ -19,6 +19,7 @@ final class DriverWatch implements ErrorHandler
     private final DriverListener listener;
     private final AtomicReference<Throwable> cause = new AtomicReference<>();
     private volatile boolean isCloseExpected;
+    private volatile boolean wasPaused;
 
     DriverWatch(final ErrorHandler errorHandler, final DriverListener listener)
     {
@@ -32,6 +33,11 @@ final class DriverWatch implements ErrorHandler
         if (error instanceof AgentTerminationException)
         {
             return; // The conductor ends. Whoever ended it says why, or the close that follows tells the loss.
+        }
+
+        if (AeronStreams.isStandstill(error))
+        {
+            wasPaused = true; // A thread that met a closed stream may have recorded another cause already.
         }
 
         if (AeronStreams.isDriverLost(error) || error instanceof Error) // The client's own thread ends with an error.
@@ -89,6 +95,11 @@ final class DriverWatch implements ErrorHandler
     boolean isLost()
     {
         return null != cause.get();
+    }
+
+    boolean wasPaused()
+    {
+        return wasPaused || AeronStreams.isStandstill(cause.get());
     }
 
     Throwable loss()

@@ -35,6 +35,14 @@ public interface Nodes extends AutoCloseable
      */
     boolean isDriverAlive();
 
+    /**
+     * @return whether the media driver was lost because this process was paused.
+     */
+    default boolean wasPaused()
+    {
+        return false;
+    }
+
     @Override
     void close();
 }

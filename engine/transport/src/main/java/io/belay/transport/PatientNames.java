@@ -9,6 +9,7 @@ import java.util.function.Supplier;
 
 import io.aeron.driver.NameResolverAgent;
 import io.aeron.exceptions.RegistrationException;
+import io.belay.wire.thread.Interrupts;
 
 /**
  * Looks host names up for a media driver, which serves no client until that is done. A name service that works answers in some
@@ -61,7 +62,7 @@ public final class PatientNames implements NameResolverAgent
             }
             catch (final RegistrationException ex)
             {
-                if (!AeronStreams.isHostUnknown(ex) || System.nanoTime() - startNs > OPEN_NS)
+                if (!AeronStreams.isHostUnknown(ex) || System.nanoTime() - startNs > OPEN_NS || Interrupts.isPending())
                 {
                     throw ex;
                 }

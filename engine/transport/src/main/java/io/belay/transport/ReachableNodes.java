@@ -131,6 +131,12 @@ public final class ReachableNodes implements Nodes
     }
 
     @Override
+    public boolean wasPaused()
+    {
+        return local.wasPaused();
+    }
+
+    @Override
     public void close()
     {
         local.close();

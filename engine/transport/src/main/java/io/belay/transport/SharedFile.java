@@ -13,6 +13,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.Set;
 
 import io.belay.wake.SharedAccess;
+import io.belay.wire.thread.Interrupts;
 
 /** Files by which other processes show themselves, and which they delete and make again while somebody looks. */
 public final class SharedFile
@@ -33,6 +34,11 @@ public final class SharedFile
      * @throws IOException when it cannot be written.
      */
     public static MappedByteBuffer make(final Path file, final long length) throws IOException
+    {
+        return Interrupts.deferDuring(() -> create(file, length));
+    }
+
+    private static MappedByteBuffer create(final Path file, final long length) throws IOException
     {
         Files.deleteIfExists(file);
         try (FileChannel channel = FileChannel.open(
@@ -77,11 +83,17 @@ public final class SharedFile
     private static MappedByteBuffer map(final Path file, final int leastLength, final Set<StandardOpenOption> access)
         throws AccessDeniedException
     {
-        try (FileChannel channel = FileChannel.open(file, access))
+        try
         {
-            final long length = channel.size();
+            return Interrupts.deferDuring(() ->
+            {
+                try (FileChannel channel = FileChannel.open(file, access))
+                {
+                    final long length = channel.size();
 
-            return length < leastLength ? null : channel.map(FileChannel.MapMode.READ_ONLY, 0, length);
+                    return length < leastLength ? null : channel.map(FileChannel.MapMode.READ_ONLY, 0, length);
+                }
+            });
         }
         catch (final AccessDeniedException ex)
         {

@@ -2,6 +2,7 @@ package io.belay.wake;
 
 import java.io.IOException;
 import java.nio.MappedByteBuffer;
+import java.nio.channels.ClosedByInterruptException;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
@@ -59,9 +60,21 @@ final class WakeTable
             make(file);
         }
 
+        final boolean wasInterrupted = Thread.interrupted(); // An interrupt would close the channel.
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE))
         {
             return new WakeTable(directory, channel.map(FileChannel.MapMode.READ_WRITE, 0, LENGTH));
+        }
+        catch (final ClosedByInterruptException ex)
+        {
+            return open(directory);
+        }
+        finally
+        {
+            if (wasInterrupted)
+            {
+                Thread.currentThread().interrupt();
+            }
         }
     }
 

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 import io.belay.journal.Sha256;
+import io.belay.wire.thread.Interrupts;
 import org.agrona.CloseHelper;
 import org.agrona.IoUtil;
 import org.agrona.concurrent.AtomicBuffer;
@@ -41,6 +42,11 @@ public final class MappedBytes implements CycleBytes
     }
 
     public static MappedBytes open(final Path path) throws IOException
+    {
+        return Interrupts.deferDuring(() -> map(path));
+    }
+
+    private static MappedBytes map(final Path path) throws IOException
     {
         try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ))
         {

@@ -3,6 +3,7 @@ package io.belay.journal.cycle;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.ClosedByInterruptException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -12,6 +13,7 @@ import io.belay.journal.Sha256;
 import io.belay.journal.disk.BackgroundThread;
 import io.belay.journal.disk.Pace;
 import io.belay.journal.disk.RegularFile;
+import io.belay.wire.thread.Interrupts;
 import org.agrona.BufferUtil;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.AtomicBuffer;
@@ -62,25 +64,31 @@ public final class PassingBytes implements CycleBytes
      */
     public static PassingBytes open(final Path path, final int block, final boolean isDigested) throws IOException
     {
-        FileChannel channel;
+        return Interrupts.deferDuring(() ->
+        {
+            final FileChannel channel = openChannel(path);
+            try
+            {
+                return new PassingBytes(path, channel, block, isDigested);
+            }
+            catch (final IOException ex)
+            {
+                CloseHelper.quietClose(channel);
+                throw ex;
+            }
+        });
+    }
+
+    private static FileChannel openChannel(final Path path) throws IOException
+    {
         try
         {
-            channel = FileChannel.open(path, StandardOpenOption.READ, ExtendedOpenOption.DIRECT);
+            return FileChannel.open(path, StandardOpenOption.READ, ExtendedOpenOption.DIRECT);
         }
         catch (final IOException | UnsupportedOperationException ex)
         {
             // A file system that cannot do that. When the file itself is the reason, the second attempt says so.
-            channel = FileChannel.open(path, StandardOpenOption.READ);
-        }
-
-        try
-        {
-            return new PassingBytes(path, channel, block, isDigested);
-        }
-        catch (final IOException ex)
-        {
-            CloseHelper.quietClose(channel);
-            throw ex;
+            return FileChannel.open(path, StandardOpenOption.READ);
         }
     }
 
@@ -212,7 +220,19 @@ public final class PassingBytes implements CycleBytes
 
     private int readFile(final int at, final int count) throws IOException
     {
-        return channel.read(window.clear().position(at).limit(at + count), filledEnd);
+        try
+        {
+            return channel.read(window.clear().position(at).limit(at + count), filledEnd);
+        }
+        catch (final ClosedByInterruptException ex)
+        {
+            return Interrupts.deferDuring(() ->
+            {
+                channel = openChannel(path);
+
+                return channel.read(window.clear().position(at).limit(at + count), filledEnd);
+            });
+        }
     }
 
     @Override

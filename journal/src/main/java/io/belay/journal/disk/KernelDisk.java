@@ -9,6 +9,8 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
+import io.belay.wire.thread.Interrupts;
+
 /**
  * The disk of this machine, by way of its kernel.
  */
@@ -43,19 +45,15 @@ public final class KernelDisk implements Disk
     @Override
     public void forceDirectory(final Path directory) throws IOException
     {
-        // A channel closes itself when its thread is interrupted, which would look like a disk that refused.
-        final boolean interrupted = Thread.interrupted();
-        try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ))
+        Interrupts.deferDuring(() ->
         {
-            channel.force(true);
-        }
-        finally
-        {
-            if (interrupted)
+            try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ))
             {
-                Thread.currentThread().interrupt();
+                channel.force(true);
+
+                return directory;
             }
-        }
+        });
     }
 
     @Override

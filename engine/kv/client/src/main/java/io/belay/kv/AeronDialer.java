@@ -78,7 +78,7 @@ final class AeronDialer implements Copies.Dialer, AutoCloseable
     @Override
     public CopyLine dial(final String place, final boolean isLocal)
     {
-        final Streams streams = aeron.ofThread(sleeper);
+        final Streams streams = aeron.ofCaller(sleeper);
         InboundStream answers = null;
         try
         {
@@ -132,6 +132,11 @@ final class AeronDialer implements Copies.Dialer, AutoCloseable
         {
             throw new TransportException("it has ended, or has given this client up", aeron.loss());
         }
+    }
+
+    String describeLoss(final TransportException cause)
+    {
+        return aeron.describeLoss("the media driver is lost: " + cause.getMessage());
     }
 
     @Override

@@ -21,6 +21,8 @@ import io.belay.kv.wire.StoreStreams;
 import io.belay.sbe.kv.OpKind;
 import io.belay.sbe.kv.ReadMode;
 import io.belay.transport.HostAddress;
+import io.belay.wire.LibraryVersions;
+import io.belay.wire.thread.Interrupts;
 import org.agrona.ErrorHandler;
 
 /**
@@ -32,6 +34,9 @@ import org.agrona.ErrorHandler;
  * {@link IllegalArgumentException}.
  * <p>
  * Threads that share one take turns, so each waits for the calls of the others: give a thread that must be quick its own.
+ * <p>
+ * An interrupt ends the current call with {@link Result#INTERRUPTED}, or with {@link Result#UNKNOWN} if a write was sent. It
+ * leaves the interrupt flag set, and affects neither later calls nor other threads.
  */
 public final class BelayStore extends Reads implements AutoCloseable
 {
@@ -57,9 +62,26 @@ public final class BelayStore extends Reads implements AutoCloseable
      *
      * @param context of which a copy is taken.
      * @return the store; the caller closes it.
-     * @throws StoreException with NO_DRIVER or NO_STORE.
+     * @throws StoreException with NO_DRIVER, NO_STORE or INTERRUPTED.
      */
     public static BelayStore connect(final Context context)
+    {
+        if (Interrupts.isPending())
+        {
+            throw StoreException.interrupted(null);
+        }
+
+        try
+        {
+            return LibraryVersions.checkDuring(() -> create(context));
+        }
+        catch (final RuntimeException ex)
+        {
+            throw Interrupts.isPending() ? StoreException.interrupted(ex) : ex;
+        }
+    }
+
+    private static BelayStore create(final Context context)
     {
         final BelayStore store = new BelayStore(new Context(context));
         try
@@ -160,7 +182,7 @@ public final class BelayStore extends Reads implements AutoCloseable
     /** Without garbage. Answers the timestamp of a put, else the count. */
     private long write(final OpKind kind, final byte[] key, final byte[] value, final Duration life)
     {
-        connection.turn.lock();
+        connection.takeTurn();
         try
         {
             final Batch batch = switch (kind)
@@ -279,7 +301,11 @@ public final class BelayStore extends Reads implements AutoCloseable
      */
     public long submit(final Batch batch)
     {
-        connection.turn.lock();
+        if (!Interrupts.isPending() || !connection.turn.tryLock()) // An interrupt matters only to a call that must wait.
+        {
+            connection.takeTurn();
+        }
+
         try
         {
             return connection.isFull() ? TRY_LATER : connection.submit(batch, 0);
@@ -295,7 +321,7 @@ public final class BelayStore extends Reads implements AutoCloseable
      * batch gets exactly one.
      *
      * @param waitNs for the first one; 0 for not at all.
-     * @return how many were handed over since this was last called.
+     * @return how many were handed over since this was last called; may be 0 if the thread is interrupted.
      */
     public int await(final long waitNs)
     {
@@ -400,19 +426,15 @@ public final class BelayStore extends Reads implements AutoCloseable
         return answer;
     }
 
-    /** Ends each batch that has no answer by now: as UNKNOWN, if it was sent. Idempotent. */
+    /**
+     * Ends each batch that has no answer by now: as UNKNOWN, if it was sent. Calls of other threads end too. Idempotent.
+     *
+     * @throws IllegalStateException if called by the answer handler, or if that does not return in another thread.
+     */
     @Override
     public void close()
     {
-        connection.turn.lock();
-        try
-        {
-            connection.close();
-        }
-        finally
-        {
-            connection.turn.unlock();
-        }
+        connection.close();
     }
 
     /** What a client of a store is made of. Each setter answers this context; a connect takes a copy. */

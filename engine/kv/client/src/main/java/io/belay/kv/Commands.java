@@ -253,6 +253,12 @@ final class Commands implements ShardLog.Listener
         }
     }
 
+    /** Ends one open command now, as its timeout would. */
+    void cancel(final long ticket, final Result ofUnsent)
+    {
+        giveUp(slot(ticket), ofUnsent);
+    }
+
     private void giveUp(final Slot slot, final Result ofUnsent)
     {
         answer.begin(slot.ticket, 0 == slot.attempts ? ofUnsent : Result.UNKNOWN, 0, 0);

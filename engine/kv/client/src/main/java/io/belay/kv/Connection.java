@@ -16,6 +16,7 @@ import io.belay.kv.wire.ClientLog;
 import io.belay.kv.wire.NodeAddresses;
 import io.belay.sbe.kv.KvAnswerDecoder;
 import io.belay.transport.TransportException;
+import io.belay.wire.thread.Interrupts;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 
@@ -26,8 +27,11 @@ final class Connection implements Copies.Listener, AutoCloseable
     private static final long SLEEP_NS_MAX = TimeUnit.MILLISECONDS.toNanos(5);
     /** A copy that is named is asked again sooner than the connect timeout ends: its node may have died. */
     private static final long NODE_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(2);
+    /** Longer than the two waits for a node that a call may be in, which do not notice a close. */
+    private static final long CLOSE_TIMEOUT_NS = 2 * NODE_TIMEOUT_NS + TimeUnit.SECONDS.toNanos(1);
     private static final long STATUS_NS = TimeUnit.SECONDS.toNanos(1);
     private static final int RESEND_BYTES = 4 << 20;
+    private static final String CLOSED = "this store is closed";
 
     final Pages pages;
     /** Held for each call, and for as long as its page or answer is read. Fair, or one busy thread would keep it. */
@@ -46,6 +50,7 @@ final class Connection implements Copies.Listener, AutoCloseable
     private long awaitedTicket;
     private int handledCount;
     private boolean isPolling;
+    private volatile boolean isClosing;
     private volatile String end;
 
     Connection(final BelayStore.Context context)
@@ -58,9 +63,32 @@ final class Connection implements Copies.Listener, AutoCloseable
         pages = new Pages(this, copies);
     }
 
+    /** Locks {@link #turn}, unless the thread is interrupted. */
+    void takeTurn()
+    {
+        if (!tryTakeTurn(Long.MAX_VALUE))
+        {
+            throw StoreException.interrupted(null);
+        }
+    }
+
+    private boolean tryTakeTurn(final long timeoutNs)
+    {
+        try
+        {
+            return turn.tryLock(timeoutNs, TimeUnit.NANOSECONDS);
+        }
+        catch (final InterruptedException ex)
+        {
+            Thread.currentThread().interrupt();
+
+            return false;
+        }
+    }
+
     <T> T inTurn(final Supplier<T> work)
     {
-        turn.lock();
+        takeTurn();
         try
         {
             return work.get();
@@ -107,7 +135,7 @@ final class Connection implements Copies.Listener, AutoCloseable
         if (null != end || isPolling)
         {
             throw isPolling ? new IllegalStateException("a handler of answers must not call its store") :
-                end.isEmpty() ? new IllegalStateException("this store is closed") : new StoreException(Result.NO_DRIVER, end);
+                end.isEmpty() ? new IllegalStateException(CLOSED) : new StoreException(Result.NO_DRIVER, end);
         }
 
         isPolling = true;
@@ -150,6 +178,11 @@ final class Connection implements Copies.Listener, AutoCloseable
                     return isMet;
                 }
 
+                if (isClosing || Interrupts.isPending())
+                {
+                    return cancel(condition);
+                }
+
                 if (nowNs - startNs >= calmNs)
                 {
                     copies.wonder(nowNs);
@@ -165,7 +198,7 @@ final class Connection implements Copies.Listener, AutoCloseable
         }
         catch (final TransportException ex)
         {
-            end = "the media driver is lost: " + ex.getMessage() + ". Close this store, and connect again";
+            end = dialer.describeLoss(ex) + ". Close this store, and connect again";
             commands.giveUpAll(Result.NO_DRIVER);
             if (condition == hasAnswer || condition == hasHandled)
             {
@@ -176,28 +209,52 @@ final class Connection implements Copies.Listener, AutoCloseable
         }
     }
 
+    /** Ends a wait early. A command that may have been sent must end with an answer, so that it can be resent. */
+    private boolean cancel(final LongPredicate condition)
+    {
+        if (condition == hasAnswer)
+        {
+            commands.cancel(awaitedTicket, isClosing ? Result.NO_OWNER : Result.INTERRUPTED);
+        }
+        else if (condition != hasHandled)
+        {
+            throw isClosing ? new IllegalStateException(CLOSED) : StoreException.interrupted(null);
+        }
+
+        return true;
+    }
+
     /** Answers how many were handed to the handler. Takes a turn for each sleep, since it may wait for what others submit. */
     int answers(final long timeoutNs)
     {
         final long startNs = System.nanoTime();
+        final boolean wasOpen = !isClosing;
         int count;
         long leftNs = timeoutNs;
         do
         {
-            count = answersInOneTurn(Math.min(leftNs, SLEEP_NS_MAX));
+            count = answersInOneTurn(Math.min(leftNs, SLEEP_NS_MAX), wasOpen);
             leftNs = timeoutNs - (System.nanoTime() - startNs);
         }
-        while (0 == count && leftNs > 0 && null == end);
+        while (0 == count && leftNs > 0 && null == end && !isClosing && !Interrupts.isPending());
 
         return count;
     }
 
-    private int answersInOneTurn(final long timeoutNs)
+    private int answersInOneTurn(final long timeoutNs, final boolean wasOpen)
     {
-        turn.lock();
+        if (Interrupts.isPending() ? !turn.tryLock() : !tryTakeTurn(Long.MAX_VALUE))
+        {
+            return 0;
+        }
+
         try
         {
-            await(hasHandled, Long.MAX_VALUE, timeoutNs);
+            if (!wasOpen || !isClosing) // A close by another thread ends this call without an error.
+            {
+                await(hasHandled, Long.MAX_VALUE, timeoutNs);
+            }
+
             final int count = handledCount;
             handledCount = 0;
 
@@ -352,7 +409,12 @@ final class Connection implements Copies.Listener, AutoCloseable
 
     private String within()
     {
-        return " within " + TimeUnit.NANOSECONDS.toMillis(context.timeoutNs) + " ms";
+        return inMs(context.timeoutNs);
+    }
+
+    private static String inMs(final long ns)
+    {
+        return " within " + TimeUnit.NANOSECONDS.toMillis(ns) + " ms";
     }
 
     private String noOwner()
@@ -375,8 +437,34 @@ final class Connection implements Copies.Listener, AutoCloseable
     /** In words, of an answer that is not DONE. */
     StoreException refusal(final Answer answer)
     {
+        if (Result.INTERRUPTED == answer.result())
+        {
+            return StoreException.interrupted(null);
+        }
+
+        final boolean isUnknown = Result.UNKNOWN == answer.result();
+        if ((isUnknown || Result.NO_OWNER == answer.result()) && (isClosing || Interrupts.isPending()))
+        {
+            return new StoreException(answer.result(), (isUnknown ? "it is not known whether the command is applied: " : "") +
+                (isClosing ? CLOSED : "the thread was interrupted"), answer.command(), null);
+        }
+
+        turn.lock(); // An interrupt must not replace the command's result.
+        try
+        {
+            return new StoreException(answer.result(), explain(answer), answer.command(), null);
+        }
+        finally
+        {
+            turn.unlock();
+        }
+    }
+
+    private String explain(final Answer answer)
+    {
         final String key = new String(answer.key(), UTF_8);
-        final String words = inTurn(() -> switch (answer.result())
+
+        return switch (answer.result())
         {
             case CONFLICT -> "others have changed what the transaction reads" + within() + ", last the key '" + key + "'";
             case COMPACTED -> "the command began below the limit of compaction, and has changed nothing: make it anew";
@@ -390,19 +478,43 @@ final class Connection implements Copies.Listener, AutoCloseable
                 null == copies.chosen() ? copies.whyNone(System.nanoTime()) : noOwner());
             case NO_DRIVER -> end;
             default -> noOwner();
-        });
-
-        return new StoreException(answer.result(), words, answer.command(), null);
+        };
     }
 
     @Override
     public void close()
     {
-        if (isPolling)
+        if (turn.isHeldByCurrentThread() && isPolling)
         {
             throw new IllegalStateException("a handler of answers must not close its store");
         }
 
+        isClosing = true;
+        boolean wasInterrupted = Thread.interrupted();
+        try
+        {
+            while (!tryTakeTurn(CLOSE_TIMEOUT_NS))
+            {
+                if (!Thread.interrupted())
+                {
+                    throw new IllegalStateException("the store cannot be closed yet: another thread's call or answer handler " +
+                        "has not returned" + inMs(CLOSE_TIMEOUT_NS) + ". Close it again later");
+                }
+
+                wasInterrupted = true;
+            }
+
+            release();
+        }
+        finally
+        {
+            Interrupts.restore(wasInterrupted);
+        }
+    }
+
+    /** Also gives up the turn. */
+    private void release()
+    {
         final boolean mayAppend = null == end;
         end = "";
         try
@@ -417,6 +529,7 @@ final class Connection implements Copies.Listener, AutoCloseable
         finally
         {
             CloseHelper.quietCloseAll(log, copies, dialer);
+            turn.unlock();
         }
     }
 }

@@ -24,7 +24,9 @@ public enum Result
     /** No {@code belay kv serve} has answered in time. */
     NO_STORE,
     /** No node has taken appends to the store's market in time. */
-    NO_OWNER;
+    NO_OWNER,
+    /** The thread was interrupted before anything was sent, or during a read. Its interrupt flag is still set. */
+    INTERRUPTED;
 
     static Result of(final KvCode code)
     {

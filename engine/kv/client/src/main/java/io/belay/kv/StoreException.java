@@ -20,6 +20,12 @@ public final class StoreException extends RuntimeException
         this.command = command;
     }
 
+    static StoreException interrupted(final Throwable cause)
+    {
+        return new StoreException(
+            Result.INTERRUPTED, "thread '" + Thread.currentThread().getName() + "' was interrupted", null, cause);
+    }
+
     /**
      * @return kind of failure.
      */

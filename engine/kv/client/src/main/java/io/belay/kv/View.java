@@ -71,7 +71,7 @@ public final class View extends Reads
      */
     public int get(final byte[] key, final MutableDirectBuffer target)
     {
-        connection.turn.lock();
+        connection.takeTurn();
         try
         {
             ask(ReadKind.GET, Keys.checked(key), NONE, 1, false);

@@ -37,6 +37,7 @@ import io.belay.journal.tools.ReplayCommand;
 import io.belay.journal.tools.RestoreCommand;
 import io.belay.journal.tools.TailCommand;
 import io.belay.journal.tools.VerifyCommand;
+import io.belay.journal.tools.base.ExitCode;
 import io.belay.journal.tools.base.OutputReader;
 import io.belay.journal.tools.base.Progress;
 import io.belay.journal.tools.base.StandardOutput;
@@ -309,6 +310,7 @@ public final class Belay implements Callable<Integer>
                 case NO_DRIVER, DRIVER_LOST, NO_NODE, NODE_LOST, TIMEOUT, CLOSED -> ExitCodes.UNREACHABLE;
                 case SEVERAL_NODES -> ExitCodes.USAGE;
                 case REFUSED, UNKNOWN_MARKET, NOT_OWNER, REPLACED -> ExitCodes.PRECONDITION;
+                case INTERRUPTED -> ExitCode.INTERRUPTED;
             };
         }
 
@@ -320,6 +322,7 @@ public final class Belay implements Callable<Integer>
                 case UNKNOWN_MARKET, RETIRED, ANOTHER_HISTORY, NO_POSITIONS, NO_JOURNAL, REPLACED, REFUSED ->
                     ExitCodes.PRECONDITION;
                 case DAMAGED -> ExitCodes.CORRUPTION;
+                case INTERRUPTED -> ExitCode.INTERRUPTED;
             };
         }
 

@@ -12,6 +12,7 @@ import io.belay.client.BelayException;
 import io.belay.client.Market;
 import io.belay.client.Outcome;
 import io.belay.client.OutcomeKind;
+import io.belay.transport.AeronStreams;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -136,7 +137,8 @@ final class LineAppender
 
     private String gone()
     {
-        return "node '" + client.nodeName() + "' or its media driver is gone; start it again";
+        return client.wasPaused() ? AeronStreams.PAUSED + "; check 'belay status'" :
+            "node '" + client.nodeName() + "' or its media driver is gone; start it again";
     }
 
     private void appendAll(final Market market, final ByteLines lines) throws IOException

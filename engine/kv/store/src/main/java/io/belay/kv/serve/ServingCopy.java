@@ -257,7 +257,7 @@ final class ServingCopy implements StoreServer.Self, AutoCloseable
     {
         if (!aeron.isDriverAlive())
         {
-            throw new TransportException("the media driver is gone", aeron.loss());
+            throw new TransportException(aeron.describeLoss("the media driver is gone"), aeron.loss());
         }
 
         if (store.state().foreignCount() > 2 * foreignCount) // Ever more seldom.
