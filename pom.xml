@@ -203,10 +203,26 @@
         <groupId>io.belay</groupId>
         <artifactId>belay-node</artifactId>
         <version>${project.version}</version>
+        <!-- The product has these inside aeron-all. The libraries name them, so that Maven can see an application's conflict. -->
+        <exclusions>
+          <exclusion>
+            <groupId>io.aeron</groupId>
+            <artifactId>aeron-driver</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>org.agrona</groupId>
+            <artifactId>agrona</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>io.aeron</groupId>
         <artifactId>aeron-all</artifactId>
+        <version>${aeron.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.aeron</groupId>
+        <artifactId>aeron-driver</artifactId>
         <version>${aeron.version}</version>
       </dependency>
       <dependency>
@@ -492,6 +508,7 @@
                   </excludes>
                   <includes>
                     <include>org.agrona:agrona:${agrona.version}</include>
+                    <include>io.aeron:*:${aeron.version}</include>
                   </includes>
                 </bannedDependencies>
               </rules>

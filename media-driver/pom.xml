@@ -22,7 +22,7 @@
     </dependency>
     <dependency>
       <groupId>io.aeron</groupId>
-      <artifactId>aeron-all</artifactId>
+      <artifactId>aeron-driver</artifactId>
     </dependency>
     <dependency>
       <groupId>info.picocli</groupId>

@@ -13,6 +13,11 @@
 
   <dependencies>
     <dependency>
+      <!-- Direct, because Maven prefers the version nearest to the application. -->
+      <groupId>org.agrona</groupId>
+      <artifactId>agrona</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.belay</groupId>
       <artifactId>belay-sbe-schemas</artifactId>
     </dependency>
@@ -48,9 +53,10 @@
           <!-- Otherwise a jar from before a change of its manifest stays, since no class has changed. -->
           <forceCreation>true</forceCreation>
           <archive>
-            <manifest>
-              <addClasspath>true</addClasspath>
-            </manifest>
+            <manifestEntries>
+              <!-- Not generated: an installation has aeron-all, and javac warns of entries that are missing. -->
+              <Class-Path>belay-sbe-schemas-${project.version}.jar belay-transport-${project.version}.jar belay-wake-${project.version}.jar belay-media-driver-${project.version}.jar commons-codec-${commons-codec.version}.jar aeron-all-${aeron.version}.jar</Class-Path>
+            </manifestEntries>
           </archive>
         </configuration>
         <executions>

@@ -18,6 +18,10 @@
 
   <dependencies>
     <dependency>
+      <groupId>io.aeron</groupId>
+      <artifactId>aeron-all</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.belay</groupId>
       <artifactId>belay-coordination</artifactId>
     </dependency>

@@ -13,6 +13,11 @@
 
   <dependencies>
     <dependency>
+      <!-- Direct, because Maven prefers the version nearest to the application. -->
+      <groupId>org.agrona</groupId>
+      <artifactId>agrona</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.belay</groupId>
       <artifactId>belay-journal</artifactId>
     </dependency>
@@ -50,6 +55,10 @@
             <manifest>
               <addClasspath>true</addClasspath>
             </manifest>
+            <manifestEntries>
+              <!-- An installation has Aeron and Agrona in this jar. -->
+              <Class-Path>aeron-all-${aeron.version}.jar</Class-Path>
+            </manifestEntries>
           </archive>
         </configuration>
       </plugin>

@@ -59,6 +59,10 @@
             <manifest>
               <addClasspath>true</addClasspath>
             </manifest>
+            <manifestEntries>
+              <!-- An installation has Aeron and Agrona in this jar. -->
+              <Class-Path>aeron-all-${aeron.version}.jar</Class-Path>
+            </manifestEntries>
           </archive>
         </configuration>
         <executions>

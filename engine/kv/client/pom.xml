@@ -13,6 +13,11 @@
 
   <dependencies>
     <dependency>
+      <!-- Direct, because Maven prefers the version nearest to the application. -->
+      <groupId>org.agrona</groupId>
+      <artifactId>agrona</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.belay</groupId>
       <artifactId>belay-client</artifactId>
     </dependency>
@@ -33,9 +38,9 @@
         <configuration>
           <forceCreation>true</forceCreation>
           <archive>
-            <manifest>
-              <addClasspath>true</addClasspath>
-            </manifest>
+            <manifestEntries>
+              <Class-Path>belay-client-${project.version}.jar</Class-Path>
+            </manifestEntries>
           </archive>
         </configuration>
         <executions>

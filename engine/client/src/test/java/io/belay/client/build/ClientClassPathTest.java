@@ -20,6 +20,7 @@ class ClientClassPathTest
             "net/openhft/chronicle/bytes/Bytes.class",
             "net/openhft/chronicle/core/Jvm.class",
             "com/sun/jna/Native.class",
+            "io/aeron/cluster/ConsensusModule.class", // Of aeron-all, which would hide its Agrona from Maven.
             "io/belay/journal/Journal.class",
             "io/belay/replication/package-info.class",
             "io/belay/node/package-info.class",
