@@ -97,17 +97,26 @@ public final class Operator
         final String nodeName,
         final long timeoutNs)
     {
-        final Session session = appends.sessions().home();
-        final Path socket = session.isRemote() ? null : NodeCounter.operatorSocket(appends.aeronDirectory(), session.nodeId());
-        try (CommandRegistration registration = new CommandRegistration(socket, timeoutNs))
+        final boolean isOutermost = appends.guard().enter();
+        try
         {
-            return appends.blocking().ask(session, (correlationId) ->
+            final Session session = appends.sessions().home();
+            final Path socket =
+                session.isRemote() ? null : NodeCounter.operatorSocket(appends.aeronDirectory(), session.nodeId());
+            try (CommandRegistration registration = new CommandRegistration(socket, timeoutNs))
             {
-                final byte[] request = session.requests().encodeCommand(
-                    correlationId, session.id(), marketId, command, isLossAccepted, isVouched, nodeName);
+                return appends.blocking().ask(session, (correlationId) ->
+                {
+                    final byte[] request = session.requests().encodeCommand(
+                        correlationId, session.id(), marketId, command, isLossAccepted, isVouched, nodeName);
 
-                return registration.poll(request) && session.requests().send(request);
-            }, timeoutNs).change();
+                    return registration.poll(request) && session.requests().send(request);
+                }, timeoutNs).change();
+            }
+        }
+        finally
+        {
+            appends.guard().exit(isOutermost);
         }
     }
 }

@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 
 import io.belay.journal.JournalFiles;
 import io.belay.journal.Permission;
+import io.belay.wire.thread.Interrupts;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -38,6 +39,11 @@ record LocalNodes(Path driverDirectory, String nodeName, List<String> markets, P
             chosen = choose(all.stream().filter(LocalNodes::isAlive).toList(), isNodeThere);
 
             return chosen;
+        }
+        catch (final ReaderException ex)
+        {
+            all.stream().filter((log) -> null == nodeName || nodeName.equals(log.nodeName())).forEach(LocalNodes::requireAccess);
+            throw ex;
         }
         finally
         {
@@ -116,6 +122,11 @@ record LocalNodes(Path driverDirectory, String nodeName, List<String> markets, P
     /** Null while it is being made. Members of the node's group may only look, and read from the journal's files then. */
     private static LiveLog map(final Path file) throws IOException
     {
+        return Interrupts.deferDuring(() -> mapAsPermitted(file));
+    }
+
+    private static LiveLog mapAsPermitted(final Path file) throws IOException
+    {
         try
         {
             return map(file, FileChannel.MapMode.READ_WRITE, StandardOpenOption.READ, StandardOpenOption.WRITE);
@@ -152,6 +163,17 @@ record LocalNodes(Path driverDirectory, String nodeName, List<String> markets, P
         catch (final NoSuchFileException ex)
         {
             return null; // Its node is beginning anew.
+        }
+    }
+
+    /** A node whose journal this user may not read is not absent. */
+    private static void requireAccess(final LiveLog log)
+    {
+        final Path lock = JournalFiles.lockFile(log.journal());
+        if (Permission.isMissing(lock))
+        {
+            throw new ReaderException(ReaderException.Code.NO_NODE, "node '" + log.nodeName() + "' cannot be read: " +
+                Permission.refusal(lock) + ". A node admits its group to its journal with umask 0027");
         }
     }
 

@@ -2,12 +2,12 @@ package io.belay.wake;
 
 import java.io.IOException;
 import java.nio.MappedByteBuffer;
+import java.nio.channels.ClosedByInterruptException;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.concurrent.ThreadLocalRandom;
 
 import org.agrona.BitUtil;
@@ -60,9 +60,21 @@ final class WakeTable
             make(file);
         }
 
+        final boolean wasInterrupted = Thread.interrupted(); // An interrupt would close the channel.
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE))
         {
             return new WakeTable(directory, channel.map(FileChannel.MapMode.READ_WRITE, 0, LENGTH));
+        }
+        catch (final ClosedByInterruptException ex)
+        {
+            return open(directory);
+        }
+        finally
+        {
+            if (wasInterrupted)
+            {
+                Thread.currentThread().interrupt();
+            }
         }
     }
 
@@ -73,7 +85,7 @@ final class WakeTable
         try
         {
             Files.write(unfinished, new byte[LENGTH], StandardOpenOption.CREATE_NEW);
-            letIn(unfinished);
+            SharedAccess.grant(unfinished);
             Files.createLink(file, unfinished);
         }
         catch (final FileAlreadyExistsException ignore)
@@ -84,12 +96,6 @@ final class WakeTable
         {
             Files.deleteIfExists(unfinished);
         }
-    }
-
-    /** Whoever may enter the driver's directory shares what is in it, whatever the umask of its maker was. */
-    static void letIn(final Path file) throws IOException
-    {
-        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-rw----"));
     }
 
     private static String randomId()
