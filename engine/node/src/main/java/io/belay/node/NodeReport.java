@@ -31,6 +31,8 @@ public record NodeReport(
     public static final int REQUEST_STREAM_ID = 1007;
     /** At the address that a request names. */
     public static final int ANSWER_STREAM_ID = 1008;
+    /** Nodes of all versions subscribe to this stream, including those that cannot send a report. */
+    public static final int PROBE_STREAM_ID = NodeStreams.PEER_STREAM_ID;
 
     private static final int COUNT_OFFSET = 2 * Long.BYTES;
     private static final int FIELDS_OFFSET = COUNT_OFFSET + Integer.BYTES;

@@ -34,6 +34,7 @@ import io.belay.replication.log.OwnDisk;
 import io.belay.replication.log.OwnerConfig;
 import io.belay.sbe.group.FileFate;
 import io.belay.transport.AeronStreams;
+import io.belay.transport.InboundStream;
 import io.belay.transport.NodeCounter;
 import io.belay.transport.RemoteNode;
 import io.belay.wake.Sleeper;
@@ -68,6 +69,7 @@ final class NodeWiring implements AutoCloseable
     private final LinkDriver links;
     private final NodeSleepers sleepers;
     private final NodeStreams streams;
+    private final InboundStream reportRequests;
     private final ChronicleJournal journal;
     private final ForceTimes forces;
     private final LiveLogWriter live;
@@ -114,6 +116,7 @@ final class NodeWiring implements AutoCloseable
         closeables.push(sleepers);
         streams = new NodeStreams(aeronStreams, links, sleepers, config, errors);
         closeables.push(streams);
+        reportRequests = streams.reportRequests(); // First: a node that has only its other streams looks like an earlier version.
         live = liveLog();
         sink = new JournalFrameSink(journal, live);
         replication = new Replication(
@@ -237,7 +240,7 @@ final class NodeWiring implements AutoCloseable
         live.open(journal.appendedSequence());
         final ColdTierFileCache coldTier = new ColdTierFileCache(() -> ColdTierFile.read(config.directory()), nanoClock);
         closeables.push(coldTier);
-        startAll(new ReportDesk(config.self().name(), aeronStreams, streams.reportRequests(),
+        startAll(new ReportDesk(config.self().name(), aeronStreams, reportRequests,
             (target) -> NodeReport.encode(target, mark, gauges, table, coldTier.get()), history));
         showOthers();
         closeables.push(NodeCounter.publish(

@@ -11,11 +11,16 @@ import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 import io.belay.client.BelayClient;
 import io.belay.client.Outcome;
+import io.belay.node.watch.ClusterLook;
+import io.belay.node.watch.ClusterView;
+import io.belay.node.watch.NodeView;
 import io.belay.transport.Await;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -96,5 +101,32 @@ class ReleasedNodesTest
 
         assertEquals(
             JournalContent.of(directory.resolve(ALPHA)).frames(BTC), JournalContent.of(directory.resolve(BETA)).frames(BTC));
+    }
+
+    @Test
+    void shouldShowANodeThatCannotReportAsAnOldVersionUntilItDies() throws IOException, URISyntaxException
+    {
+        try (Cluster cluster = new Cluster(directory))
+        {
+            cluster.with("belay.market.w", "1").with("belay.market.standby", "")
+                .with("belay.driver.embedded", "true").with("belay.driver.profile", "frugal")
+                .with("aeron.dir", directory.resolve("aeron").toString());
+            final String file = cluster.file(ALPHA).toString();
+            try (Child alpha = Child.belayOn(ReleasePrograms.classPath(Release.SECOND, directory), "node", file);
+                ClusterLook look = new ClusterLook(Settings.of(cluster.properties(ALPHA))))
+            {
+                alpha.awaitLine("READY");
+                Await.until("alpha is recognized", () -> "OLD VERSION, NO ANSWER: AT_RISK".equals(summary(look.look())),
+                    () -> look.look().json());
+
+                alpha.kill();
+                assertEquals("NO ANSWER, NO ANSWER: DOWN", summary(look.look()));
+            }
+        }
+    }
+
+    private static String summary(final ClusterView view)
+    {
+        return view.nodes().stream().map(NodeView::state).collect(Collectors.joining(", ")) + ": " + view.verdict();
     }
 }

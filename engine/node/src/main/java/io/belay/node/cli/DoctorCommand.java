@@ -102,7 +102,8 @@ public final class DoctorCommand implements Callable<Integer>
             {
                 final Set<String> answered = inquiry.look(GroupCommand.TIMEOUT_NS).keySet();
 
-                return endpoints.keySet().stream().collect(Collectors.toMap(Function.identity(), answered::contains));
+                return endpoints.keySet().stream().collect(
+                    Collectors.toMap(Function.identity(), (name) -> answered.contains(name) || inquiry.isOldVersion(name)));
             }
         }
 

@@ -119,8 +119,8 @@ public final class ClusterLook implements AutoCloseable
 
         return ClusterView.of(
             Instant.now().truncatedTo(ChronoUnit.MILLIS),
-            endpoints.entrySet().stream().map((node) -> new NodeView(node.getKey(), node.getValue(), reports.get(node.getKey())))
-                .toList(),
+            endpoints.keySet().stream()
+                .map((name) -> new NodeView(name, endpoints.get(name), reports.get(name), nodes.isOldVersion(name))).toList(),
             null == members ? List.of() : members.all().stream().map(this::coordinator).toList(),
             markets);
     }

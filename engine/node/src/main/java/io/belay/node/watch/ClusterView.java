@@ -66,8 +66,9 @@ public record ClusterView(
         final long awayCount = coordinators.stream().filter((each) -> !each.takesPart()).count();
         final String arbitrated = !isDecided(coordinators) ? "stops" :
             awayCount > 0 && awayCount >= (coordinators.size() - 1) / 2 ? "may stop" : "goes on";
-        final List<MarketView> markets =
-            rows.entrySet().stream().map((market) -> MarketView.of(market.getKey(), market.getValue(), arbitrated)).toList();
+        final List<String> oldNodes = nodes.stream().filter(NodeView::isOldVersion).map(NodeView::name).toList();
+        final List<MarketView> markets = rows.entrySet().stream()
+            .map((market) -> MarketView.of(market.getKey(), market.getValue(), arbitrated, oldNodes)).toList();
 
         return new ClusterView(time, nodes, coordinators, markets, ClusterBackups.combine(nodes, markets));
     }
@@ -99,7 +100,8 @@ public record ClusterView(
                 like.stream().map(MarketView::name).collect(Collectors.joining(", "))) + ": " + advice));
         nodes.stream().filter((node) -> !node.isUp()).forEach((node) -> reasons.add("node " + node.name() + ": " +
             (null != node.report() ? node.state().toLowerCase(Locale.ROOT) + "; look at 'belay status' there" :
-            "dead, cut off, of an earlier version, or with another secret")));
+            node.isOldVersion() ? "runs an earlier version, which cannot report its state; run 'belay status' on its machine" :
+            "dead, cut off, or with another secret")));
         if (!coordinators.isEmpty() && !isDecided(coordinators))
         {
             reasons.add("no coordinator leads: no market can go on alone until most of them run");

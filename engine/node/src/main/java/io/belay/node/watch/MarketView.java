@@ -25,8 +25,10 @@ public record MarketView(
     /**
      * @param rows       by the name of each node that has answered, and keeps the market.
      * @param arbitrated what one more loss means where coordinators decide.
+     * @param oldNodes   that are reachable, but run a version that cannot send a report.
      */
-    static MarketView of(final String name, final Map<String, NodeStatus.Market> rows, final String arbitrated)
+    static MarketView of(
+        final String name, final Map<String, NodeStatus.Market> rows, final String arbitrated, final List<String> oldNodes)
     {
         final List<Map.Entry<String, NodeStatus.Market>> owners = rows.entrySet().stream()
             .filter((node) -> node.getValue().isOwner())
@@ -34,7 +36,7 @@ public record MarketView(
                 .thenComparingLong((node) -> node.getValue().epoch()).reversed()).toList();
         if (owners.isEmpty())
         {
-            return withoutOwner(name, rows);
+            return withoutOwner(name, rows, oldNodes);
         }
 
         final String owner = owners.get(0).getKey();
@@ -89,14 +91,16 @@ public record MarketView(
         };
     }
 
-    private static MarketView withoutOwner(final String name, final Map<String, NodeStatus.Market> rows)
+    private static MarketView withoutOwner(
+        final String name, final Map<String, NodeStatus.Market> rows, final List<String> oldNodes)
     {
         final Map.Entry<String, NodeStatus.Market> teller = rows.entrySet().stream()
             .max(Comparator.comparing((Map.Entry<String, NodeStatus.Market> node) -> !node.getValue().isSpare())
                 .thenComparingLong((node) -> node.getValue().epoch())).orElse(null);
         if (null == teller)
         {
-            return new MarketView(name, "", "", "UNKNOWN", null, "", Verdict.DOWN, "no node that answers keeps it");
+            return !oldNodes.isEmpty() ? unreported(name, "", "", oldNodes) :
+                new MarketView(name, "", "", "UNKNOWN", null, "", Verdict.DOWN, "no node that answers keeps it");
         }
 
         final NodeStatus.Market row = teller.getValue();
@@ -104,7 +108,16 @@ public record MarketView(
         if ("FOLLOWING".equals(row.state()))
         {
             return new MarketView(name, owner, teller.getKey(), "UNSURE", null, "", Verdict.AT_RISK,
-                "owner " + owner + " does not answer here, but " + teller.getKey() + " still hears it");
+                "owner " + owner + (oldNodes.contains(owner) ? " runs an earlier version; " : " does not answer here, but ") +
+                teller.getKey() + " still hears it");
+        }
+
+        // A spare may not know who holds the market now.
+        final List<String> possibleOwners =
+            oldNodes.stream().filter((node) -> row.isSpare() || node.equals(owner) || node.equals(row.standby())).toList();
+        if (!possibleOwners.isEmpty())
+        {
+            return unreported(name, owner, row.standby(), possibleOwners);
         }
 
         final String next = row.isSpare() ? "" : !row.heir().isEmpty() ? "; " + row.heir() + " takes over if it may" :
@@ -112,5 +125,12 @@ public record MarketView(
 
         return new MarketView(name, owner, row.standby(), "NO OWNER", null, "", Verdict.DOWN,
             "no appends: start " + owner + next);
+    }
+
+    /** One of the nodes may be taking appends, so the advice must not be to promote another. */
+    private static MarketView unreported(final String name, final String owner, final String standby, final List<String> oldNodes)
+    {
+        return new MarketView(name, owner, standby, "UNKNOWN", null, "", Verdict.AT_RISK,
+            "may be owned by a node of an earlier version; check 'belay status' of " + String.join(", ", oldNodes));
     }
 }

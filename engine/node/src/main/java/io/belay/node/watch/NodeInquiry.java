@@ -22,10 +22,16 @@ import io.belay.transport.SourceListener;
 import io.belay.wire.Defect;
 import io.belay.wire.Entry;
 import io.belay.wire.MessageGuard;
+import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 
-/** Asks nodes at their endpoints how they are, as often as wanted. Of one thread. */
+/**
+ * Requests status reports from nodes. Not thread-safe.
+ * <p>
+ * Releases up to 77afd287 do not subscribe to these requests. To tell such a node from a dead one, the inquiry opens a probe: a
+ * publication that carries no messages, on a stream to which every version subscribes.
+ */
 public final class NodeInquiry implements AutoCloseable
 {
     /** That firewalls know from the coordinators' answers. */
@@ -38,6 +44,8 @@ public final class NodeInquiry implements AutoCloseable
     private static final int TERM_BYTES = 1 << 16;
     private static final int REPORT_BYTES_MAX = 64 << 20;
     private static final int PARTS_MAX = 64;
+    /** A probe is opened after this fraction of the timeout, by which time a current node has usually connected. */
+    private static final int PROBE_DELAY_DIVISOR = 8;
 
     private final AeronStreams streams;
     private final Map<String, Question> questions = new TreeMap<>();
@@ -50,6 +58,8 @@ public final class NodeInquiry implements AutoCloseable
         private final String endpoint;
         private final ExpandableArrayBuffer parts = new ExpandableArrayBuffer();
         private OutboundStream stream;
+        private OutboundStream probe;
+        private boolean isOldVersion;
         private String answerEndpoint;
         private int length;
         private long dueNs;
@@ -84,14 +94,44 @@ public final class NodeInquiry implements AutoCloseable
             questions.values().stream().anyMatch((question) -> null != question.stream && null == question.report))
         {
             questions.values().forEach(this::send);
+            if (System.nanoTime() - startNs >= timeoutNs / PROBE_DELAY_DIVISOR)
+            {
+                questions.values().forEach(this::beginProbe);
+            }
+
             LockSupport.parkNanos(LOOK_NS);
             poll();
         }
 
+        questions.values().forEach(NodeInquiry::endProbe);
         final Map<String, NodeReport> reports = new TreeMap<>();
         questions.forEach((name, question) -> reports.compute(name, (same, none) -> question.report));
 
         return reports;
+    }
+
+    /** Returns whether the last {@link #look} reached the node, but found a version that cannot send a report. */
+    public boolean isOldVersion(final String name)
+    {
+        return questions.get(name).isOldVersion;
+    }
+
+    private void beginProbe(final Question question)
+    {
+        if (null == question.probe && null != question.stream && !question.stream.isConnected())
+        {
+            question.probe = streams.ofThread(null).outboundSoon(
+                Channels.udp(question.endpoint, MTU_BYTES, TERM_BYTES), NodeReport.PROBE_STREAM_ID, (error) -> { });
+        }
+    }
+
+    /** Each look has its own probe, because a publication still counts as connected for seconds after its node has died. */
+    private static void endProbe(final Question question)
+    {
+        question.isOldVersion =
+            null == question.report && null != question.probe && question.probe.isConnected() && !question.stream.isConnected();
+        CloseHelper.close(question.probe);
+        question.probe = null;
     }
 
     private void begin(final Question question)

@@ -9,18 +9,25 @@ import io.belay.node.NodeStatus;
 /**
  * A node of the configuration.
  *
- * @param name     of it.
- * @param endpoint where it was asked.
- * @param report   null when it has not answered.
+ * @param name         of it.
+ * @param endpoint     where it was asked.
+ * @param report       null when it has not answered.
+ * @param isOldVersion whether it is reachable, but runs a version that cannot send a report.
  */
-public record NodeView(String name, String endpoint, NodeReport report)
+public record NodeView(String name, String endpoint, NodeReport report, boolean isOldVersion)
 {
+    /** A node that has sent a report, or is unreachable. */
+    public NodeView(final String name, final String endpoint, final NodeReport report)
+    {
+        this(name, endpoint, report, false);
+    }
+
     /** UP, or what is wrong. */
     public String state()
     {
         if (null == report)
         {
-            return "NO ANSWER";
+            return isOldVersion ? "OLD VERSION" : "NO ANSWER";
         }
 
         if (report.isStalled() || 0 != report.value(NodeField.JOURNAL_FAILED))

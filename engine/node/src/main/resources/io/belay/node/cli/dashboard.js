@@ -159,7 +159,8 @@ function card(name, state, verdict, figures) {
 }
 
 function drawNodes({ cluster, dated }) {
-  const cards = cluster.nodes.map((node) => card(node.node, node.state, node.state === 'UP' ? 'well' : 'down', [
+  const verdicts = { 'UP': 'well', 'OLD VERSION': 'at-risk' };
+  const cards = cluster.nodes.map((node) => card(node.node, node.state, verdicts[node.state] ?? 'down', [
     ['endpoint', node.endpoint],
     ...node.owns === undefined ? [] : [
       ['runs for', dated && node.state === 'UP' ? time((dated - node.startMs) * 1e6) : undefined],

@@ -78,6 +78,25 @@ class ClusterViewTest
     }
 
     @Test
+    void shouldReportNeitherDownNorHealthyWhileANodeOfAnEarlierVersionMayOwnAMarket()
+    {
+        final NodeStatus.Market orphan = row(false, OWNER_SILENT, 2, Alone.STANDBY, 0);
+
+        assertEquals("AT_RISK UNKNOWN ", summary(withOldNode("alpha", null)));
+        assertEquals("AT_RISK UNSURE ", summary(withOldNode("alpha", row(false, FOLLOWING, 2, Alone.STANDBY, 0))));
+        assertEquals("AT_RISK UNKNOWN ", summary(withOldNode("alpha", orphan)));
+        assertEquals("M: may be owned by a node of an earlier version; check 'belay status' of alpha",
+            withOldNode("alpha", orphan).reasons().get(0));
+        assertEquals("DOWN NO OWNER ", summary(withOldNode("gamma", orphan)), "gamma holds no replica of the market");
+    }
+
+    private static ClusterView withOldNode(final String name, final NodeStatus.Market beta)
+    {
+        return ClusterView.of(
+            Instant.EPOCH, List.of(new NodeView(name, "h:1", null, true), node("beta", beta, 0)), List.of(), List.of("M"));
+    }
+
+    @Test
     void shouldNotBelieveANodeThatStandsStill()
     {
         final ClusterView view =
