@@ -35,12 +35,14 @@ class PipeTest
     @TempDir
     private Path directory;
     private Cluster cluster;
+    private RunningNode alpha;
 
     @BeforeEach
     void start()
     {
         cluster = Cluster.withDriver(directory).with("belay.market.w", "1").with("belay.market.standby", "");
-        cluster.start(Cluster.ALPHA).awaitLive(MARKET);
+        alpha = cluster.start(Cluster.ALPHA);
+        alpha.awaitLive(MARKET);
     }
 
     @AfterEach
@@ -85,21 +87,30 @@ class PipeTest
             List.of("export", node),
             List.of("replay", node),
             List.of("status", node),
+            List.of("cluster", "status", "--config", cluster.file(Cluster.ALPHA).toString()), // Otherwise 1: beta does not run.
             List.of("node", "--print-config", cluster.file(Cluster.ALPHA).toString()),
             List.of("driver", "--print-config"),
             List.of("read", "--aeron-dir", cluster.aeronDirectory(), "--all", "--limit", "1"),
             List.of("--help"));
         for (final List<String> command : commands)
         {
-            final Process process = Child.java(Belay.class.getName(), command.toArray(String[]::new))
-                .redirectOutput(new File("/dev/full")).start();
-            processes.add(process);
-            process.getOutputStream().close();
-            final String err = new String(process.getErrorStream().readAllBytes(), StandardCharsets.UTF_8);
-
-            assertEquals(74, process.waitFor(), err);
-            assertTrue(err.contains("cannot write to standard output: No space left on device"), command + err);
+            assertOutputLost(command);
         }
+
+        alpha.close();
+        assertOutputLost(List.of("status", node)); // Otherwise 4.
+    }
+
+    private void assertOutputLost(final List<String> command) throws IOException, InterruptedException
+    {
+        final Process process = Child.java(Belay.class.getName(), command.toArray(String[]::new))
+            .redirectOutput(new File("/dev/full")).start();
+        processes.add(process);
+        process.getOutputStream().close();
+        final String err = new String(process.getErrorStream().readAllBytes(), StandardCharsets.UTF_8);
+
+        assertEquals(74, process.waitFor(), command + err);
+        assertTrue(err.contains("cannot write to standard output: No space left on device"), command + err);
     }
 
     @Test

@@ -371,10 +371,13 @@ public final class Belay implements Callable<Integer>
         return null == ex.getMessage() || ex instanceof FileSystemException ? ex.toString() : ex.getMessage();
     }
 
-    /** A replay that sends its frames elsewhere is for those who take them there. */
+    /**
+     * A replay that sends its frames elsewhere is for those who take them there. {@code cluster status --watch} writes to a pipe
+     * only after a change, so it would outlive its reader.
+     */
     static boolean isStream(final String... args)
     {
-        return args.length > 0 && STREAMS.contains(args[0]) &&
+        return args.length > 0 && (STREAMS.contains(args[0]) || List.of(args).contains("--watch")) &&
             Stream.of(args).noneMatch((argument) -> argument.startsWith("--target"));
     }
 

@@ -29,7 +29,7 @@ import picocli.CommandLine.Spec;
         "With a cold tier, a table shows the txid and time that a rebuild of each market would reach."},
     footer = {"Exit codes: 0 well, 1 at risk: all markets take appends, but something is away",
         "or a backup is not OK, 2 wrong command line or configuration, 4 down: a market",
-        "takes no appends, or no coordinator leads."},
+        "takes no appends, or no coordinator leads, 74 standard output cannot be written."},
     sortOptions = false,
     mixinStandardHelpOptions = true)
 final class ClusterStatusCommand implements Callable<Integer>

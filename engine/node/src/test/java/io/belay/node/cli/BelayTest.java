@@ -258,6 +258,8 @@ class BelayTest
         assertFalse(Belay.isStream());
         assertFalse(Belay.isStream("node", "alpha.properties"));
         assertTrue(Belay.isStream("replay", "journal"));
+        assertTrue(Belay.isStream("cluster", "status", "--watch"));
+        assertFalse(Belay.isStream("cluster", "status"));
         assertFalse(Belay.isStream("replay", "journal", "--target", "aeron:ipc"));
         assertFalse(Belay.isStream("replay", "--target=aeron:ipc", "journal"));
     }

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.util.Set;
 
 import io.belay.journal.tools.CommandException;
 
@@ -15,6 +16,8 @@ import io.belay.journal.tools.CommandException;
  */
 public final class StandardOutput extends OutputStream
 {
+    /** Corrupt data, appends that are not durable, and a defect. Other exit codes would make a script trust the output. */
+    private static final Set<Integer> WORSE_THAN_LOST_OUTPUT = Set.of(ExitCode.CORRUPT, 5, 70);
     private static final StandardOutput OF_PROCESS = new StandardOutput();
 
     private final FileOutputStream out = new FileOutputStream(FileDescriptor.out);
@@ -35,7 +38,7 @@ public final class StandardOutput extends OutputStream
      *
      * @param exitCode that the process is to end with.
      * @param err      to say it.
-     * @return the exit code, another one where that would hide a loss.
+     * @return 74 if output was lost, unless the exit code reports something worse; otherwise the exit code.
      */
     public static int conclude(final int exitCode, final PrintStream err)
     {
@@ -49,7 +52,7 @@ public final class StandardOutput extends OutputStream
         err.println("belay: " + words(failure));
         err.flush();
 
-        return ExitCode.OK == exitCode || ExitCode.OUTPUT_CLOSED == exitCode ? ExitCode.OUTPUT_LOST : exitCode;
+        return WORSE_THAN_LOST_OUTPUT.contains(exitCode) ? exitCode : ExitCode.OUTPUT_LOST;
     }
 
     /**
