@@ -47,11 +47,13 @@ final class BackupTable
     /**
      * @param isFolded whether markets in the same state share a row.
      * @param shorten  makes a market's name fit.
+     * @param width    beyond which the table is split.
      */
     static void print(
         final Map<String, MarketBackup> backups,
         final boolean isFolded,
         final UnaryOperator<String> shorten,
+        final int width,
         final PrintWriter out)
     {
         final Map<String, Row> rows = new LinkedHashMap<>();
@@ -65,7 +67,7 @@ final class BackupTable
         table.right("TXID", Row::txid);
         table.left("TIME", Row::time);
         table.right("PENDING", (row) -> longestPending(row.backups));
-        table.print(out);
+        table.print(width, out);
     }
 
     static String longestPending(final Collection<MarketBackup> backups)

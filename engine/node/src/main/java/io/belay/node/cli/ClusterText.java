@@ -146,7 +146,7 @@ final class ClusterText
         {
             out.println();
             BackupTable.print(view.backups(), !isAll && view.backups().size() > ROWS_MAX,
-                (name) -> cut(name, BackupTable.MARKET_LENGTH_MAX), out);
+                (name) -> cut(name, BackupTable.MARKET_LENGTH_MAX), Terminal.NONE.columns(), out);
         }
     }
 

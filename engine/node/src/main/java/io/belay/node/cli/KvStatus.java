@@ -76,7 +76,7 @@ final class KvStatus extends KvAction
         column.accept("bytes", (copy) -> ShortFigure.count(copy.usedBytes()));
         column.accept("full", (copy) -> 0 == copy.capacity() ? "-" : 100 * copy.usedBytes() / copy.capacity() + "%");
         column.accept("digest", (copy) -> HexFormat.of().toHexDigits(copy.digest()));
-        table.print(spec.commandLine().getOut());
+        table.print(Terminal.widthOfStandardOutput(), spec.commandLine().getOut());
     }
 
     private void printShard(final CopyStatus copy)

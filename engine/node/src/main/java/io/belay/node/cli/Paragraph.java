@@ -1,6 +1,8 @@
 package io.belay.node.cli;
 
 import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.List;
 
 import io.belay.journal.tools.base.TerminalText;
 
@@ -8,6 +10,7 @@ import io.belay.journal.tools.base.TerminalText;
 final class Paragraph
 {
     static final int COLUMNS = 80;
+    private static final String CONTINUATION = "  ";
 
     private Paragraph()
     {
@@ -16,6 +19,45 @@ final class Paragraph
     static void print(final PrintWriter out, final String lead, final String text)
     {
         out.println(of(lead, text));
+    }
+
+    /**
+     * Breaks a line that is too long, and indents the continuation. Unlike {@link #of} it keeps runs of blanks, which align table
+     * cells and separate figures, and it prefers to break at such a run.
+     */
+    static List<String> fold(final String line, final int columns)
+    {
+        final List<String> lines = new ArrayList<>();
+        String rest = line;
+        for (int end = breakOf(rest, columns); end > 0; end = breakOf(rest, columns))
+        {
+            lines.add(rest.substring(0, end).stripTrailing());
+            rest = CONTINUATION + rest.substring(end).strip();
+        }
+
+        lines.add(rest);
+
+        return lines;
+    }
+
+    /** Returns -1 if the line fits or cannot be broken. */
+    private static int breakOf(final String line, final int columns)
+    {
+        if (line.length() <= columns)
+        {
+            return -1;
+        }
+
+        final int start = line.length() - line.stripLeading().length();
+        final int gap = line.lastIndexOf("  ", columns);
+        if (gap > Math.max(start, columns / 2))
+        {
+            return gap;
+        }
+
+        final int blank = line.lastIndexOf(' ', columns);
+
+        return blank > start ? blank : line.indexOf(' ', start);
     }
 
     /** Further lines begin with as many blanks as the lead is long. */

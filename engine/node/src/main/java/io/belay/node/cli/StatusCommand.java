@@ -175,7 +175,7 @@ public final class StatusCommand implements Callable<Integer>
         }
         else
         {
-            StatusText.print(status, markets, ExitCodes.OK == code, areAllErrors, out);
+            StatusText.print(status, markets, ExitCodes.OK == code, areAllErrors, Terminal.widthOfStandardOutput(), out);
         }
 
         out.flush();

@@ -1,6 +1,7 @@
 package io.belay.node.cli;
 
 import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,11 +37,37 @@ final class StatusText
     {
     }
 
+    /** Prints for a file or a pipe, where scripts expect one line for each row. */
     static void print(
         final NodeStatus status,
         final List<NodeStatus.Market> markets,
         final boolean isWell,
         final boolean areAllErrors,
+        final PrintWriter out)
+    {
+        print(status, markets, isWell, areAllErrors, Terminal.NONE.columns(), out);
+    }
+
+    /** Prints the same information in lines of at most the given width. */
+    static void print(
+        final NodeStatus status,
+        final List<NodeStatus.Market> markets,
+        final boolean isWell,
+        final boolean areAllErrors,
+        final int width,
+        final PrintWriter out)
+    {
+        final StringWriter text = new StringWriter();
+        printUnfolded(status, markets, isWell, areAllErrors, width, new PrintWriter(text));
+        text.toString().lines().flatMap((line) -> Paragraph.fold(line, width).stream()).forEach(out::println);
+    }
+
+    private static void printUnfolded(
+        final NodeStatus status,
+        final List<NodeStatus.Market> markets,
+        final boolean isWell,
+        final boolean areAllErrors,
+        final int width,
         final PrintWriter out)
     {
         out.printf(Locale.ROOT, "node %s  pid %d %s  since %s  aeron.dir %s%n",
@@ -82,13 +109,14 @@ final class StatusText
             out.println(coordinators(status.coordinators()));
         }
 
-        markets(status, markets, out);
-        backups(status.backups().select(markets), out);
-        readers(status, out);
+        markets(status, markets, width, out);
+        backups(status.backups().select(markets), width, out);
+        readers(status, width, out);
         errors(status, isWell, areAllErrors || !status.alive() ? 0 : System.currentTimeMillis() - RECENT_MS, out);
     }
 
-    private static void markets(final NodeStatus status, final List<NodeStatus.Market> markets, final PrintWriter out)
+    private static void markets(
+        final NodeStatus status, final List<NodeStatus.Market> markets, final int width, final PrintWriter out)
     {
         final TextTable<NodeStatus.Market> table = new TextTable<>(markets);
         table.left("MARKET", NodeStatus.Market::name);
@@ -108,7 +136,7 @@ final class StatusText
         table.left("AFTER", (market) -> market.heir().isEmpty() ? "-" : patience(market));
         table.left("ALONE", (market) -> market.mayGoAlone().toString());
         table.left("", (market) -> note(status, market));
-        table.print(out);
+        table.print(width, out);
     }
 
     private static void column(final TextTable<NodeStatus.Market> table, final MarketField field)
@@ -199,13 +227,13 @@ final class StatusText
         return SystemUtil.formatDuration(market.failoverAfterNs());
     }
 
-    private static void backups(final Map<String, MarketBackup> backups, final PrintWriter out)
+    private static void backups(final Map<String, MarketBackup> backups, final int width, final PrintWriter out)
     {
-        BackupTable.print(backups, false, (name) -> name, out);
+        BackupTable.print(backups, false, (name) -> name, width, out);
         BackupProblem.sentences(backups).forEach((sentence) -> out.println("- " + sentence));
     }
 
-    private static void readers(final NodeStatus status, final PrintWriter out)
+    private static void readers(final NodeStatus status, final int width, final PrintWriter out)
     {
         final TextTable<NodeStatus.Reader> table = new TextTable<>(status.readers());
         table.left("READER", (reader) -> oneLine(reader.name()));
@@ -216,7 +244,7 @@ final class StatusText
         table.right("RECONNECTS", (reader) -> number(reader.reconnectCount()));
         table.right("KEPT", StatusText::kept);
         table.left("", (reader) -> oneLine(reader.error()));
-        table.print(out);
+        table.print(width, out);
     }
 
     static String kept(final NodeStatus.Reader reader)

@@ -30,14 +30,21 @@ record Terminal(boolean isScreen, int columns, int rows)
     private static final int COLUMNS = 80;
     private static final int ROWS = 24;
 
-    /** Looks at this process's standard output. Its size is asked of {@code stty}, for Java cannot tell. */
+    /** Looks at this process's standard output. */
     static Terminal ofStandardOutput()
     {
-        if (!isTerminal() || "dumb".equals(System.getenv("TERM")))
-        {
-            return NONE;
-        }
+        return !isTerminal() || "dumb".equals(System.getenv("TERM")) ? NONE : measure();
+    }
 
+    /** Returns the width of the terminal, even of a dumb one. A file or a pipe has no limit. */
+    static int widthOfStandardOutput()
+    {
+        return (isTerminal() ? measure() : NONE).columns;
+    }
+
+    /** The size is asked of {@code stty}, for Java cannot tell. */
+    private static Terminal measure()
+    {
         final String[] size = stty().strip().split(" ", 2);
         try
         {

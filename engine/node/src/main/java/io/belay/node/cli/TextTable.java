@@ -2,8 +2,12 @@ package io.belay.node.cli;
 
 import java.io.PrintWriter;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -12,13 +16,15 @@ import java.util.stream.Stream;
  */
 final class TextTable<T>
 {
+    private static final String GAP = "  ";
+
     private final List<T> shown;
-    private final List<StringBuilder> lines = new ArrayList<>();
+    /** Each has its heading and its cells, padded to one width. */
+    private final List<List<String>> columns = new ArrayList<>();
 
     TextTable(final List<T> shown)
     {
         this.shown = shown;
-        Stream.generate(StringBuilder::new).limit(1 + shown.size()).forEach(lines::add);
     }
 
     void left(final String heading, final Function<T, String> cell)
@@ -34,20 +40,81 @@ final class TextTable<T>
     private void column(final String heading, final Function<T, String> cell, final boolean isRight)
     {
         final List<String> cells = Stream.concat(Stream.of(heading), shown.stream().map(cell)).toList();
-        final int width = cells.stream().mapToInt(String::length).max().orElse(0);
-        for (int i = 0; i < lines.size(); i++)
+        final int width = widthOf(cells.stream(), 0);
+        columns.add(cells.stream().map((text) ->
         {
-            final String blanks = " ".repeat(width - cells.get(i).length());
-            lines.get(i).append(isRight ? blanks + cells.get(i) : cells.get(i) + blanks).append("  ");
-        }
+            final String blanks = " ".repeat(width - text.length());
+
+            return isRight ? blanks + text : text + blanks;
+        }).toList());
+    }
+
+    static int widthOf(final Stream<String> cells, final int widthMin)
+    {
+        return cells.mapToInt(String::length).reduce(widthMin, Math::max);
     }
 
     /** Prints nothing when there is no row but the headings. */
     void print(final PrintWriter out)
     {
-        if (!shown.isEmpty())
+        print(columns, out);
+    }
+
+    /**
+     * Prints the table for a terminal. Columns that do not fit continue in further tables, each of which repeats the first
+     * column. A last column without a heading holds notes, which move below the table if it is too wide.
+     */
+    void print(final int width, final PrintWriter out)
+    {
+        if (lengthOf(columns) <= width)
         {
-            lines.forEach((line) -> out.println(line.toString().stripTrailing()));
+            print(out);
+
+            return;
         }
+
+        final boolean hasNotes = columns.get(columns.size() - 1).get(0).isBlank();
+        final List<List<String>> part = new ArrayList<>(columns.subList(0, 1));
+        for (final List<String> column : columns.subList(1, columns.size() - (hasNotes ? 1 : 0)))
+        {
+            if (part.size() > 1 && lengthOf(part) + GAP.length() + column.get(0).length() > width)
+            {
+                print(part, out);
+                part.subList(1, part.size()).clear();
+            }
+
+            part.add(column);
+        }
+
+        print(part, out);
+        if (hasNotes)
+        {
+            printNotes(width, out);
+        }
+    }
+
+    private void printNotes(final int width, final PrintWriter out)
+    {
+        final Map<String, List<String>> namesByNote = new LinkedHashMap<>();
+        for (int row = 1; row <= shown.size(); row++)
+        {
+            namesByNote.computeIfAbsent(columns.get(columns.size() - 1).get(row).strip(), (note) -> new ArrayList<>())
+                .add(columns.get(0).get(row).strip());
+        }
+
+        namesByNote.remove("");
+        namesByNote.forEach((note, names) ->
+            Paragraph.fold("- " + String.join(", ", names) + ": " + note, width).forEach(out::println));
+    }
+
+    private static int lengthOf(final List<List<String>> part)
+    {
+        return part.stream().mapToInt((column) -> column.get(0).length() + GAP.length()).sum() - GAP.length();
+    }
+
+    private void print(final List<List<String>> part, final PrintWriter out)
+    {
+        IntStream.range(0, shown.isEmpty() ? 0 : 1 + shown.size()).forEach((row) ->
+            out.println(part.stream().map((column) -> column.get(row)).collect(Collectors.joining(GAP)).stripTrailing()));
     }
 }

@@ -1,6 +1,7 @@
 package io.belay.node.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -10,6 +11,10 @@ import java.nio.file.Path;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 import io.belay.node.MarketField;
 import io.belay.node.NodeBackups;
@@ -122,5 +127,50 @@ class StatusFormatsTest
         }
 
         assertEquals(Files.readString(GOLDEN), allFormats());
+    }
+
+    @Test
+    void shouldFitIntoATerminalWithoutLosingAWord()
+    {
+        for (final boolean isAlive : new boolean[]{true, false})
+        {
+            final NodeStatus status = node(isAlive, 3);
+            final Set<String> words = words(text(status, Terminal.NONE.columns()));
+            for (int width = 40; width <= 240; width++)
+            {
+                final int widthMax = width;
+                final String text = text(status, width);
+
+                assertEquals(List.of(), text.lines().filter((line) -> line.length() > widthMax).toList());
+                assertEquals(words, words(text), text);
+            }
+        }
+    }
+
+    @Test
+    void shouldContinueAWideTableBelowWithTheNamesOfItsRows()
+    {
+        final String text = text(node(true, 3), 80);
+
+        assertEquals("""
+            MARKET   ROLE     STATE      EPOCH  W        TXID   COMMITTED   POSITION
+            BTC-USD  owner    LIVE       7.2    2  19,030,011  21,135,114  9,000,000
+            MARKET         LAG   SNAPSHOT  HEIR  AFTER     ALONE
+            BTC-USD  1,000,000  3,069,066  beta  447447ns  standby
+            """, text.lines().filter((line) -> line.matches("(MARKET|BTC-USD) .*")).collect(Collectors.joining("\n", "", "\n")));
+        assertTrue(text.contains("\n- BTC-USD, ETH-USD, SOL-USD: not as configured: "), text);
+    }
+
+    private static String text(final NodeStatus status, final int width)
+    {
+        final StringWriter text = new StringWriter();
+        StatusText.print(status, status.markets(), true, true, width, new PrintWriter(text));
+
+        return text.toString();
+    }
+
+    private static Set<String> words(final String text)
+    {
+        return Stream.of(text.split("[,:]?\\s+", -1)).collect(Collectors.toCollection(TreeSet::new));
     }
 }
