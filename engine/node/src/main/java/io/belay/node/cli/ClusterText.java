@@ -59,7 +59,8 @@ final class ClusterText
         if (null != look.members())
         {
             out.print(view.nodes().isEmpty() ? "" : System.lineSeparator());
-            MemberTable.print(look.members(), look.findings(), out);
+            MemberTable.print(
+                look.members(), look.findings(), view.nodes().isEmpty() ? Terminal.NONE.columns() : Paragraph.COLUMNS, out);
         }
 
         markets();
@@ -68,17 +69,8 @@ final class ClusterText
 
         // A script of before may read the coordinators' lines, which stand alone where no node is configured.
         return text.toString().lines()
-            .flatMap((line) -> view.nodes().isEmpty() || line.length() <= Paragraph.COLUMNS ? Stream.of(line) : wrapped(line))
+            .flatMap((line) -> view.nodes().isEmpty() ? Stream.of(line) : Paragraph.fold(line, Paragraph.COLUMNS).stream())
             .toList();
-    }
-
-    private static Stream<String> wrapped(final String line)
-    {
-        final StringWriter lines = new StringWriter();
-        final String lead = line.startsWith("- ") ? "- " : "";
-        Paragraph.print(new PrintWriter(lines), lead, line.substring(lead.length()));
-
-        return lines.toString().lines();
     }
 
     /** Its end stays: names differ there. */
@@ -89,13 +81,18 @@ final class ClusterText
         return shown.length() <= lengthMax ? shown : "~" + shown.substring(shown.length() - lengthMax + 1);
     }
 
-    /** Host names differ at their start. */
     static String cutHost(final String endpoint)
+    {
+        return cutHost(endpoint, ENDPOINT_LENGTH_MAX);
+    }
+
+    /** Host names differ at their start. */
+    static String cutHost(final String endpoint, final int lengthMax)
     {
         final String port = endpoint.substring(Math.max(0, endpoint.lastIndexOf(':')));
 
-        return cut(endpoint.length() <= ENDPOINT_LENGTH_MAX ? endpoint :
-            endpoint.substring(0, Math.max(0, ENDPOINT_LENGTH_MAX - port.length() - 1)) + '~' + port, ENDPOINT_LENGTH_MAX);
+        return cut(endpoint.length() <= lengthMax ? endpoint :
+            endpoint.substring(0, Math.max(0, lengthMax - port.length() - 1)) + '~' + port, lengthMax);
     }
 
     private void nodes()

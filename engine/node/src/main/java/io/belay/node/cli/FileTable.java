@@ -4,7 +4,6 @@ import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -57,9 +56,12 @@ final class FileTable
             return;
         }
 
-        out.printf("%-20s %14s %14s  %-16s  %-16s %s%n", "SNAPSHOT OF", "TXID", "BYTES", "SHA-256", "HELD BY", "GONE FROM");
-        held.forEach((file, nodes) -> out.printf(Locale.ROOT, "%-20s %,14d %,14d  %s  %-16s %s%n",
-            TerminalText.of(file.market()), file.txid(), file.bytesLength(), file.sha256().hex().substring(0, DIGITS),
+        final String format = "%-" + TextTable.widthOf(held.keySet().stream().map(File::market), 20) + "s %14s %14s  %-16s  %-" +
+            TextTable.widthOf(held.values().stream().map((nodes) -> String.join(", ", nodes)), 16) + "s %s%n";
+        out.printf(format, "SNAPSHOT OF", "TXID", "BYTES", "SHA-256", "HELD BY", "GONE FROM");
+        held.forEach((file, nodes) -> out.printf(format,
+            TerminalText.of(file.market()), StatusText.number(file.txid()), StatusText.number(file.bytesLength()),
+            file.sha256().hex().substring(0, DIGITS),
             nodes.isEmpty() ? "nobody" : String.join(", ", nodes), String.join(", ", gone.get(file))));
         out.println("as each node has told last: one that is away may have lost its disk since");
     }

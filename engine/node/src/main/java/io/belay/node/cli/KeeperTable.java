@@ -12,13 +12,28 @@ import io.belay.journal.tools.base.TerminalText;
 /** Shows which nodes keep the markets, as the group knows it. */
 final class KeeperTable
 {
+    private static final int MARKET_WIDTH = 20;
+    private static final int OWNER_WIDTH = 12;
+
     private KeeperTable()
     {
     }
 
     static void print(final Map<String, Right> rights, final Map<Integer, String> nodeNames, final PrintWriter out)
     {
-        out.printf("%-20s %-20s %-12s %s%n", "MARKET", "SINCE", "OWNER", "STANDBY");
+        print(rights, nodeNames, TextTable.widthOf(rights.keySet().stream(), MARKET_WIDTH),
+            TextTable.widthOf(nodeNames.values().stream(), OWNER_WIDTH), out);
+    }
+
+    private static void print(
+        final Map<String, Right> rights,
+        final Map<Integer, String> nodeNames,
+        final int marketWidth,
+        final int ownerWidth,
+        final PrintWriter out)
+    {
+        final String format = "%-" + marketWidth + "s %-20s %-" + ownerWidth + "s %s%n";
+        out.printf(format, "MARKET", "SINCE", "OWNER", "STANDBY");
         rights.forEach((market, right) ->
         {
             final HeldBy heldBy = right.heldBy();
@@ -27,7 +42,7 @@ final class KeeperTable
             final int otherId = ownerId == heldBy.owner().nodeId() ? heldBy.standby().nodeId() : heldBy.owner().nodeId();
             final String other = name(otherId, nodeNames);
             final Instant since = Instant.ofEpochMilli(right.sinceMs()).truncatedTo(ChronoUnit.SECONDS);
-            out.printf("%-20s %-20s %-12s %s%n", TerminalText.of(market), since, name(ownerId, nodeNames), 0 == otherId ? other :
+            out.printf(format, TerminalText.of(market), since, name(ownerId, nodeNames), 0 == otherId ? other :
                 isAlone ? "none: " + other + " is away" : other + silence(heldBy, nodeNames));
         });
     }

@@ -169,7 +169,7 @@ final class StatusText
             Figure.Unit.NS == figure.unit() ? ShortFigure.time(number) : number(number) : String.valueOf(value);
     }
 
-    private static String number(final long value)
+    static String number(final long value)
     {
         return String.format(Locale.ROOT, "%,d", value);
     }

@@ -51,4 +51,19 @@ class KeeperTableTest
             XRP                  2025-12-22T18:00:00Z alpha        none
             """, out.toString());
     }
+
+    @Test
+    void shouldKeepItsColumnsWithLongNames()
+    {
+        add("ADA", 0, 0, new Disk(BETAS, 2, true));
+        add("XETR.DE000BASF111.CONTINUOUS", BETAS, 2, new Disk(BETAS, 2, true));
+        final StringWriter out = new StringWriter();
+        KeeperTable.print(rights, Map.of(1, "frankfurt-primary", 2, "beta"), new PrintWriter(out));
+
+        assertEquals("""
+            MARKET                       SINCE                OWNER             STANDBY
+            ADA                          2025-12-22T18:00:00Z frankfurt-primary beta
+            XETR.DE000BASF111.CONTINUOUS 2025-12-22T18:00:00Z beta              none: frankfurt-primary is away
+            """, out.toString());
+    }
 }
