@@ -274,6 +274,7 @@ public record NodeConfig(
         config.scheduling.check(settings, config.threading);
         FilesSettings.check(settings);
         KvSettings.check(settings);
+        ClusterStatusMode.from(settings); // Commands read the same file.
         settings.refuseUnknown();
 
         return config;

@@ -4,6 +4,7 @@ import java.io.PrintWriter;
 import java.util.concurrent.Callable;
 
 import io.belay.coordination.cluster.GroupInquiry;
+import io.belay.coordination.cluster.GroupMembers;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
@@ -43,6 +44,12 @@ public final class ClusterCommand implements Callable<Integer>
         }
     }
 
+    static int exitCodeOf(final GroupMembers members, final GroupInquiry.Findings findings)
+    {
+        return null == findings.leader() ? ExitCodes.UNREACHABLE :
+            members.all().stream().allMatch(findings::takesPart) ? ExitCodes.OK : ExitCodes.NEGATIVE;
+    }
+
     /** Shows members alone. */
     @Command(
         name = "members",
@@ -57,8 +64,7 @@ public final class ClusterCommand implements Callable<Integer>
             final GroupInquiry.Findings findings = look();
             print(findings, out);
 
-            return null == findings.leader() ? ExitCodes.UNREACHABLE :
-                members().all().stream().allMatch(findings::takesPart) ? ExitCodes.OK : ExitCodes.NEGATIVE;
+            return exitCodeOf(members(), findings);
         }
 
         void print(final GroupInquiry.Findings findings, final PrintWriter out)

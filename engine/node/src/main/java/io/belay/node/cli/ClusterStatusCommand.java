@@ -8,6 +8,7 @@ import java.util.concurrent.Callable;
 import io.belay.journal.tools.base.Format;
 import io.belay.journal.tools.base.OutputReader;
 import io.belay.journal.tools.base.Stop;
+import io.belay.node.ClusterStatusMode;
 import io.belay.node.CoordinatorConfig;
 import io.belay.node.Settings;
 import io.belay.node.watch.ClusterLook;
@@ -26,7 +27,9 @@ import picocli.CommandLine.Spec;
             "It needs no coordinators, and runs on any machine that reaches the nodes' endpoints.",
         "LAG is in entries that the standby lacks. ONE MORE LOSS says what the death of another node would do: the market goes " +
             "on, stops, stops if it is that node, may stop with a coordinator, or loses data with its only disk.",
-        "With a cold tier, a table shows the txid and time that a rebuild of each market would reach."},
+        "With a cold tier, a table shows the txid and time that a rebuild of each market would reach.",
+        "With belay.cluster.status=coordinators (a setting, a saved default or the variable BELAY_CLUSTER_STATUS) it asks only " +
+            "the coordinators, and has the output and exit codes of release 77afd287."},
     footer = {"Exit codes: 0 well, 1 at risk: all markets take appends, but something is away",
         "or a backup is not OK, 2 wrong command line or configuration, 4 down: a market",
         "takes no appends, or no coordinator leads, 74 standard output cannot be written."},
@@ -77,6 +80,11 @@ final class ClusterStatusCommand implements Callable<Integer>
         }
 
         final Settings settings = options.settings(null == members, defines);
+        if (ClusterStatusMode.COORDINATORS == modeOf(settings))
+        {
+            return CoordinatorStatus.run(spec, settings);
+        }
+
         final PrintWriter out = spec.commandLine().getOut();
         try (Stop stop = new Stop(); ClusterLook look = new ClusterLook(settings))
         {
@@ -107,6 +115,15 @@ final class ClusterStatusCommand implements Callable<Integer>
                 case DOWN -> ExitCodes.UNREACHABLE;
             };
         }
+    }
+
+    /** Saved defaults apply even with --config and --members, because a script for 77afd287 always gives one of them. */
+    private ClusterStatusMode modeOf(final Settings settings)
+    {
+        final SavedDefaults saved = (SavedDefaults)spec.commandLine().getDefaultValueProvider();
+
+        return ClusterStatusMode.from(
+            null != settings.find(ClusterStatusMode.KEY) ? settings : saved.nearestWith(ClusterStatusMode.KEY));
     }
 
     private void show(final ClusterView view, final ClusterLook look, final Settings settings, final Terminal terminal)

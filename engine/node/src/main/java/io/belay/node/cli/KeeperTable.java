@@ -25,6 +25,12 @@ final class KeeperTable
             TextTable.widthOf(nodeNames.values().stream(), OWNER_WIDTH), out);
     }
 
+    /** Prints with the fixed widths of 77afd287. */
+    static void printAsReleased(final Map<String, Right> rights, final Map<Integer, String> nodeNames, final PrintWriter out)
+    {
+        print(rights, nodeNames, MARKET_WIDTH, OWNER_WIDTH, out);
+    }
+
     private static void print(
         final Map<String, Right> rights,
         final Map<Integer, String> nodeNames,

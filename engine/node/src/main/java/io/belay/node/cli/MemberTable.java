@@ -41,6 +41,12 @@ final class MemberTable
         }
     }
 
+    /** Prints exactly what 77afd287 printed: fixed widths, and no advice that was added later. */
+    static void printAsReleased(final GroupMembers members, final GroupInquiry.Findings findings, final PrintWriter out)
+    {
+        printRows(members, findings, formatOf(NAME_WIDTH, ADDRESS_WIDTH), MemberTable::addressOf, out);
+    }
+
     private static String addressOf(final GroupMembers.Member member)
     {
         return member.host() + ":" + member.port();

@@ -68,6 +68,14 @@ final class SavedDefaults implements IDefaultValueProvider
         return files.stream().filter(Files::exists).limit(1).toList();
     }
 
+    /** Returns the nearest settings that have a key which is independent of the driver; without any, empty settings. */
+    Settings nearestWith(final String key)
+    {
+        return Stream.concat(Stream.of(environment),
+            files.stream().filter(Files::isReadable).map((file) -> Settings.load(List.of(file), Map.of(), new Properties())))
+            .filter((settings) -> null != settings.find(key)).findFirst().orElseGet(Settings::new);
+    }
+
     /** Gives all commands their defaults, and tells of them in their help. */
     void serve(final CommandLine commandLine)
     {

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -121,5 +122,45 @@ class SavedDefaultsTest
         environment.put("BELAY_NODE", "beta");
         assertEquals("beta", nodeOf("append", "--market", "A", "--aeron-dir", "/b"));
         assertEquals("gamma", nodeOf("append", "--market", "A", "--node", "gamma"));
+    }
+
+    /** The two modes refuse a file without coordinators in different words, and before they ask anything. */
+    @Test
+    void shouldTakeTheModeOfClusterStatusFromTheNearestPlace() throws IOException
+    {
+        final Path named = Files.writeString(folder.resolve("named.properties"), "");
+        final Function<String, String> status = (define) ->
+            run(ExitCodes.USAGE, "cluster", "status", "--config", named.toString(), "-D" + define);
+        final String none = "belay.markets=A";
+        final String ofAll = "no node and no coordinator is configured";
+        final String ofCoordinators = "'belay.coordination.members' is not set";
+        assertTrue(status.apply(none).contains(ofAll));
+
+        Files.writeString(own, "aeron.dir=" + folder + "/own\n");
+        Files.writeString(installed, "belay.cluster.status=coordinators\n");
+        assertTrue(status.apply(none).contains(ofCoordinators));
+        Files.writeString(own, "belay.cluster.status=all\n");
+        assertTrue(status.apply(none).contains(ofAll));
+        environment.put("BELAY_CLUSTER_STATUS", "coordinators");
+        assertTrue(status.apply(none).contains(ofCoordinators));
+        assertTrue(status.apply("belay.cluster.status=all").contains(ofAll));
+
+        environment.clear();
+        Files.writeString(named, "belay.cluster.status=coordinators\n");
+        assertTrue(status.apply(none).contains(ofCoordinators));
+        assertTrue(status.apply("belay.cluster.status=old").contains("'belay.cluster.status=old' (-D) is none of all, coord"));
+        Files.writeString(named, "belay.cluster.stauts=coordinators\n");
+        assertTrue(status.apply(none).contains("Was it meant by 'belay.cluster.stauts'"));
+    }
+
+    @Test
+    void shouldRefuseLaterOptionsOfClusterStatusInTheModeOfTheSecondRelease()
+    {
+        environment.put("BELAY_CLUSTER_STATUS", "coordinators");
+        final String members = "--members=c1@127.0.0.1:1";
+
+        assertTrue(run(ExitCodes.USAGE, "cluster", "status", members, "--format=json").contains("does not accept --format"));
+        assertTrue(run(ExitCodes.USAGE, "cluster", "status", members, "--watch").contains("add -Dbelay.cluster.status=all"));
+        assertTrue(run(ExitCodes.USAGE, "cluster", "status").contains("needs either --config or --members"));
     }
 }
