@@ -68,12 +68,13 @@ final class MarketTable
     /**
      * What another process sees of it.
      *
-     * @param markets by name.
-     * @param names   of nodes and coordinators, see {@link #create}.
+     * @param markets   by name.
+     * @param names     of nodes and coordinators, see {@link #create}.
+     * @param sequences of the rows by market, which grow with each update; empty for a table without shadows.
      */
-    record Contents(List<NodeStatus.Market> markets, Map<Integer, String> names)
+    record Contents(List<NodeStatus.Market> markets, Map<Integer, String> names, Map<String, Long> sequences)
     {
-        static final Contents NOTHING = new Contents(List.of(), Map.of());
+        static final Contents NOTHING = new Contents(List.of(), Map.of(), Map.of());
     }
 
     /** One market. Only one thread at a time may write it. */
@@ -304,10 +305,12 @@ final class MarketTable
         final int rowLength = buffer.getInt(ROW_LENGTH_OFFSET, LITTLE_ENDIAN);
         final int fields = buffer.getInt(FIELDS_OFFSET, LITTLE_ENDIAN);
         final Map<Integer, String> names = names(buffer);
+        final Map<String, Long> sequences = new HashMap<>();
         final UnsafeBuffer copy = new UnsafeBuffer(new byte[FIELDS * Long.BYTES]);
         for (int i = 0; i < rows; i++)
         {
             final int offset = HEADER_LENGTH + i * rowLength;
+            final long sequence = hasShadows(buffer) ? buffer.getLongVolatile(shadowOffset(buffer, i) + fields * Long.BYTES) : 0;
             copyValues(buffer, i, copy, 0);
             final Map<MarketField, Long> values = new EnumMap<>(MarketField.class);
             for (final MarketField field : MarketField.values())
@@ -327,11 +330,15 @@ final class MarketTable
             }
 
             markets.add(market);
+            if (0 != sequence)
+            {
+                sequences.put(name, sequence);
+            }
         }
 
         markets.sort(Comparator.comparing(NodeStatus.Market::name));
 
-        return new Contents(markets, names);
+        return new Contents(markets, names, sequences);
     }
 
     /** Releases up to 4599dc31 may show a market as healthy for one refresh before they show the nodes of its epoch. */

@@ -164,15 +164,28 @@ class ChangeCommandTest
         assertEquals(0, there.code(), there::toString);
         assertTrue(there.out().startsWith("hand BTC-USD over to beta: DONE, owner beta, standby alpha, W=2"), there::out);
         assertEquals(0, run("handover", "--node", ALPHA, "--market", "ETH-USD", "--to", BETA).code());
-        Await.until("alpha stands by for both", () -> alpha.status().markets().stream().allMatch((market) ->
-            "FOLLOWING".equals(market.state()) && BETA.equals(market.owner()) && ALPHA.equals(market.standby()) &&
-            market.isWell() && 2 == market.w()), () -> alpha.status().markets());
 
         final CommandRun back = run("rebalance", "--node", ALPHA, "--format", "json");
         assertEquals(0, back.code(), back::toString);
         assertTrue(back.out().startsWith("{\"change\":\"hand BTC-USD over to alpha\",\"ending\":\"DONE\""), back::out);
         assertTrue(back.out().endsWith(
             "{\"balanced\":true,\"moved\":1,\"owned\":{\"alpha\":1,\"beta\":1},\"stuck\":[]}\n"), back::out);
+    }
+
+    @Test
+    void shouldCountAMarketThatWasJustHandedOver()
+    {
+        beta.awaitState("BTC-USD", "FOLLOWING");
+        for (int round = 0; round < 3; round++)
+        {
+            assertEquals(0, run("handover", "--node", ALPHA, "--market", "BTC-USD", "--to", BETA).code());
+            assertEquals(
+                new CommandRun(0, "balanced: 0 moved; markets owned: alpha 1, beta 1\n", ""), run("rebalance", "--node", ALPHA));
+
+            assertEquals(0, run("handover", "--node", BETA, "--market", "BTC-USD", "--to", ALPHA).code());
+            assertEquals("would hand BTC-USD over to beta\nbalanced then: 1 moved; markets owned: alpha 1, beta 1\n",
+                run("rebalance", "--node", BETA, "--dry-run").out());
+        }
     }
 
     @Test

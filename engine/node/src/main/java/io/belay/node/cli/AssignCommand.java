@@ -93,7 +93,8 @@ public final class AssignCommand implements Callable<Integer>
 
         try (BelayClient client = options.connect())
         {
-            final List<NodeStatus.Market> shown = ShownMarkets.of(options.aeronDirectory(), client.nodeName());
+            final List<NodeStatus.Market> shown = null != which.market && !isDryRun ? List.of() :
+                ShownMarkets.settled(options.aeronDirectory(), client.nodeName());
             final List<String> markets = null == which.market ? marketsOfStandby(shown) : List.of(which.market);
             if (markets.isEmpty())
             {

@@ -215,7 +215,7 @@ final class ChangeOptions
     {
         try (BelayClient client = connect())
         {
-            return foretell(client.nodeName(), ShownMarkets.of(aeronDirectory(), client.nodeName()), looking);
+            return foretell(client.nodeName(), ShownMarkets.settled(aeronDirectory(), client.nodeName()), looking);
         }
     }
 

@@ -2,6 +2,7 @@ package io.belay.node.cli;
 
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
@@ -65,7 +66,7 @@ final class DrillFailoverCommand implements Callable<Integer>
         try (Stop stop = new Stop(); BelayClient client = options.connect())
         {
             self = client.nodeName();
-            final NodeStatus.Market shown = shown();
+            final NodeStatus.Market shown = find(ShownMarkets.settled(options.aeronDirectory(), self));
             if (null == shown)
             {
                 throw new IOException("node " + self + " does not keep market " + market + ": 'belay status' lists its markets");
@@ -168,15 +169,14 @@ final class DrillFailoverCommand implements Callable<Integer>
 
     private boolean isLive(final MarketPair pair)
     {
-        final NodeStatus.Market shown = shown();
+        final NodeStatus.Market shown = find(ShownMarkets.of(options.aeronDirectory(), self));
 
         return null != shown && MarketPair.isLive(shown) && pair.equals(MarketPair.of(shown));
     }
 
-    private NodeStatus.Market shown()
+    private NodeStatus.Market find(final List<NodeStatus.Market> markets)
     {
-        return ShownMarkets.of(options.aeronDirectory(), self).stream()
-            .filter((each) -> market.equals(each.name())).findAny().orElse(null);
+        return markets.stream().filter((each) -> market.equals(each.name())).findAny().orElse(null);
     }
 
     private String wayBack(final MarketPair home)

@@ -57,9 +57,10 @@ public final class RebalanceCommand implements Callable<Integer>
         try (BelayClient client = options.connect())
         {
             final String self = client.nodeName();
-            final List<RebalancePlan.Place> places = ShownMarkets.of(options.aeronDirectory(), self).stream()
-                .filter((market) -> !market.isSpare() && (self.equals(market.owner()) || self.equals(market.standby())))
-                .map(RebalanceCommand::place)
+            final List<RebalancePlan.Place> places = ShownMarkets.settled(options.aeronDirectory(), self).stream()
+                .filter((market) -> ShownMarkets.isChangingRole(market) ||
+                    (!market.isSpare() && (self.equals(market.owner()) || self.equals(market.standby()))))
+                .map((market) -> place(market, self))
                 .toList();
             if (places.isEmpty())
             {
@@ -88,10 +89,13 @@ public final class RebalanceCommand implements Callable<Integer>
         }
     }
 
-    private static RebalancePlan.Place place(final NodeStatus.Market market)
+    /** A market whose role is still changing counts for its owner, but cannot be moved. */
+    private static RebalancePlan.Place place(final NodeStatus.Market market, final String self)
     {
+        final String standby = market.isOwner() ? market.standby() : self;
+
         return new RebalancePlan.Place(
-            market.name(), market.owner(), market.standby(), market.configuredOwner(), MarketPair.isLive(market));
+            market.name(), market.owner(), standby, market.configuredOwner(), MarketPair.isLive(market));
     }
 
     /** Whether to go on: not when a node did not do what it had begun, for appends would wait again with each market. */
