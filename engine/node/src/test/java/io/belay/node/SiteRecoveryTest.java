@@ -6,6 +6,7 @@ import static io.belay.node.Site.BTC;
 import static io.belay.node.Site.belay;
 import static io.belay.node.Site.expect;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -23,6 +24,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Real nodes on directories that {@code belay rebuild} has made of an imperfect cold tier. */
 @Timeout(value = 120, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -94,6 +97,22 @@ class SiteRecoveryTest
         site.operate("handover", ALPHA, "--to", BETA);
         site.append(BETA, 16, 900_000);
         site.awaitRetired(site.beta, 60); // The placeholder holds back no retention.
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {ALPHA, BETA})
+    void shouldNotBlameTheConfigurationWhenTheEmptyNodeJoinsARebuiltOne(final String configuredOwner) throws IOException
+    {
+        site.cluster.with("belay.market.owner", configuredOwner)
+            .with("belay.market.standby", ALPHA.equals(configuredOwner) ? BETA : ALPHA);
+        cold.segment(lost, 1, 60);
+        expect(0, "", rebuild("--node-id=1"));
+
+        site.startNodes();
+        site.beta.awaitState(BTC, "FOLLOWING");
+
+        final String log = site.alpha.err() + site.beta.err();
+        assertFalse(log.contains("belay.market.owner"), log);
     }
 
     @Test

@@ -104,8 +104,16 @@ public final class ReplicaWords
             "; set a larger belay.wal.term.length on both nodes";
     }
 
-    public static String succeeded(final String replica, final String newOwner, final long successor)
+    /** @param isOwnEmpty whether this node's journal has no epoch of the market, so that no takeover can have happened to it. */
+    public static String succeeded(final String replica, final String newOwner, final long successor, final boolean isOwnEmpty)
     {
+        if (isOwnEmpty)
+        {
+            return newOwner + " owns the market with epoch " + Epoch.toString(successor) + ", and this node's journal does not " +
+                "have it yet, as after a rebuild or a disk replacement. The configured owner applies only to a new market; " +
+                "'belay rebalance' or 'belay handover' can move the market here once this node is its standby";
+        }
+
         return replica + " holds epoch " + Epoch.toString(successor) + ": " + (replica.equals(newOwner) ? "it" : newOwner) +
             " has come to own the market while this node was away or silent. When neither an operator nor failover.after did " +
             "that, check belay.market.owner on both nodes";

@@ -149,7 +149,8 @@ final class OwnerRules
     {
         return isSucceededBy(holding) ?
             Decision.follow(holding.nodeId(), ReplicaWords.succeeded(
-                market.inWords(holding.nodeId()), market.inWords(holding.nodeId()), holding.epoch())) :
+                market.inWords(holding.nodeId()), market.inWords(holding.nodeId()), holding.epoch(),
+                market.log().chain().isEmpty())) :
             firstTerm.onHolding(holding, nowNs);
     }
 

@@ -187,7 +187,7 @@ public final class ReplicaReports
         {
             market.rules.onHeard(successor);
             market.terms.stepDown(Epoch.nodeId(successor), ReplicaWords.succeeded(
-                nodes.inWords(slot.nodeId), nodes.inWords(Epoch.nodeId(successor)), successor));
+                nodes.inWords(slot.nodeId), nodes.inWords(Epoch.nodeId(successor)), successor, market.log().chain().isEmpty()));
         }
         else if (StateReason.FENCED == reason && said.fenceEpoch >= slot.epoch &&
             (slot == quorum.own() || replicas.isPair()))

@@ -61,7 +61,7 @@ final class Terms
         {
             final long successor = place.successor();
             final String who = market.inWords(Epoch.nodeId(successor));
-            stepDown(Epoch.nodeId(successor), ReplicaWords.succeeded(who, who, successor));
+            stepDown(Epoch.nodeId(successor), ReplicaWords.succeeded(who, who, successor, market.log().chain().isEmpty()));
         }
 
         return market.changes.step(nowNs) + keepDisks(nowNs) + proceed(nowNs);
