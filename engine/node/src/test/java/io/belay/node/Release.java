@@ -28,6 +28,7 @@ import org.tukaani.xz.XZInputStream;
  *   appends.txt     what a client with {@link #CLIENT_ID} appended: market, its sequence, txid, bytes
  *   classes.jar.xz  that version as its users have it, and the compiled programs
  *   surface.txt     {@link PublicSurface}
+ *   commands.txt    {@link CommandContract} of each step of {@link CommandScenario}
  *   program/        sources of the programs, and what each printed
  *   services.zip.xz since the third: {@link ReleaseServices}; frames-cold.txt lists the frames in its cold tier
  *   store.txt       the history of its key-value store: a timestamp, and the content at that time
