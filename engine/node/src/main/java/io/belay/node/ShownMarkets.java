@@ -50,7 +50,8 @@ public final class ShownMarkets
     public static boolean isChangingRole(final NodeStatus.Market market)
     {
         return "standby".equals(market.role()) && market.position() > 0 &&
-            ("OPENED".equals(market.state()) || ("WAITING".equals(market.state()) && market.standby().isEmpty()));
+            (List.of("OPENED", "BEHIND").contains(market.state()) ||
+            ("WAITING".equals(market.state()) && market.standby().isEmpty()));
     }
 
     private static boolean isSettled(final MarketTable.Contents last, final MarketTable.Contents first)

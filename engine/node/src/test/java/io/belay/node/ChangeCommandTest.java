@@ -9,8 +9,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
+import io.belay.client.Operator;
 import io.belay.transport.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -170,6 +172,25 @@ class ChangeCommandTest
         assertTrue(back.out().startsWith("{\"change\":\"hand BTC-USD over to alpha\",\"ending\":\"DONE\""), back::out);
         assertTrue(back.out().endsWith(
             "{\"balanced\":true,\"moved\":1,\"owned\":{\"alpha\":1,\"beta\":1},\"stuck\":[]}\n"), back::out);
+    }
+
+    /** Unlike a command, this test reads the table at once after each hand-over. */
+    @Test
+    void shouldWaitUntilTheFormerOwnerShowsItsNewRole()
+    {
+        beta.awaitState("BTC-USD", "FOLLOWING");
+        final Map<String, Operator> operators =
+            Map.of(ALPHA, cluster.connect(ALPHA).operator(), BETA, cluster.connect(BETA).operator());
+        for (int round = 0; round < 10; round++)
+        {
+            final String from = 0 == round % 2 ? ALPHA : BETA;
+            final String to = 0 == round % 2 ? BETA : ALPHA;
+            assertTrue(operators.get(from).handOver("BTC-USD", to, TimeUnit.SECONDS.toNanos(60)).isDone());
+
+            final NodeStatus.Market market = ShownMarkets.settled(cluster.aeronDirectory(), from).get(0);
+
+            assertEquals(List.of(to, from, "FOLLOWING"), List.of(market.owner(), market.standby(), market.state()));
+        }
     }
 
     @Test
