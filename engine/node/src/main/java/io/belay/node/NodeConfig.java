@@ -282,6 +282,7 @@ public record NodeConfig(
         FilesSettings.check(settings);
         KvSettings.check(settings);
         settings.text(EXPECTED_READERS, "");
+        ClusterStatusMode.from(settings); // Commands read the same file.
         settings.refuseUnknown();
 
         return config;

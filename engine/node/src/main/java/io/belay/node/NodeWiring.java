@@ -38,6 +38,7 @@ import io.belay.replication.log.OwnDisk;
 import io.belay.replication.log.OwnerConfig;
 import io.belay.sbe.group.FileFate;
 import io.belay.transport.AeronStreams;
+import io.belay.transport.InboundStream;
 import io.belay.transport.NodeCounter;
 import io.belay.transport.RemoteNode;
 import io.belay.wake.Sleeper;
@@ -72,6 +73,7 @@ final class NodeWiring implements AutoCloseable
     private final LinkDriver links;
     private final NodeSleepers sleepers;
     private final NodeStreams streams;
+    private final InboundStream reportRequests;
     private final ChronicleJournal journal;
     private final ForceTimes forces;
     private final LiveLogWriter live;
@@ -118,6 +120,7 @@ final class NodeWiring implements AutoCloseable
         closeables.push(sleepers);
         streams = new NodeStreams(aeronStreams, links, sleepers, config, errors);
         closeables.push(streams);
+        reportRequests = streams.reportRequests(); // First: a node that has only its other streams looks like an earlier version.
         live = liveLog();
         sink = new JournalFrameSink(journal, live);
         replication = new Replication(
@@ -243,7 +246,7 @@ final class NodeWiring implements AutoCloseable
         final ColdTierFileCache coldTier = new ColdTierFileCache(() -> ColdTierFile.read(config.directory()), nanoClock);
         closeables.push(coldTier);
         final CommandRegistry commands = wireCommands(history);
-        startAll(new ReportDesk(config.self().name(), aeronStreams, streams.reportRequests(),
+        startAll(new ReportDesk(config.self().name(), aeronStreams, reportRequests,
             (target) -> NodeReport.encode(target, mark, gauges, table, coldTier.get())), history);
         closeables.push(OperatorSocket.open(
             NodeCounter.operatorSocket(aeronStreams.aeron().context().aeronDirectoryName(), config.self().id()), commands,

@@ -9,8 +9,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
+import io.belay.client.Operator;
 import io.belay.transport.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -164,15 +166,47 @@ class ChangeCommandTest
         assertEquals(0, there.code(), there::toString);
         assertTrue(there.out().startsWith("hand BTC-USD over to beta: DONE, owner beta, standby alpha, W=2"), there::out);
         assertEquals(0, run("handover", "--node", ALPHA, "--market", "ETH-USD", "--to", BETA).code());
-        Await.until("alpha stands by for both", () -> alpha.status().markets().stream().allMatch((market) ->
-            "FOLLOWING".equals(market.state()) && BETA.equals(market.owner()) && ALPHA.equals(market.standby()) &&
-            market.isWell() && 2 == market.w()), () -> alpha.status().markets());
 
         final CommandRun back = run("rebalance", "--node", ALPHA, "--format", "json");
         assertEquals(0, back.code(), back::toString);
         assertTrue(back.out().startsWith("{\"change\":\"hand BTC-USD over to alpha\",\"ending\":\"DONE\""), back::out);
         assertTrue(back.out().endsWith(
             "{\"balanced\":true,\"moved\":1,\"owned\":{\"alpha\":1,\"beta\":1},\"stuck\":[]}\n"), back::out);
+    }
+
+    /** Unlike a command, this test reads the table at once after each hand-over. */
+    @Test
+    void shouldWaitUntilTheFormerOwnerShowsItsNewRole()
+    {
+        beta.awaitState("BTC-USD", "FOLLOWING");
+        final Map<String, Operator> operators =
+            Map.of(ALPHA, cluster.connect(ALPHA).operator(), BETA, cluster.connect(BETA).operator());
+        for (int round = 0; round < 10; round++)
+        {
+            final String from = 0 == round % 2 ? ALPHA : BETA;
+            final String to = 0 == round % 2 ? BETA : ALPHA;
+            assertTrue(operators.get(from).handOver("BTC-USD", to, TimeUnit.SECONDS.toNanos(60)).isDone());
+
+            final NodeStatus.Market market = ShownMarkets.settled(cluster.aeronDirectory(), from).get(0);
+
+            assertEquals(List.of(to, from, "FOLLOWING"), List.of(market.owner(), market.standby(), market.state()));
+        }
+    }
+
+    @Test
+    void shouldCountAMarketThatWasJustHandedOver()
+    {
+        beta.awaitState("BTC-USD", "FOLLOWING");
+        for (int round = 0; round < 3; round++)
+        {
+            assertEquals(0, run("handover", "--node", ALPHA, "--market", "BTC-USD", "--to", BETA).code());
+            assertEquals(
+                new CommandRun(0, "balanced: 0 moved; markets owned: alpha 1, beta 1\n", ""), run("rebalance", "--node", ALPHA));
+
+            assertEquals(0, run("handover", "--node", BETA, "--market", "BTC-USD", "--to", ALPHA).code());
+            assertEquals("would hand BTC-USD over to beta\nbalanced then: 1 moved; markets owned: alpha 1, beta 1\n",
+                run("rebalance", "--node", BETA, "--dry-run").out());
+        }
     }
 
     @Test

@@ -46,6 +46,12 @@ public final class ClusterCommand implements Callable<Integer>
         }
     }
 
+    static int exitCodeOf(final List<GroupMembers.Member> required, final GroupInquiry.Findings findings)
+    {
+        return null == findings.leader() ? ExitCodes.UNREACHABLE :
+            required.stream().allMatch(findings::takesPart) ? ExitCodes.OK : ExitCodes.NEGATIVE;
+    }
+
     /** Shows members alone. */
     @Command(
         name = "members",
@@ -65,8 +71,7 @@ public final class ClusterCommand implements Callable<Integer>
             final GroupInquiry.Findings findings = look();
             print(findings, out);
 
-            return null == findings.leader() ? ExitCodes.UNREACHABLE :
-                required.stream().allMatch(findings::takesPart) ? ExitCodes.OK : ExitCodes.NEGATIVE;
+            return exitCodeOf(required, findings);
         }
 
         void print(final GroupInquiry.Findings findings, final PrintWriter out)
