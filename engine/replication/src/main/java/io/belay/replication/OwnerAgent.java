@@ -57,6 +57,7 @@ public final class OwnerAgent implements Agent
     private final Defects defects;
     private final AckAdapter ackAdapter;
     private final ClientAdapter clientAdapter;
+    private final RemoteRequestFilter remoteRequests;
     private final Journal journal;
     private final TroubleHandler errorHandler;
     private final List<InboundStream> ackStreams = new ArrayList<>();
@@ -127,6 +128,7 @@ public final class OwnerAgent implements Agent
         ackAdapter = new AckAdapter(markets, links, defects, nanoClock);
         clientAdapter = new ClientAdapter(clients, commands, defects);
         peerAdapter = new PeerAdapter(node, nodes, markets, defects);
+        remoteRequests = new RemoteRequestFilter(clientAdapter, sessions, defects);
     }
 
     /** Who decides which node goes on alone, where either may. Before the markets. */
@@ -313,7 +315,7 @@ public final class OwnerAgent implements Agent
         if (null != appendStream && takesRequests)
         {
             final int requests = appendStream.poll(clientAdapter, APPEND_LIMIT) +
-                (null == remoteAppendStream ? 0 : remoteAppendStream.poll(clientAdapter, APPEND_LIMIT));
+                (null == remoteAppendStream ? 0 : remoteAppendStream.poll(remoteRequests, APPEND_LIMIT));
             requestCount += requests;
             work += requests;
         }

@@ -1,0 +1,60 @@
+package io.belay.replication;
+
+import io.belay.replication.client.ClientSession;
+import io.belay.replication.client.ClientSessions;
+import io.belay.replication.log.Defects;
+import io.belay.sbe.client.CommandRequestDecoder;
+import io.belay.sbe.client.MessageHeaderDecoder;
+import io.belay.sbe.client.OpenSessionDecoder;
+import io.belay.transport.MessageHandler;
+import io.belay.wire.Defect;
+import io.belay.wire.Entry;
+import io.belay.wire.MessageGuard;
+import org.agrona.DirectBuffer;
+
+/**
+ * Keeps a client on another machine from passing for a local one, which may give operator commands. A client's secret permits it
+ * to append, and no more.
+ */
+final class RemoteRequestFilter implements MessageHandler
+{
+    private final MessageHandler next;
+    private final ClientSessions sessions;
+    private final Defects defects;
+    private final MessageHeaderDecoder header = new MessageHeaderDecoder();
+    private final CommandRequestDecoder command = new CommandRequestDecoder();
+
+    RemoteRequestFilter(final MessageHandler next, final ClientSessions sessions, final Defects defects)
+    {
+        this.next = next;
+        this.sessions = sessions;
+        this.defects = defects;
+    }
+
+    @Override
+    public boolean onMessage(final DirectBuffer buffer, final int offset, final int length, final int sourceId)
+    {
+        if (length >= MessageHeaderDecoder.ENCODED_LENGTH && isLocalOnly(buffer, offset, length))
+        {
+            defects.add("a client on another machine", "a request that only local clients may send");
+
+            return true;
+        }
+
+        return next.onMessage(buffer, offset, length, sourceId);
+    }
+
+    /** A command in a remote session passes, so that its sender is told why it is refused. */
+    private boolean isLocalOnly(final DirectBuffer buffer, final int offset, final int length)
+    {
+        final int templateId = Entry.templateId(buffer, offset);
+        if (CommandRequestDecoder.TEMPLATE_ID == templateId && Defect.NONE == MessageGuard.check(buffer, offset, length))
+        {
+            final ClientSession session = sessions.get(command.wrapAndApplyHeader(buffer, offset, header).clientSession());
+
+            return null != session && !session.isRemote;
+        }
+
+        return OpenSessionDecoder.TEMPLATE_ID == templateId;
+    }
+}
