@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 
@@ -208,7 +207,13 @@ public final class DriverCommand implements Callable<Integer>
                 config, Machine.probe(Path.of(config.directory())), stop::raise))
         {
             warn(driver.warnings());
-            Optional.ofNullable(driver.link()).ifPresent(Link::warmUp);
+            if (null != driver.link())
+            {
+                driver.link().warnings().forEach((warning) -> spec.commandLine().getErr().println("belay: WARNING " + warning));
+                spec.commandLine().getErr().flush();
+                driver.link().warmUp();
+            }
+
             System.gc(); // Later ones are short then, and rare.
             new DriverScheduling(config).standaloneCompiler().applyDefault(System.err::println);
             final PrintWriter out = spec.commandLine().getOut();

@@ -37,7 +37,7 @@ final class DriverDirectory
     /** The files of a driver, of its streams, and of the nodes and readers that use it. */
     private static final Pattern MADE_HERE = Pattern.compile("(cnc|loss-report)\\.dat|life\\.lock|.+\\.logbuffer|" +
         "belay-node-\\d+\\.(markets|live|kept|kept\\.new|driver\\.launch)|belay-driver\\.properties|" +
-        "belay-reader-.+\\.(row|row\\.new|lock)|belay-wake\\..+");
+        "belay-reader-.+\\.(row|row\\.new|lock)|belay-wake\\..+|belay-link\\.ids(\\.new)?");
     private static final Set<PosixFilePermission> OPEN_TO_GROUP = PosixFilePermissions.fromString("rwxrwx---");
     private static final long TIMEOUT_MS = 10_000;
     /** A driver renews its heartbeat each second; three of them mean that nobody is there. */

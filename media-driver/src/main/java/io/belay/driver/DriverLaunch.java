@@ -21,6 +21,8 @@ public final class DriverLaunch
     }
 
     /**
+     * Starts the driver of a coordinator, which accepts no secret of a client.
+     *
      * @param context with all else.
      * @param link    that seals its datagrams; null for none.
      * @return the running driver.
@@ -28,10 +30,12 @@ public final class DriverLaunch
      */
     public static MediaDriver of(final MediaDriver.Context context, final Link link)
     {
-        return of(context, link, null, (counters) -> {});
+        return launch(context, link, null, false, (counters) -> {});
     }
 
     /**
+     * Starts any other driver.
+     *
      * @param watch      told of its sockets; null for none.
      * @param onCounters may make counters, which are there for its first client.
      */
@@ -41,14 +45,32 @@ public final class DriverLaunch
         final WatchedSockets watch,
         final Consumer<CounterProvider> onCounters)
     {
+        return launch(context, link, watch, true, onCounters);
+    }
+
+    private static MediaDriver launch(
+        final MediaDriver.Context context,
+        final Link link,
+        final WatchedSockets watch,
+        final boolean servesClients,
+        final Consumer<CounterProvider> onCounters)
+    {
         if (null != link)
         {
             requireSealable(context);
         }
 
-        Endpoints.install(context, watch, link);
+        Endpoints.install(context, watch, link, servesClients);
 
-        return MediaDriver.launch(context.nameResolver(new Names(onCounters)));
+        return MediaDriver.launch(context.nameResolver(new Names((counters) ->
+        {
+            if (null != link)
+            {
+                link.publishIn(context.aeronDirectory().toPath());
+            }
+
+            onCounters.accept(counters);
+        })));
     }
 
     private static void requireSealable(final MediaDriver.Context context)

@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import io.aeron.CommonContext;
 import io.aeron.driver.DataPacketDispatcher;
 import io.aeron.driver.MediaDriver;
+import io.aeron.driver.NetworkPublication;
 import io.aeron.driver.exceptions.InvalidChannelException;
 import io.aeron.driver.media.ImageConnection;
 import io.aeron.driver.media.ReceiveChannelEndpoint;
@@ -16,6 +17,7 @@ import io.aeron.protocol.DataHeaderFlyweight;
 import io.belay.driver.seal.Datagram;
 import io.belay.driver.seal.Opener;
 import io.belay.driver.seal.Sealer;
+import org.agrona.concurrent.SystemNanoClock;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.status.AtomicCounter;
 
@@ -31,15 +33,17 @@ final class Endpoints
 
     private final WatchedSockets watch;
     private final Link link;
+    private final RoleGate gate;
     private final Sealer sendersSealer;
     private final Opener sendersOpener;
     private final Sealer receiversSealer;
     private final Opener receiversOpener;
 
-    private Endpoints(final WatchedSockets watch, final Link link)
+    private Endpoints(final WatchedSockets watch, final Link link, final RequestSessions sessions)
     {
         this.watch = null == watch ? WatchedSockets.NOBODY : watch;
         this.link = link;
+        gate = null == link ? null : new RoleGate(link::keyring, sessions, link::onForbidden);
         sendersSealer = null == link ? null : link.newSealer();
         sendersOpener = null == link ? null : link.newOpener();
         receiversSealer = null == link ? null : link.newSealer();
@@ -49,14 +53,17 @@ final class Endpoints
     /**
      * Before the driver starts. With neither of the two it keeps Aeron's own.
      *
-     * @param watch null where no thread sleeps.
-     * @param link  null where there is no secret file.
+     * @param watch         null where no thread sleeps.
+     * @param link          null where there is no secret file.
+     * @param servesClients false for the driver of a coordinator.
      */
-    static void install(final MediaDriver.Context context, final WatchedSockets watch, final Link link)
+    static void install(
+        final MediaDriver.Context context, final WatchedSockets watch, final Link link, final boolean servesClients)
     {
         if (null != watch || null != link)
         {
-            final Endpoints endpoints = new Endpoints(watch, link);
+            final Endpoints endpoints = new Endpoints(watch, link,
+                servesClients ? new RequestSessions(SystemNanoClock.INSTANCE, 2 * context.imageLivenessTimeoutNs()) : null);
             context.sendChannelEndpointSupplier(endpoints::sending).receiveChannelEndpointSupplier(endpoints::receiving);
         }
     }
@@ -85,6 +92,7 @@ final class Endpoints
     private final class Sending extends SendChannelEndpoint
     {
         private final Opener.Socket socket = null == link ? null : sendersOpener.newSocket();
+        private final RoleGate.Publications publications = null == link ? null : gate.new Publications();
         private boolean isMtuReported;
         private InetSocketAddress lastSource;
         private long emptyInBurst = WatchedSockets.NO_BURST;
@@ -125,7 +133,12 @@ final class Endpoints
                 return 0;
             }
 
-            final ByteBuffer datagram = sendersSealer.seal(frame);
+            final ByteBuffer datagram = publications.seal(frame, sendersSealer);
+            if (null == datagram)
+            {
+                return length; // For Aeron it is lost on the way.
+            }
+
             final int datagramLength = datagram.remaining();
 
             return datagramLength == (null == address ? super.send(datagram) : super.send(datagram, address)) ? length : 0;
@@ -159,7 +172,19 @@ final class Endpoints
         {
             final int frameLength = null == link ? length : socket.open(buffer, length, lastSource);
 
-            return Opener.REFUSED != frameLength && super.isValidFrame(buffer, frameLength);
+            return Opener.REFUSED != frameLength &&
+                (null == link || publications.admitsFeedback(socket.secret(), buffer, frameLength)) &&
+                super.isValidFrame(buffer, frameLength);
+        }
+
+        @Override
+        public void unregisterForSend(final NetworkPublication publication)
+        {
+            super.unregisterForSend(publication);
+            if (null != link)
+            {
+                publications.onRemoved(publication.sessionId(), publication.streamId());
+            }
         }
 
         @Override
@@ -203,7 +228,7 @@ final class Endpoints
             for (int skipped = 0; null != link && null != source; skipped++)
             {
                 received.wrap(buffer);
-                frameLength = socket.open(received, buffer.position(), source);
+                frameLength = open(received, buffer.position(), source);
                 if (Opener.REFUSED != frameLength || SKIPPED_MAX == skipped)
                 {
                     isDecrypted = true;
@@ -217,13 +242,20 @@ final class Endpoints
             return source;
         }
 
+        private int open(final UnsafeBuffer buffer, final int length, final InetSocketAddress source)
+        {
+            final int opened = socket.open(buffer, length, source);
+
+            return Opener.REFUSED != opened && gate.admits(socket.secret(), buffer, opened) ? opened : Opener.REFUSED;
+        }
+
         /** The destinations of a subscription have their own sockets, whose datagrams bypass {@link #receive}. */
         @Override
         public boolean isValidFrame(final UnsafeBuffer buffer, final int length)
         {
             if (!isDecrypted)
             {
-                frameLength = null == link ? length : socket.open(buffer, length, null);
+                frameLength = null == link ? length : open(buffer, length, null);
             }
 
             isDecrypted = false;
@@ -255,15 +287,21 @@ final class Endpoints
         @Override
         protected void send(final ByteBuffer frame, final int length, final ImageConnection[] connections)
         {
-            final ByteBuffer datagram = null == link ? frame : receiversSealer.seal(frame);
-            super.send(datagram, datagram.remaining(), connections);
+            final ByteBuffer datagram = null == link ? frame : gate.sealFeedback(frame, receiversSealer);
+            if (null != datagram)
+            {
+                super.send(datagram, datagram.remaining(), connections);
+            }
         }
 
         @Override
         protected void send(final ByteBuffer frame, final int length, final int transportIndex, final InetSocketAddress address)
         {
-            final ByteBuffer datagram = null == link ? frame : receiversSealer.seal(frame);
-            super.send(datagram, datagram.remaining(), transportIndex, address);
+            final ByteBuffer datagram = null == link ? frame : gate.sealFeedback(frame, receiversSealer);
+            if (null != datagram)
+            {
+                super.send(datagram, datagram.remaining(), transportIndex, address);
+            }
         }
 
         @Override

@@ -1,21 +1,29 @@
 package io.belay.driver;
 
+import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.EnumMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 import io.aeron.CounterProvider;
 import io.belay.driver.seal.Keyring;
 import io.belay.driver.seal.Opener;
 import io.belay.driver.seal.Refusal;
+import io.belay.driver.seal.Role;
 import io.belay.driver.seal.Sealer;
 import io.belay.driver.seal.Secret;
+import io.belay.transport.AcceptedSecrets;
 import org.agrona.concurrent.SystemEpochClock;
 import org.agrona.concurrent.SystemNanoClock;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -36,12 +44,19 @@ public final class Link implements AutoCloseable
     private final SecretFile file;
     private final AtomicLongArray refused = new AtomicLongArray(Refusal.values().length);
     private final List<Sealer> sealers = new CopyOnWriteArrayList<>();
+    private final List<Opener> openers = new CopyOnWriteArrayList<>();
+    /** Each secret is reported once after each reading of the file. */
+    private final Map<Secret, Integer> forbiddenStreams = new ConcurrentHashMap<>();
+    private final Set<Secret> reportedSecrets = new HashSet<>();
     private final Map<LinkCounters.Kind, AtomicCounter> counters = new EnumMap<>(LinkCounters.Kind.class);
     private final CountDownLatch closed = new CountDownLatch(1);
     private volatile Keyring keyring;
     private volatile boolean isFileRefused;
     private volatile Consumer<String> changes = Link::print;
     private volatile Consumer<String> refusals = Link::print;
+    private volatile List<String> warnings;
+    private Path driverDirectory;
+    private AcceptedSecrets published;
     private Reading used;
     private Reading last;
 
@@ -56,6 +71,7 @@ public final class Link implements AutoCloseable
         used = new Reading(file.text(), null);
         last = used;
         keyring = file.parse(used.text);
+        warnings = file.warnings(used.text);
         exercise(1); // Loading the cipher takes a tenth of a second, in which a driver would serve nobody.
     }
 
@@ -130,6 +146,12 @@ public final class Link implements AutoCloseable
         return keyring;
     }
 
+    /** Returns what is unsafe about the secrets in use, one sentence for each problem. */
+    public List<String> warnings()
+    {
+        return warnings;
+    }
+
     Sealer newSealer()
     {
         final Sealer sealer = new Sealer(this::keyring, SystemEpochClock.INSTANCE);
@@ -138,11 +160,40 @@ public final class Link implements AutoCloseable
         return sealer;
     }
 
-    @SuppressWarnings("EnumOrdinal") // It never leaves this class.
     Opener newOpener()
     {
-        return new Opener(this::keyring, SystemEpochClock.INSTANCE, SystemNanoClock.INSTANCE,
-            (refusal) -> refused.incrementAndGet(refusal.ordinal()));
+        final Opener opener = new Opener(this::keyring, SystemEpochClock.INSTANCE, SystemNanoClock.INSTANCE, this::count);
+        openers.add(opener);
+
+        return opener;
+    }
+
+    @SuppressWarnings("EnumOrdinal") // It never leaves this class.
+    private void count(final Refusal refusal)
+    {
+        refused.incrementAndGet(refusal.ordinal());
+    }
+
+    /** Called on the driver's threads, which must not wait for a log. */
+    void onForbidden(final Secret secret, final int streamId)
+    {
+        count(Refusal.FORBIDDEN);
+        if (!forbiddenStreams.containsKey(secret))
+        {
+            forbiddenStreams.put(secret, streamId);
+        }
+    }
+
+    private void reportForbidden()
+    {
+        forbiddenStreams.forEach((secret, streamId) ->
+        {
+            if (reportedSecrets.add(secret))
+            {
+                changes.accept("secret " + secret + " was refused on stream " + streamId + ": " +
+                    ClientStreams.whyRefused(secret.role(), streamId) + ". The roles are in " + file);
+            }
+        });
     }
 
     @SuppressWarnings("EnumOrdinal")
@@ -195,7 +246,9 @@ public final class Link implements AutoCloseable
         }
 
         last = now;
+        reportForbidden();
         show();
+        publish();
     }
 
     private Reading read()
@@ -225,6 +278,48 @@ public final class Link implements AutoCloseable
         isFileRefused = null != refusal;
         changes.accept(isFileRefused ? refusal + ". Until then the media driver goes on as before: it " + keyring :
             file + " was read again: the media driver " + keyring);
+        if (!isFileRefused)
+        {
+            forbiddenStreams.clear();
+            reportedSecrets.clear();
+            warnings = file.warnings(reading.text);
+            warnings.forEach((warning) -> changes.accept("WARNING " + warning));
+        }
+    }
+
+    /** Keeps the ids of the secrets in a driver's directory from now on. */
+    synchronized void publishIn(final Path directory)
+    {
+        driverDirectory = directory;
+        published = null;
+        publish();
+    }
+
+    private synchronized void publish()
+    {
+        final Keyring present = keyring;
+        final AcceptedSecrets accepted = new AcceptedSecrets(Secret.nameOf(present.sealingId()),
+            Stream.concat(
+                present.secrets().stream().map((secret) -> entryOf(secret.id(), secret.role(), secret.name())),
+                Stream.of(entryOf(Secret.PLAIN, Role.NODE, "")).filter((plain) -> present.takesPlain())).toList(),
+            isFileRefused ? "the secret file was refused, see the media driver's log" : "");
+        try
+        {
+            if (null != driverDirectory && !accepted.equals(published))
+            {
+                accepted.write(driverDirectory);
+                published = accepted;
+            }
+        }
+        catch (final IOException ex)
+        {
+            published = null; // Until a later attempt succeeds, 'belay cluster status' shows the secrets as unknown.
+        }
+    }
+
+    private static AcceptedSecrets.Entry entryOf(final int id, final Role role, final String name)
+    {
+        return new AcceptedSecrets.Entry(Secret.nameOf(id), role.toString(), name);
     }
 
     /** Shows it all by counters of one driver, which is closed after this. */
@@ -247,6 +342,8 @@ public final class Link implements AutoCloseable
             counters.get(LinkCounters.Kind.TAKES_PLAIN).set(keyring.takesPlain() ? 1 : 0);
             counters.get(LinkCounters.Kind.FILE_REFUSED).set(isFileRefused ? 1 : 0);
             counters.get(LinkCounters.Kind.SEALED).set(sealers.stream().mapToLong(Sealer::count).sum());
+            counters.get(LinkCounters.Kind.REKEYS).set(sealers.stream().mapToLong(Sealer::rekeyCount).sum());
+            counters.get(LinkCounters.Kind.FAILED_AUTHENTICATIONS).set(openers.stream().mapToLong(Opener::failureCount).sum());
             for (final Refusal refusal : Refusal.values())
             {
                 counters.get(LinkCounters.Kind.of(refusal)).set(refused(refusal));
@@ -258,8 +355,10 @@ public final class Link implements AutoCloseable
     @Override
     public synchronized void close()
     {
+        driverDirectory = null;
         counters.clear();
         sealers.clear();
+        openers.clear();
         closed.countDown();
     }
 }

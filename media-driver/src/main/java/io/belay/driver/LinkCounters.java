@@ -46,7 +46,12 @@ public final class LinkCounters
         REFUSED_REPEATED(6, 0),
         REFUSED_STALE(7, 0),
         /** Datagrams that were sealed. */
-        SEALED(8, 0);
+        SEALED(8, 0),
+        REFUSED_FORBIDDEN(9, 0),
+        /** Changes of a sending key because of its volume. */
+        REKEYS(10, 0),
+        /** Datagrams that were decrypted and had a wrong tag. They are counted as foreign too. */
+        FAILED_AUTHENTICATIONS(11, 0);
 
         private final int code;
         private final long withoutFile;
@@ -65,6 +70,7 @@ public final class LinkCounters
                 case FOREIGN -> REFUSED_FOREIGN;
                 case REPEATED -> REFUSED_REPEATED;
                 case STALE -> REFUSED_STALE;
+                case FORBIDDEN -> REFUSED_FORBIDDEN;
             };
         }
 
@@ -124,8 +130,8 @@ public final class LinkCounters
             case SEALING_ID -> Secret.PLAIN == other.get(kind) ? Secret.PLAIN : value;
             case SECRETS -> Math.min(value, other.get(kind));
             case TAKES_PLAIN, FILE_REFUSED -> Math.max(value, other.get(kind));
-            case REFUSED_PLAIN, REFUSED_FOREIGN, REFUSED_REPEATED, REFUSED_STALE, SEALED ->
-                value + other.get(kind) - otherAtStart.get(kind);
+            case REFUSED_PLAIN, REFUSED_FOREIGN, REFUSED_REPEATED, REFUSED_STALE, REFUSED_FORBIDDEN, SEALED, REKEYS,
+                FAILED_AUTHENTICATIONS -> value + other.get(kind) - otherAtStart.get(kind);
         };
     }
 

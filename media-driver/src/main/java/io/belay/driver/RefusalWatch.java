@@ -82,7 +82,7 @@ public final class RefusalWatch
         this.listener = listener;
         causes.add(hasSecretFile ?
             new Cause(Refusal.FOREIGN, "are sealed with another secret", "their sender has another secret file or " +
-                LinkConfig.CLUSTER_KEY + ", or is no member; 'belay link check' shows the ids to compare") :
+                LinkConfig.CLUSTER_KEY + ", or was revoked; 'belay link check' shows the ids to compare") :
             new Cause(Refusal.FOREIGN, "cannot be read", "their sender may seal, and this media driver has no " +
                 LinkConfig.FILE_KEY));
         causes.add(new Cause(Refusal.PLAIN, "are not sealed", "their sender lacks " + LinkConfig.FILE_KEY + ", or is no member"));
@@ -90,6 +90,8 @@ public final class RefusalWatch
             "machines, or somebody repeats old datagrams"));
         causes.add(new Cause(Refusal.REPEATED, "have come before", "the network or somebody repeats them, or their sender was " +
             "resumed from an image, and its media driver must be started again"));
+        causes.add(new Cause(Refusal.FORBIDDEN, "exceed the role of their secret", "the media driver's log names the secret; " +
+            "correct the client, or its role in the secret file"));
     }
 
     /** Once a second. */

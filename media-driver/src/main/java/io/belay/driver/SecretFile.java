@@ -19,23 +19,33 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 import io.belay.driver.seal.Keyring;
+import io.belay.driver.seal.Role;
 import io.belay.driver.seal.Secret;
 
 /**
  * The file with the secrets of a cluster, one a line: the first line seals, each line opens, and {@code plain} may be a line.
- * Read as people save it, with comments behind a #. No message here shows what a line holds.
+ * A role, and then a name, may precede a secret. They come first so that a truncated line is refused, and does not become a
+ * secret without a role. Comments follow a #. No message here shows what a line holds.
  */
 public final class SecretFile
 {
+    /** The warning for a driver that accepts plaintext although its links are said to be encrypted. */
+    public static final String PLAIN_BESIDE_SEALED = LinkConfig.MODE_KEY + "=sealed, but the secret file has the line 'plain': " +
+        "anyone who reaches the ports can read and write without a secret. Remove that line once all drivers encrypt";
+
     /** So that a secret is recognised, and kept out of messages, where it was put by mistake. */
     private static final String PREFIX = "belay-secret-";
     private static final Pattern MADE_HERE = Pattern.compile(PREFIX + "[0-9a-f]{64}");
     private static final Pattern COMMENT = Pattern.compile("(^|\\s)#.*");
     private static final Pattern QUOTED = Pattern.compile("^([\"'])(.*)\\1$");
+    /** Shorter than any secret, so that none is taken for a name and shown. */
+    private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,30}");
+    private static final String NAME_RULE = "a name is 1 to 31 letters, digits or ._-";
+    private static final Pattern BLANKS = Pattern.compile("[ \\t]+");
     private static final String PLAIN = "plain";
     private static final String REMEDY = "make a secret with 'belay link new'";
     private static final int SECRET_BYTES_MIN = 32;
-    private static final int LINES_MAX = 16;
+    private static final int LINES_MAX = 256;
     private static final int FILE_BYTES_MAX = 64 * 1024;
 
     private final LinkConfig config;
@@ -59,6 +69,22 @@ public final class SecretFile
         return PREFIX + HexFormat.of().formatHex(bytes);
     }
 
+    /**
+     * Returns a line with a new secret for one holder.
+     *
+     * @param name of the holder; may be empty.
+     * @throws IllegalArgumentException if the name is not valid.
+     */
+    public static String newLine(final Role role, final String name)
+    {
+        if (!name.isEmpty() && !NAME.matcher(name).matches())
+        {
+            throw new IllegalArgumentException(NAME_RULE);
+        }
+
+        return (role + " " + name).strip() + " " + newSecret();
+    }
+
     /** Whether a text has one that {@link #newSecret} has made. */
     public static boolean holdsSecret(final String text)
     {
@@ -72,6 +98,44 @@ public final class SecretFile
     public Keyring read()
     {
         return parse(text());
+    }
+
+    /**
+     * Returns what is unsafe about the file but does not stop a driver, one sentence for each problem.
+     *
+     * @throws DriverRefusedException as {@link #read} does.
+     */
+    public List<String> warnings()
+    {
+        return warnings(text());
+    }
+
+    List<String> warnings(final String text)
+    {
+        final Keyring keyring = parse(text);
+        final List<String> warnings = new ArrayList<>();
+        if (keyring.takesPlain() && LinkConfig.Mode.SEALED == config.mode())
+        {
+            warnings.add(PLAIN_BESIDE_SEALED);
+        }
+        else if (keyring.takesPlain() && keyring.secrets().stream().anyMatch(Secret::isClient))
+        {
+            warnings.add(this + " has roles and the line 'plain': a client that sends plaintext may do everything. Remove that " +
+                "line once all drivers encrypt");
+        }
+
+        final List<String> lines = text.lines().map(SecretFile::content).toList();
+        for (int number = 1; number <= lines.size(); number++)
+        {
+            final String line = lines.get(number - 1);
+            if (!line.isEmpty() && !PLAIN.equalsIgnoreCase(line) && !holdsSecret(line))
+            {
+                warnings.add(this + " has a secret in line " + number + " that 'belay link new' did not make. Unless it is " +
+                    "random, it can be guessed from one recorded datagram: replace it");
+            }
+        }
+
+        return warnings;
     }
 
     /** Whether it is an ordinary file that is refused for its permissions. */
@@ -141,7 +205,8 @@ public final class SecretFile
                 if (null != earlier)
                 {
                     throw refusal("has line " + earlier + " again in line " + number + (null == secret ||
-                        line.equals(lines.get(earlier - 1)) ? ": remove one" : ", as far as their ids go: " + REMEDY), null);
+                        lastWord(line).equals(lastWord(lines.get(earlier - 1))) ? ": remove one" :
+                        ", as far as their ids go: " + REMEDY), null);
                 }
 
                 Optional.ofNullable(secret).ifPresent(secrets::add);
@@ -153,10 +218,46 @@ public final class SecretFile
 
     private static String content(final String line)
     {
-        return QUOTED.matcher(PlainText.stripped(COMMENT.matcher(PlainText.stripped(line)).replaceFirst(""))).replaceFirst("$2");
+        return unquoted(PlainText.stripped(COMMENT.matcher(PlainText.stripped(line)).replaceFirst("")));
+    }
+
+    private static String lastWord(final String line)
+    {
+        final String[] words = BLANKS.split(line, -1);
+
+        return unquoted(words[words.length - 1]);
+    }
+
+    private static String unquoted(final String text)
+    {
+        return QUOTED.matcher(text).replaceFirst("$2");
     }
 
     private Secret secret(final String line, final int number)
+    {
+        final String[] words = BLANKS.split(line, -1);
+        if (1 == words.length)
+        {
+            return new Secret(secretBytes(line, number), config.cluster());
+        }
+
+        final Role role = Role.of(words[0]);
+        if (null == role || words.length > 3)
+        {
+            throw refusal("has blanks in line " + number + ", which is not of the form [ROLE [NAME]] SECRET: the roles " +
+                "are node, append and read. Make a line with 'belay link new --role ROLE --name NAME'", null);
+        }
+
+        final String name = 3 == words.length ? words[1] : "";
+        if (!name.isEmpty() && !NAME.matcher(name).matches())
+        {
+            throw refusal("has an invalid name in line " + number + ": " + NAME_RULE + ", and precedes the secret", null);
+        }
+
+        return new Secret(secretBytes(unquoted(words[words.length - 1]), number), config.cluster(), role, name);
+    }
+
+    private byte[] secretBytes(final String line, final int number)
     {
         if (!line.chars().allMatch((c) -> c > ' ' && c <= '~'))
         {
@@ -173,7 +274,7 @@ public final class SecretFile
             throw refusal("has more or less in line " + number + " than 'belay link new' has written: copy the line again", null);
         }
 
-        return new Secret(line.getBytes(US_ASCII), config.cluster());
+        return line.getBytes(US_ASCII);
     }
 
     private Keyring keyring(final List<Integer> ids, final List<Secret> secrets)
@@ -193,6 +294,13 @@ public final class SecretFile
         {
             throw refusal("begins with '" + PLAIN + "', which seals nothing, beside " + LinkConfig.MODE_KEY + "=sealed: put a " +
                 "secret first, or leave that setting out until all drivers have one", null);
+        }
+
+        if (sealsFirst && secrets.get(0).isClient() &&
+            secrets.stream().anyMatch((secret) -> secret.holder() != secrets.get(0).holder()))
+        {
+            throw refusal("begins with a client's secret and also has secrets of others: on a server put the node's secret " +
+                "first; on a client keep only its own lines, all with the same role and name", null);
         }
 
         return new Keyring(secrets, sealsFirst, ids.contains(Secret.PLAIN));

@@ -6,7 +6,8 @@
  * before anything starts. {@link io.belay.driver.DriverLaunch} starts all, the coordinators' own drivers too.
  * <p>
  * <b>Links.</b> {@code Endpoints} seal and open each datagram with the secrets of a {@link io.belay.driver.Link}, which watches
- * the {@link io.belay.driver.SecretFile}. {@link io.belay.driver.LinkCounters} show that to clients.
+ * the {@link io.belay.driver.SecretFile}. {@link io.belay.driver.LinkCounters} show that to clients. {@code RoleGate}
+ * decides what each secret permits, and which one encrypts a reply.
  * <p>
  * <b>Time.</b> Aeron's driver and clients tell each other in wall-clock milliseconds that they live, so a clock that was
  * set by more than a timeout ended all. This driver goes by {@code SteadyEpochClock}, and clients of Belay by the driver's

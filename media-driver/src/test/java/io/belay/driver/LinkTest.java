@@ -14,6 +14,9 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 import io.belay.driver.seal.Keyring;
+import io.belay.driver.seal.Secret;
+import io.belay.transport.AcceptedSecrets;
+import io.belay.transport.RemoteNode;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -60,6 +63,43 @@ class LinkTest
         SecretFiles.write(file, secret);
         look(2);
         assertTrue(said.get(2).endsWith("was read again: the media driver " + first), said::toString);
+    }
+
+    @Test
+    void shouldWarnWhenAnUnsafeLineIsAdded() throws IOException
+    {
+        SecretFiles.write(file, secret, "password".repeat(4));
+        look(5);
+
+        assertEquals(2, said.size(), said::toString);
+        assertTrue(said.get(1).startsWith("WARNING the secret file " + file + " has a secret in line 2"), said::toString);
+    }
+
+    @Test
+    void shouldNameAClientOnceThatExceedsItsRole() throws IOException
+    {
+        SecretFiles.write(file, secret, "read risk " + next);
+        look(2);
+        for (int i = 0; i < 3; i++)
+        {
+            link.onForbidden(link.keyring().secrets().get(1), RemoteNode.REQUEST_STREAM_ID);
+            look(1);
+        }
+
+        assertEquals(2, said.size(), said::toString);
+        assertTrue(said.get(1).contains("(read risk) was refused on stream 1005: the role read may not append"), said::toString);
+    }
+
+    @Test
+    void shouldPublishTheIdsInUseAndThatTheFileWasRefused() throws IOException
+    {
+        link.publishIn(folder);
+        SecretFiles.write(file, "short");
+        look(2);
+
+        final AcceptedSecrets published = AcceptedSecrets.read(folder);
+        assertEquals(List.of(new AcceptedSecrets.Entry(Secret.nameOf(first.sealingId()), "node", "")), published.accepts());
+        assertTrue(published.problem().contains("was refused"), published::toString);
     }
 
     @Test

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 import io.belay.driver.seal.Keyring;
+import io.belay.driver.seal.Role;
 import io.belay.driver.seal.Secret;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -74,8 +75,65 @@ class SecretFileTest
         assertRefused(SecretFiles.write(file, secret + other), "has more or less in line 1", "copy the line again");
         assertRefused(SecretFiles.write(file, secret + " " + other), "has blanks in line 1", "belay link new");
         assertRefused(SecretFiles.write(file, "\u00e4".repeat(40).getBytes(ISO_8859_1)), "has blanks", "no ASCII text");
-        assertRefused(SecretFiles.write(file, IntStream.range(0, 17).mapToObj((i) -> "x".repeat(32) + i).toArray(String[]::new)),
-            "has more than 16", "remove");
+        assertRefused(SecretFiles.write(file, IntStream.range(0, 257).mapToObj((i) -> "x".repeat(32) + i).toArray(String[]::new)),
+            "has more than 256", "remove");
+    }
+
+    @Test
+    void shouldRefuseAMalformedRoleOrName() throws IOException
+    {
+        for (final String line : List.of("reader risk " + secret, secret + " read risk", "read risk desk " + secret))
+        {
+            assertRefused(SecretFiles.write(file, other, line), "has blanks in line 2", "[ROLE [NAME]] SECRET");
+        }
+
+        assertRefused(SecretFiles.write(file, "read " + secret + " risk"), "has an invalid name in line 1", "precedes");
+        assertRefused(SecretFiles.write(file, other, "read risk"), "has a secret of less than 32 bytes", "belay link new");
+        assertRefused(SecretFiles.write(file, other, "read plain"), "has a secret of less than 32 bytes", "belay link new");
+        assertRefused(SecretFiles.write(file, secret, "read risk " + secret), "has line 1 again in line 2", "remove one");
+    }
+
+    @Test
+    void shouldRefuseToEncryptTheTrafficOfOthersWithAClientsSecret() throws IOException
+    {
+        for (final String second : List.of(other, "read audit " + other, "append risk " + other))
+        {
+            assertRefused(SecretFiles.write(file, "read risk " + secret, second), "begins with a client's", "node's secret");
+        }
+
+        assertEquals(2, read("read risk " + secret, "read risk " + other).secrets().size());
+    }
+
+    @Test
+    void shouldWarnOfASecretThatMayBeGuessedWithoutShowingIt() throws IOException
+    {
+        final String guessable = "password".repeat(4);
+        final List<String> warnings =
+            new SecretFile(SecretFiles.write(file, secret, "read risk " + guessable + " # not " + other)).warnings();
+
+        assertEquals(1, warnings.size());
+        assertTrue(warnings.get(0).contains("line 2") && !warnings.get(0).contains("password"), warnings::toString);
+        assertEquals(List.of(), new SecretFile(SecretFiles.write(file, secret, "read risk " + other)).warnings());
+    }
+
+    @Test
+    void shouldWarnOfPlaintextBesideSealedLinksOrRoles() throws IOException
+    {
+        assertEquals(List.of(), new SecretFile(SecretFiles.write(file, secret, "plain")).warnings());
+        assertEquals(List.of(SecretFile.PLAIN_BESIDE_SEALED),
+            new SecretFile(new LinkConfig(LinkConfig.Mode.SEALED, file, "")).warnings());
+        assertTrue(new SecretFile(SecretFiles.write(file, secret, "read " + other, "plain")).warnings().get(0)
+            .contains("a client that sends plaintext may do everything"));
+    }
+
+    @Test
+    void shouldDeriveTheSameKeysWithAndWithoutARole() throws IOException
+    {
+        final String id = Secret.nameOf(read(secret).sealingId());
+
+        assertEquals(Role.NODE, read(secret).sealing().role());
+        assertEquals(id + " (read)", read("read " + secret).sealing().toString());
+        assertEquals(id + " (append desk-1)", read("APPEND\tdesk-1  '" + secret + "' # new").sealing().toString());
     }
 
     @Test

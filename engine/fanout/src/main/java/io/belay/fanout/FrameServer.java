@@ -9,7 +9,6 @@ import io.belay.transport.AeronStreams;
 import io.belay.transport.Channels;
 import io.belay.transport.DriverNodes;
 import io.belay.transport.InboundStream;
-import io.belay.transport.OutboundStream;
 import io.belay.transport.SourceListener;
 import io.belay.transport.Streams;
 import io.belay.transport.TransportException;
@@ -54,7 +53,8 @@ public final class FrameServer implements AutoCloseable
         lock = lock(Path.of(streams.aeron().context().aeronDirectoryName()), endpoint);
         server = new ReadServer(
             requests,
-            (reader, length) -> toReader(thread, reader, length, errors),
+            (reader, length) -> thread.outboundSoon(
+                requests.replyChannel(channelTo(reader, length)), RemoteLink.FRAME_STREAM_ID, errors),
             (wanted) -> new LocalFrames(
                 wanted.aeronDirectoryName(context.aeronDirectoryName).node(context.node), sleeper),
             SystemNanoClock.INSTANCE,
@@ -84,13 +84,9 @@ public final class FrameServer implements AutoCloseable
         }
     }
 
-    private static OutboundStream toReader(
-        final Streams thread, final String reader, final int length, final ErrorHandler errors)
+    private static String channelTo(final String reader, final int length)
     {
-        return thread.outboundSoon(
-            Channels.udp(
-                reader, RemoteLink.MTU_BYTES, BitUtil.findNextPositivePowerOfTwo(MESSAGES_A_TERM * length)),
-            RemoteLink.FRAME_STREAM_ID, errors);
+        return Channels.udp(reader, RemoteLink.MTU_BYTES, BitUtil.findNextPositivePowerOfTwo(MESSAGES_A_TERM * length));
     }
 
     /**

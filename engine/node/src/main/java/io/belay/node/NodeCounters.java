@@ -69,6 +69,11 @@ public final class NodeCounters
         LINK_STALE(32, "link-refused-stale", "link.refusedStale", Unit.TOTAL,
             "datagrams refused of a new sender whose time was more than 5 minutes off"),
         LINK_SEALED(35, "link-sealed", "link.sealedDatagrams", Unit.TOTAL, "datagrams that the media driver has sealed"),
+        LINK_FORBIDDEN(70, "link-refused-forbidden", "link.refusedForbidden", Unit.TOTAL,
+            "datagrams refused because the role of their secret does not permit them"),
+        LINK_FAILED_AUTHENTICATIONS(71, "link-failed-authentications", "link.failedAuthentications", Unit.TOTAL,
+            "foreign datagrams that named an accepted secret but failed authentication"),
+        LINK_REKEYS(72, "link-rekeys", "link.rekeys", Unit.TOTAL, "changes of a sending key because of its volume"),
         /** Of the secret that seals; -1 while all is sent plain. */
         LINK_SEALING_ID(33, "link-sealing-id"),
         /** The code of a {@link SeenLink.Network}. */

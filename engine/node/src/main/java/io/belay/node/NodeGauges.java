@@ -29,7 +29,8 @@ final class NodeGauges implements AutoCloseable
     private final ThreadAllocation journalAllocation = new ThreadAllocation();
     private final ObjLongConsumer<NodeField> setter = this::set;
     /** The same again, since the driver's memory may go while another thread reads. */
-    private final AtomicLongArray shown = new AtomicLongArray(NodeField.values().length);
+    private final AtomicLongArray shown =
+        new AtomicLongArray(1 + Stream.of(NodeField.values()).mapToInt((field) -> field.code).max().orElseThrow());
     private NodeTotals nodeTotals;
     private volatile long replicaDefects;
 

@@ -1,14 +1,17 @@
 package io.belay.node;
 
 import java.io.PrintStream;
+import java.util.List;
 import java.util.function.ObjLongConsumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 import io.belay.coordination.cluster.GroupMembers;
+import io.belay.driver.DriverRefusedException;
 import io.belay.driver.LinkConfig;
 import io.belay.driver.LinkCounters;
 import io.belay.driver.RefusalWatch;
+import io.belay.driver.SecretFile;
 import io.belay.driver.seal.Datagram;
 import io.belay.driver.seal.Refusal;
 import io.belay.driver.seal.Secret;
@@ -100,9 +103,28 @@ final class NodeLink implements RefusalWatch.Listener
             err.println("belay: WARNING " + LinkConfig.FILE_KEY + " is set, but " + driver + " was started without it, and " +
                 "seals nothing: start that again with this configuration");
         }
+        else if (LinkConfig.Mode.SEALED == config.mode() && 0 != counters.get(LinkCounters.Kind.TAKES_PLAIN))
+        {
+            err.println("belay: WARNING " + SecretFile.PLAIN_BESIDE_SEALED);
+        }
         else if (SeenLink.Network.OPEN == network && 0 != counters.get(LinkCounters.Kind.TAKES_PLAIN))
         {
             err.println("belay: WARNING " + openInWords(counters.hasSecretFile()));
+        }
+
+        secretFileWarnings().stream().filter((warning) -> !SecretFile.PLAIN_BESIDE_SEALED.equals(warning))
+            .forEach((warning) -> err.println("belay: WARNING " + warning));
+    }
+
+    private List<String> secretFileWarnings()
+    {
+        try
+        {
+            return null == config.secretFile() ? List.of() : new SecretFile(config).warnings();
+        }
+        catch (final DriverRefusedException ex)
+        {
+            return List.of(); // A node need not be able to read the file. The driver reports on it in any case.
         }
     }
 
@@ -119,6 +141,9 @@ final class NodeLink implements RefusalWatch.Listener
         gauges.accept(NodeField.LINK_FOREIGN, counters.refused(Refusal.FOREIGN));
         gauges.accept(NodeField.LINK_REPEATED, counters.refused(Refusal.REPEATED));
         gauges.accept(NodeField.LINK_STALE, counters.refused(Refusal.STALE));
+        gauges.accept(NodeField.LINK_FORBIDDEN, counters.refused(Refusal.FORBIDDEN));
+        gauges.accept(NodeField.LINK_FAILED_AUTHENTICATIONS, counters.get(LinkCounters.Kind.FAILED_AUTHENTICATIONS));
+        gauges.accept(NodeField.LINK_REKEYS, counters.get(LinkCounters.Kind.REKEYS));
         if (isSecondOver)
         {
             refusals.look();

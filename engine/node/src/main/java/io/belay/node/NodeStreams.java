@@ -58,6 +58,7 @@ final class NodeStreams implements ReplicationStreams, AutoCloseable
     private final Map<Endpoint, HostLookup> hosts = new HashMap<>();
     private final Map<String, String> unconnectedChannels = new HashMap<>();
     private final Map<Integer, Integer> walSessionIds = new HashMap<>();
+    private InboundStream remoteAppends;
 
     NodeStreams(
         final AeronStreams machine,
@@ -310,16 +311,18 @@ final class NodeStreams implements ReplicationStreams, AutoCloseable
     @Override
     public InboundStream remoteAppends(final SourceListener listener)
     {
-        return config.self().clients().isEmpty() ? null :
+        remoteAppends = config.self().clients().isEmpty() ? null :
             listen(config.self().forClients(), clientStreams, RemoteNode.REQUEST_STREAM_ID, listener);
+
+        return remoteAppends;
     }
 
     @Override
     public OutboundStream remoteOutcomes(final String endpoint)
     {
         return clientStreams.outboundSoon(
-            Channels.udp(endpoint, RemoteNode.MTU_BYTES, outcomeTermBytes()), RemoteNode.RESPONSE_STREAM_ID,
-            this::onClientRefused);
+            remoteAppends.replyChannel(Channels.udp(endpoint, RemoteNode.MTU_BYTES, outcomeTermBytes())),
+            RemoteNode.RESPONSE_STREAM_ID, this::onClientRefused);
     }
 
     private String ipc()

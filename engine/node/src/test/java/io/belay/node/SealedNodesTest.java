@@ -174,6 +174,36 @@ class SealedNodesTest
     }
 
     @Test
+    void shouldStartButWarnWhenSealedLinksAcceptPlaintextOrASecretMayBeGuessed()
+    {
+        machines.writeSecrets(ALPHA, "password".repeat(4), "plain");
+        final RunningNode alpha = machines.start(ALPHA, "belay.link", "sealed");
+        final CommandRun check = CommandRun.of("link", "check", machines.secretFile(ALPHA).toString());
+
+        assertTrue(alpha.err().contains("WARNING belay.link=sealed, but the secret file has the line 'plain'"), alpha::err);
+        assertTrue(alpha.err().contains("in line 1 that 'belay link new' did not make"), alpha::err);
+        assertTrue(0 == check.code() && check.err().contains("WARNING the secret file"), check::toString);
+    }
+
+    @Test
+    void shouldMakeALineWithARoleAndAName() throws IOException
+    {
+        for (final String options : List.of("--role reader", "--name risk", "--role read --name a/b"))
+        {
+            final CommandRun run = CommandRun.of(("link new " + options).split(" ", -1));
+            assertTrue(2 == run.code() && run.out().isEmpty(), run::toString);
+        }
+
+        try (Child child = Child.start(Child.java(Belay.class.getName(), "link", "new", "--role", "read", "--name", "risk")))
+        {
+            assertEquals(0, child.awaitExit());
+            machines.writeSecrets(ALPHA, child.output());
+        }
+
+        assertTrue(new SecretFile(machines.link(ALPHA)).read().toString().endsWith(" (read risk)"));
+    }
+
+    @Test
     void shouldShowABadFileAndSayWhenItsDriverStopsSealing()
     {
         machines.writeSecrets(ALPHA, secret);

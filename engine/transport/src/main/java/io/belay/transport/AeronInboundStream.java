@@ -39,6 +39,8 @@ final class AeronInboundStream implements InboundStream
 
     private Subscription subscription;
     private MessageHandler handler;
+    /** Of the latest fragment. */
+    private Image image;
     private Throwable failure;
     private boolean isDeclined;
     private int remaining;
@@ -124,9 +126,17 @@ final class AeronInboundStream implements InboundStream
         while (fragmentCount > 0 && remaining == countLimit && !isDeclined && null == failure);
 
         handler = null;
+        image = null;
         throwFailure();
 
         return countLimit - remaining;
+    }
+
+    /** The session is the image's: a sender can write any into the headers of a datagram's later frames. */
+    @Override
+    public String replyChannel(final String channel)
+    {
+        return null == handler || null == image ? channel : Channels.replyTo(image.sessionId(), channel);
     }
 
     @Override
@@ -156,14 +166,15 @@ final class AeronInboundStream implements InboundStream
             return ControlledFragmentHandler.Action.ABORT;
         }
 
+        image = (Image)header.context();
         try
         {
             // An image can be polled before its event is queued. Then the fragment waits, so that a listener hears of
             // a source before its first message, also when the source came back under the same id.
-            if (!events.isKnown((Image)header.context()))
+            if (!events.isKnown(image))
             {
                 events.deliverAll(assembler);
-                if (!events.isKnown((Image)header.context()))
+                if (!events.isKnown(image))
                 {
                     isDeclined = true;
                     return ControlledFragmentHandler.Action.ABORT;

@@ -184,6 +184,20 @@ public final class Channels
             .build();
     }
 
+    /**
+     * Marks a channel as the reply to a session of requests. The mark is the initial term id, which is otherwise random. The
+     * media driver sees it in the first frame of the publication, and a driver that knows nothing of roles is not affected.
+     */
+    static String replyTo(final int sessionId, final String channel)
+    {
+        final ChannelUri uri = ChannelUri.parse(channel);
+        uri.put(CommonContext.INITIAL_TERM_ID_PARAM_NAME, Integer.toString(sessionId));
+        uri.put(CommonContext.TERM_ID_PARAM_NAME, Integer.toString(sessionId));
+        uri.put(CommonContext.TERM_OFFSET_PARAM_NAME, "0");
+
+        return uri.toString();
+    }
+
     /** Whether a stream stays in the memory of this machine. */
     static boolean isIpc(final String channel)
     {

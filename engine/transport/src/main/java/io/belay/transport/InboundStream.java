@@ -26,6 +26,17 @@ public interface InboundStream extends AutoCloseable
     @Override
     void close();
 
+    /**
+     * Returns the channel for a stream that replies to the sender of the message that is being handled. The media driver encrypts
+     * that stream with the secret that has authenticated the message. A client with a secret of its own can decrypt no other.
+     *
+     * @param channel to the address that the message names. It is returned unchanged outside a handler of this stream.
+     */
+    default String replyChannel(final String channel)
+    {
+        return channel;
+    }
+
     /** Returns whether a poll stops at the end of a term buffer, even if the next one already holds messages. */
     default boolean stopsAtEndOfTerm()
     {

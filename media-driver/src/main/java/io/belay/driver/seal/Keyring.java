@@ -18,8 +18,8 @@ public record Keyring(List<Secret> secrets, boolean sealsFirst, boolean takesPla
         secrets = List.copyOf(secrets);
     }
 
-    /** Null where all is sent plain. */
-    Secret sealing()
+    /** Returns the driver's own secret, or null if it sends plaintext. */
+    public Secret sealing()
     {
         return sealsFirst ? secrets.get(0) : null;
     }
@@ -33,20 +33,21 @@ public record Keyring(List<Secret> secrets, boolean sealsFirst, boolean takesPla
     /** Whether it takes what is sealed with the secret of an id, or {@link Secret#PLAIN}. */
     public boolean takes(final int id)
     {
-        return Secret.PLAIN == id ? takesPlain : indexOf(id) >= 0;
+        return Secret.PLAIN == id ? takesPlain : null != find(id);
     }
 
-    int indexOf(final int id)
+    /** Returns the secret with that id, or null. */
+    public Secret find(final int id)
     {
         for (int i = 0; i < secrets.size(); i++)
         {
             if (id == secrets.get(i).id())
             {
-                return i;
+                return secrets.get(i);
             }
         }
 
-        return -1;
+        return null;
     }
 
     @Override

@@ -3,14 +3,18 @@ package io.belay.driver.seal;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import java.net.SocketAddress;
-import java.util.Collections;
-import java.util.Comparator;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
+import io.belay.driver.seal.Senders.Key;
+import io.belay.driver.seal.Senders.Life;
+import io.belay.driver.seal.Senders.Sender;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.collections.Long2LongHashMap;
@@ -23,71 +27,43 @@ import org.agrona.concurrent.NanoClock;
  * <p>
  * A sender is remembered once a datagram of it was authentic, and not before: strangers cost no memory. What the header shows to
  * be of no use is refused without the cipher, and only few datagrams of unknown lives are tried. Known senders never wait for
- * that, and their clocks do not matter; a forgery that names one costs what its own datagrams do.
+ * that, and their clocks do not matter; a forgery that names one costs what its own datagrams do. A sender that changes its keys
+ * stays known.
  */
 public final class Opener
 {
     /** In place of a frame's length. */
     public static final int REFUSED = -1;
 
-    /** Beyond these the one that was silent longest is forgotten. */
-    static final int SENDERS_MAX = 4_096;
+    /** After so many failed authentications a key is no longer used: the limit of DTLS 1.3 (RFC 9147, 4.5.3). */
+    static final long KEY_FAILURES_MAX = 1L << 36;
     static final int SKEW_SECONDS_MAX = 300;
     /** 1,000 a second, spread so that no append waits for many. */
     static final int VAIN_TRIES_MAX = 10;
     static final long TRY_PERIOD_NS = TimeUnit.MILLISECONDS.toNanos(10);
+    private static final int WINDOWS_MAX = 3 * Senders.LIVES_MAX;
 
     private final Supplier<Keyring> keyring;
     private final EpochClock clock;
     private final NanoClock nanoClock;
     private final Consumer<Refusal> refusals;
     private final Workspace space = new Workspace();
-    private final Long2ObjectHashMap<Sender> senders = new Long2ObjectHashMap<>();
+    private final long keyFailuresMax;
+    private final Senders senders = new Senders();
+    private final AtomicLong failureCount = new AtomicLong();
     private final Queue<Socket> newSockets = new ConcurrentLinkedQueue<>();
     /** The source of each failed try in this period. Each gets one, so that a single source cannot use up all tries. */
     private final SocketAddress[] failedSources = new SocketAddress[VAIN_TRIES_MAX];
-    private long openedCount;
     private long tryPeriodStartNs;
     private int vainTries;
-
-    /** One life of another driver. */
-    private static final class Sender
-    {
-        private final long life;
-        private Keyring keyring;
-        private Gcm[] ciphers;
-        /** At any socket: so one that was not spoken to for long takes nothing old. */
-        private long highestCount;
-        private long lastOpened;
-
-        Sender(final long life)
-        {
-            this.life = life;
-        }
-
-        Gcm cipher(final Keyring present, final int index)
-        {
-            if (!present.equals(keyring))
-            {
-                keyring = present;
-                ciphers = new Gcm[present.secrets().size()];
-            }
-
-            if (null == ciphers[index])
-            {
-                ciphers[index] = present.secrets().get(index).cipher(life);
-            }
-
-            return ciphers[index];
-        }
-    }
 
     /** Each socket takes a datagram once: one that was sealed once may be sent to several. */
     public final class Socket
     {
         private final Long2ObjectHashMap<ReplayWindow> windows = new Long2ObjectHashMap<>();
-        /** The highest count of each life when this socket came: one that was at its port before may have had those. */
+        /** The highest count of each sender when this socket came: one that was at its port before may have had those. */
         private final Long2LongHashMap floors = new Long2LongHashMap(0);
+        private Secret secret;
 
         /**
          * Puts the frame in the place of its datagram.
@@ -100,67 +76,70 @@ public final class Opener
         public int open(final MutableDirectBuffer buffer, final int length, final SocketAddress source)
         {
             setFloors();
+            secret = null;
             final Keyring present = keyring.get();
             if (length <= Datagram.VERSION_OFFSET || Datagram.VERSION != buffer.getByte(Datagram.VERSION_OFFSET))
             {
                 return present.takesPlain() ? length : refuse(Refusal.PLAIN);
             }
 
-            final int secretIndex = length < Datagram.OVERHEAD ? -1 : present.indexOf(Datagram.secretId(buffer));
-            if (secretIndex < 0)
-            {
-                return refuse(Refusal.FOREIGN);
-            }
+            secret = length < Datagram.OVERHEAD ? null : present.find(Datagram.secretId(buffer));
+            final Refusal refusal = null == secret ? Refusal.FOREIGN : authenticate(buffer, length, source);
 
-            final long life = buffer.getLong(Datagram.LIFE_OFFSET, LITTLE_ENDIAN);
+            return null == refusal ? length - Datagram.OVERHEAD : refuse(refusal);
+        }
+
+        /** Returns the secret of the datagram that was accepted last, or null if that was plaintext. */
+        public Secret secret()
+        {
+            return secret;
+        }
+
+        private Refusal authenticate(final MutableDirectBuffer buffer, final int length, final SocketAddress source)
+        {
+            final long number = buffer.getLong(Datagram.LIFE_OFFSET, LITTLE_ENDIAN);
             final long count = buffer.getLong(Datagram.COUNT_OFFSET, LITTLE_ENDIAN);
-            final Sender known = senders.get(life);
-            final Refusal refusal = null == known ? checkStranger(buffer, source) : checkCount(known, count);
+            final Life known = senders.find(number, secret);
+            final Refusal refusal = null == known ? checkStranger(buffer, source) : checkCount(known.sender, count);
             if (null != refusal)
             {
-                return refuse(refusal);
+                return refusal;
             }
 
-            final Sender sender = null == known ? new Sender(life) : known;
-            if (!decrypt(sender.cipher(present, secretIndex), buffer, length))
+            final Life life = null == known ? Senders.ofUnknownSender(number, secret) : known;
+            if (!decrypt(life.key(secret), buffer, length))
             {
                 if (null == known)
                 {
                     failedSources[vainTries++] = source;
                 }
 
-
-                return refuse(Refusal.FOREIGN);
+                return Refusal.FOREIGN;
             }
 
-            if (null == known)
-            {
-                remember(sender);
-            }
+            senders.onAuthentic(life, secret, count);
+            windowOf(life.sender).add(count);
 
-            sender.highestCount = Math.max(sender.highestCount, count);
-            sender.lastOpened = ++openedCount;
-            windowOf(life).add(count);
-
-            return length - Datagram.OVERHEAD;
+            return null;
         }
 
         private Refusal checkCount(final Sender sender, final long count)
         {
-            final ReplayWindow window = windows.get(sender.life);
+            final ReplayWindow window = windows.get(sender.id);
 
-            return count <= Math.max(floors.get(sender.life), sender.highestCount - ReplayWindow.LENGTH) ||
+            return count <= Math.max(floors.get(sender.id), sender.highestCount - ReplayWindow.LENGTH) ||
                 (null != window && window.has(count)) ? Refusal.REPEATED : null;
         }
 
-        private ReplayWindow windowOf(final long life)
+        private ReplayWindow windowOf(final Sender sender)
         {
-            if (windows.size() >= 2 * SENDERS_MAX)
+            if (windows.size() >= WINDOWS_MAX)
             {
-                windows.keySet().removeIf((each) -> !senders.containsKey(each));
+                final Set<Long> known = senders.all().stream().map((each) -> each.id).collect(Collectors.toSet());
+                windows.keySet().removeIf((id) -> !known.contains(id));
             }
 
-            return windows.computeIfAbsent(life, (final long unknown) -> new ReplayWindow());
+            return windows.computeIfAbsent(sender.id, (final long unknown) -> new ReplayWindow());
         }
     }
 
@@ -173,6 +152,17 @@ public final class Opener
     public Opener(
         final Supplier<Keyring> keyring, final EpochClock clock, final NanoClock nanoClock, final Consumer<Refusal> refusals)
     {
+        this(keyring, clock, nanoClock, refusals, KEY_FAILURES_MAX);
+    }
+
+    Opener(
+        final Supplier<Keyring> keyring,
+        final EpochClock clock,
+        final NanoClock nanoClock,
+        final Consumer<Refusal> refusals,
+        final long keyFailuresMax)
+    {
+        this.keyFailuresMax = keyFailuresMax;
         this.keyring = keyring;
         this.clock = clock;
         this.nanoClock = nanoClock;
@@ -193,16 +183,22 @@ public final class Opener
     {
         for (Socket socket = newSockets.poll(); null != socket; socket = newSockets.poll())
         {
-            for (final Sender sender : senders.values())
+            for (final Sender sender : senders.all())
             {
-                socket.floors.put(sender.life, sender.highestCount);
+                socket.floors.put(sender.id, sender.highestCount);
             }
         }
     }
 
     int senderCount()
     {
-        return senders.size();
+        return senders.all().size();
+    }
+
+    /** Returns how many datagrams were decrypted and had a wrong tag. Thread-safe. */
+    public long failureCount()
+    {
+        return failureCount.get();
     }
 
     private Refusal checkStranger(final DirectBuffer datagram, final SocketAddress source)
@@ -232,27 +228,27 @@ public final class Opener
         return vainTries < VAIN_TRIES_MAX ? null : Refusal.FOREIGN;
     }
 
-    private boolean decrypt(final Gcm cipher, final MutableDirectBuffer buffer, final int length)
+    private boolean decrypt(final Key key, final MutableDirectBuffer buffer, final int length)
     {
+        if (key.failureCount >= keyFailuresMax)
+        {
+            return false;
+        }
+
         buffer.getBytes(0, space.sealed, 0, length);
         final boolean isAuthentic =
-            cipher.open(space.nonce(), space.sealed.byteArray(), Datagram.HEADER_LENGTH, length, space.frame);
+            key.cipher.open(space.nonce(), space.sealed.byteArray(), Datagram.HEADER_LENGTH, length, space.frame);
         if (isAuthentic)
         {
             buffer.putBytes(0, space.frame, 0, length - Datagram.OVERHEAD);
         }
-
-        return isAuthentic;
-    }
-
-    private void remember(final Sender sender)
-    {
-        if (SENDERS_MAX == senders.size())
+        else
         {
-            senders.remove(Collections.min(senders.values(), Comparator.comparingLong((each) -> each.lastOpened)).life);
+            key.failureCount++;
+            failureCount.incrementAndGet();
         }
 
-        senders.put(sender.life, sender);
+        return isAuthentic;
     }
 
     private int refuse(final Refusal refusal)

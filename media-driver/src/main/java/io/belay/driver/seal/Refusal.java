@@ -10,5 +10,7 @@ public enum Refusal
     /** It has come before, or is too old to tell. */
     REPEATED,
     /** It is of a sender not heard before, whose clock is far from this one. */
-    STALE
+    STALE,
+    /** It is authentic, but the role of its secret does not permit it. */
+    FORBIDDEN
 }

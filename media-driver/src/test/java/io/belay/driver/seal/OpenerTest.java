@@ -208,7 +208,7 @@ class OpenerTest
         final Sealer silent = newSealer();
         assertNull(open(socket, next(sealer)));
         assertNull(open(socket, next(silent)));
-        for (int i = 0; i < 2 * Opener.SENDERS_MAX; i++)
+        for (int i = 0; i < 2 * Senders.LIVES_MAX; i++)
         {
             assertNull(open(socket, next(0 == i % 1_000 ? sealer : newSealer())));
         }
@@ -220,7 +220,7 @@ class OpenerTest
             assertNull(open(socket, next(newSealer())));
         }
 
-        assertEquals(Opener.SENDERS_MAX, opener.senderCount());
+        assertEquals(Senders.LIVES_MAX, opener.senderCount());
         assertEquals(Refusal.REPEATED, open(socket, last));
         sendersMs += TimeUnit.MINUTES.toMillis(20);
         assertNull(open(socket, next(sealer)));

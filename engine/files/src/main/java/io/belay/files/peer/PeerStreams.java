@@ -79,9 +79,13 @@ public final class PeerStreams implements AutoCloseable
         final Pace pace,
         final Consumer<String> troubles)
     {
+        final InboundStream requests =
+            PatientNames.open(() -> streams.inbound(Channels.udp(endpoint), REQUEST_STREAM_ID, SourceListener.NONE));
+
         return new FileServer(
-            PatientNames.open(() -> streams.inbound(Channels.udp(endpoint), REQUEST_STREAM_ID, SourceListener.NONE)),
-            (asker) -> streams.outboundSoon(Channels.udp(asker, mtuBytes, ANSWER_TERM_BYTES), ANSWER_STREAM_ID, errors),
+            requests,
+            (asker) -> streams.outboundSoon(
+                requests.replyChannel(Channels.udp(asker, mtuBytes, ANSWER_TERM_BYTES)), ANSWER_STREAM_ID, errors),
             source, pace, troubles);
     }
 

@@ -27,8 +27,6 @@ import org.agrona.concurrent.BackoffIdleStrategy;
 /** A client's media driver, its sleep, and its lines to copies. */
 final class AeronDialer implements Copies.Dialer, AutoCloseable
 {
-    /** As for the answers of nodes: with a correlation id, no two clients of a driver listen to one stream. */
-    private static final int ANSWER_STREAM_BIT = 0x4000_0000;
     private static final int YIELD_COUNT = 5_000;
 
     private final BelayStore.Context context;
@@ -82,7 +80,8 @@ final class AeronDialer implements Copies.Dialer, AutoCloseable
         InboundStream answers = null;
         try
         {
-            final int streamId = ANSWER_STREAM_BIT | (int)(aeron.aeron().nextCorrelationId() & (ANSWER_STREAM_BIT - 1));
+            // With a correlation id, no two clients of a driver listen to one stream.
+            final int streamId = StoreStreams.answerStreamId(aeron.aeron().nextCorrelationId());
             answers = streams.inbound(
                 isLocal ? Channels.ipc() : Channels.udp(HostAddress.ownTowards(place) + ":0"), streamId, SourceListener.NONE);
             final OutboundStream requests = streams.outbound(

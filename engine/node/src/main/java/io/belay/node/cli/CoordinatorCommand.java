@@ -87,6 +87,11 @@ public final class CoordinatorCommand implements Callable<Integer>
             GroupMember member = GroupMember.prepare(config.members(), config.name(), config.directory(),
                 (context) -> DriverLaunch.of(context, link), (error) -> say(config.name(), error), () -> end(hasEnded, stop)))
         {
+            if (null != link)
+            {
+                link.warnings().forEach((warning) -> FilesAction.warn(spec.commandLine().getErr(), "WARNING " + warning));
+            }
+
             member.start(new Others());
             out.println("READY coordinator member=" + member + " pid=" + ProcessHandle.current().pid() +
                 " members=" + config.members().all().size() + " dir=" + config.directory());

@@ -13,9 +13,11 @@ import java.util.concurrent.Callable;
 
 import io.belay.driver.LinkConfig;
 import io.belay.driver.SecretFile;
+import io.belay.driver.seal.Role;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
@@ -27,8 +29,9 @@ import picocli.CommandLine.Spec;
     hidden = true, // The list of commands fills a screen: its last line names this one.
     description = {
         "With belay.link.secret.file=FILE a media driver seals each datagram, and takes only what a line of " +
-            "that file opens. All machines of a cluster need the same file, and so do readers and trading processes " +
-            "elsewhere.",
+            "that file opens. All nodes and coordinators need the same file.",
+        "A line is [ROLE [NAME]] SECRET. The role 'read' may read markets, files and stores; 'append' may also append; 'node', " +
+            "or no role, may do everything. Give a client only its own line. To revoke it, remove that line on all servers.",
         "The first line seals, each line opens, and 'plain' may be a line. Drivers read the file again within two seconds " +
             "of a change. To replace a secret without a pause, make each change on all machines before the next: the new " +
             "one behind the old one, then before it, then alone."},
@@ -50,11 +53,17 @@ public final class LinkCommand implements Callable<Integer>
         name = "new",
         description = "Prints a new secret: 'belay link new > FILE', or '>> FILE' for one more. A file that gets it is closed " +
             "to other users first.",
-        footer = "Exit codes: 0 printed, 6 the file stays open to others, 74 it cannot be written.",
+        footer = "Exit codes: 0 printed, 2 wrong command line, 6 the file stays open to others, 74 it cannot be written.",
         mixinStandardHelpOptions = true)
     static final class New implements Callable<Integer>
     {
         private static final Path STANDARD_OUTPUT = Path.of("/dev/stdout");
+
+        @Option(names = "--role", paramLabel = "ROLE", description = "node, append or read (default: none, which is like node).")
+        private String role;
+
+        @Option(names = "--name", paramLabel = "NAME", description = "The holder of the secret, for logs. Requires --role.")
+        private String name;
 
         @Spec
         private CommandSpec spec;
@@ -62,6 +71,7 @@ public final class LinkCommand implements Callable<Integer>
         @Override
         public Integer call()
         {
+            final String line = line();
             try
             {
                 if (Files.isRegularFile(STANDARD_OUTPUT))
@@ -76,10 +86,32 @@ public final class LinkCommand implements Callable<Integer>
                     "change that: run 'chmod o=' on it first", ex);
             }
 
-            spec.commandLine().getOut().println(SecretFile.newSecret());
+            spec.commandLine().getOut().println(line);
             spec.commandLine().getOut().flush();
 
             return ExitCodes.OK;
+        }
+
+        private String line()
+        {
+            if (null == role && null == name)
+            {
+                return SecretFile.newSecret();
+            }
+
+            if (null == Role.of(role))
+            {
+                throw new ParameterException(spec.commandLine(), "--role must be node, append or read");
+            }
+
+            try
+            {
+                return SecretFile.newLine(Role.of(role), null == name ? "" : name);
+            }
+            catch (final IllegalArgumentException ex)
+            {
+                throw new ParameterException(spec.commandLine(), "--name is not valid: " + ex.getMessage(), ex);
+            }
         }
 
         /** The secret would become a part of that line, which may be a comment. */
@@ -137,8 +169,10 @@ public final class LinkCommand implements Callable<Integer>
                 throw new ParameterException(spec.commandLine(), "which file? Say 'belay link check FILE'");
             }
 
-            spec.commandLine().getOut().println(config.secretFile() + ": " + new SecretFile(config).read());
+            final SecretFile secrets = new SecretFile(config);
+            spec.commandLine().getOut().println(config.secretFile() + ": " + secrets.read());
             spec.commandLine().getOut().flush();
+            secrets.warnings().forEach((warning) -> FilesAction.warn(spec.commandLine().getErr(), "WARNING " + warning));
 
             return ExitCodes.OK;
         }

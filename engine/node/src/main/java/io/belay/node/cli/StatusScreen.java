@@ -104,8 +104,8 @@ final class StatusScreen
         if (null != SeenLink.of(status))
         {
             line("links    " + StatusText.link(status) + "  refused " + ShortFigure.count(
-                Stream.of(NodeField.LINK_PLAIN, NodeField.LINK_FOREIGN, NodeField.LINK_REPEATED, NodeField.LINK_STALE)
-                    .mapToLong(status::value).sum()));
+                Stream.of(NodeField.LINK_PLAIN, NodeField.LINK_FOREIGN, NodeField.LINK_REPEATED, NodeField.LINK_STALE,
+                    NodeField.LINK_FORBIDDEN).mapToLong(status::value).sum()));
         }
     }
 

@@ -179,9 +179,12 @@ final class StatusText
 
     private static String refusals(final NodeStatus status)
     {
+        final long forbidden = status.value(NodeField.LINK_FORBIDDEN);
+
         return String.format(Locale.ROOT, "refused: plain %,d  foreign %,d  repeated %,d  stale %,d",
             status.value(NodeField.LINK_PLAIN), status.value(NodeField.LINK_FOREIGN), status.value(NodeField.LINK_REPEATED),
-            status.value(NodeField.LINK_STALE));
+            status.value(NodeField.LINK_STALE)) +
+            (0 == forbidden ? "" : String.format(Locale.ROOT, "  forbidden %,d", forbidden));
     }
 
     /** Who they are, whether they decide, and what follows when they do not. */

@@ -33,6 +33,12 @@ final class LinkChecks
             final Check check = Check.of(SECRET, null == keyring ? "none" :
                 keyring.takesPlain() ? "takes plain" : "seals with " + Secret.nameOf(keyring.sealingId()), wanted);
 
+            final List<String> warnings = null == keyring ? List.of() : new SecretFile(link).warnings();
+            if (!warnings.isEmpty())
+            {
+                return check.warning(String.join("; ", warnings), "");
+            }
+
             return !needsSeal || (null != keyring && !keyring.takesPlain()) ? check : check.warning(
                 "whoever reaches the ports can read and write all", null != keyring ? "remove 'plain' once all drivers seal" :
                 "set " + LinkConfig.FILE_KEY + " (see 'belay link'), or " + LinkConfig.MODE_KEY + "=network");

@@ -20,6 +20,7 @@ public final class StoreStreams
     public static final int PAGE_BYTES = 48 << 10;
 
     private static final int REQUEST_STREAM_BIT = 0x2000_0000;
+    private static final int ANSWER_STREAM_BIT = 0x4000_0000;
     private static final int MTU_BYTES = 1408;
     private static final int REQUEST_TERM_BYTES = 64 << 10;
     /** An eighth of it is the longest message. */
@@ -67,6 +68,15 @@ public final class StoreStreams
         crc.update((store + '@' + node).getBytes(UTF_8));
 
         return REQUEST_STREAM_BIT | (int)(crc.getValue() & (REQUEST_STREAM_BIT - 1));
+    }
+
+    /**
+     * Maps a number into the range of answer streams; an id in that range is unchanged. A replica applies this to the id that a
+     * remote client asks for, which could otherwise direct the answers into a stream of a node.
+     */
+    public static int answerStreamId(final long number)
+    {
+        return ANSWER_STREAM_BIT | (int)(number & (ANSWER_STREAM_BIT - 1));
     }
 
     /** @param endpoint of a copy; empty for one on this machine. */

@@ -118,7 +118,11 @@ final class ServingCopy implements StoreServer.Self, AutoCloseable
 
     private OutboundStream toClient(final Streams streams, final String endpoint, final int streamId)
     {
-        return streams.outboundSoon(StoreStreams.toClient(endpoint), streamId,
+        final String channel = StoreStreams.toClient(endpoint);
+        final boolean isLocal = endpoint.isEmpty();
+
+        return streams.outboundSoon(
+            isLocal ? channel : remoteRequests.replyChannel(channel), isLocal ? streamId : StoreStreams.answerStreamId(streamId),
             (error) -> shard.say("cannot answer a client: " + error.getMessage()));
     }
 

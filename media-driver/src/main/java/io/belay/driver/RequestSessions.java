@@ -1,0 +1,127 @@
+package io.belay.driver;
+
+import io.belay.driver.seal.Secret;
+import org.agrona.collections.Int2ObjectHashMap;
+import org.agrona.collections.Long2LongCounterMap;
+import org.agrona.concurrent.NanoClock;
+
+/**
+ * Records which secret has opened each Aeron session of requests. Only the driver's receiver changes the table, so it reads
+ * without the lock. Any other thread uses {@link #findFromAnyThread}.
+ */
+final class RequestSessions
+{
+    /** Limits the memory that one client can occupy. */
+    static final int SESSIONS_PER_CLIENT_MAX = 4_096;
+
+    private final Int2ObjectHashMap<Session> byId = new Int2ObjectHashMap<>();
+    private final Long2LongCounterMap countByHolder = new Long2LongCounterMap(0);
+    private final NanoClock clock;
+    private final long timeoutNs;
+    private long sweptNs;
+
+    /** One publication of a client. */
+    static final class Session
+    {
+        /** Of the latest datagram: a client may replace its secret during a session. */
+        private volatile Secret secret;
+        private long heardNs;
+
+        Secret secret()
+        {
+            return secret;
+        }
+
+        /** The id matches when the role or name of a secret's line has been changed. */
+        boolean belongsTo(final Secret other)
+        {
+            final Secret present = secret;
+
+            return present.holder() == other.holder() || present.id() == other.id();
+        }
+    }
+
+    /** @param timeoutNs after which a silent session may be forgotten; longer than Aeron keeps its image. */
+    RequestSessions(final NanoClock clock, final long timeoutNs)
+    {
+        this.clock = clock;
+        this.timeoutNs = timeoutNs;
+        sweptNs = clock.nanoTime();
+    }
+
+    /** Records a datagram. Returns false if the session belongs to another holder, or if the client has too many. */
+    @SuppressWarnings("ReferenceEquality") // Avoids a volatile write for each datagram.
+    boolean claim(final int sessionId, final Secret secret)
+    {
+        final long nowNs = clock.nanoTime();
+        if (nowNs - sweptNs >= timeoutNs)
+        {
+            sweep(nowNs);
+        }
+
+        final Session session = byId.get(sessionId);
+        if (null == session)
+        {
+            return add(sessionId, secret, nowNs);
+        }
+
+        if (secret != session.secret)
+        {
+            if (!session.belongsTo(secret))
+            {
+                return false;
+            }
+
+            session.secret = secret;
+        }
+
+        session.heardNs = nowNs;
+
+        return true;
+    }
+
+    private synchronized boolean add(final int sessionId, final Secret secret, final long nowNs)
+    {
+        if (secret.isClient() && countByHolder.get(secret.holder()) >= SESSIONS_PER_CLIENT_MAX)
+        {
+            return false;
+        }
+
+        final Session session = new Session();
+        session.secret = secret;
+        session.heardNs = nowNs;
+        byId.put(sessionId, session);
+        countByHolder.incrementAndGet(secret.holder());
+
+        return true;
+    }
+
+    private synchronized void sweep(final long nowNs)
+    {
+        sweptNs = nowNs;
+        countByHolder.clear();
+        for (final Int2ObjectHashMap<Session>.ValueIterator all = byId.values().iterator(); all.hasNext();)
+        {
+            final Session session = all.next();
+            if (nowNs - session.heardNs >= timeoutNs)
+            {
+                all.remove();
+            }
+            else
+            {
+                countByHolder.incrementAndGet(session.secret.holder());
+            }
+        }
+    }
+
+    /** Returns null for an unknown session. */
+    Session find(final int sessionId)
+    {
+        return byId.get(sessionId);
+    }
+
+    synchronized Session findFromAnyThread(final int sessionId)
+    {
+        return byId.get(sessionId);
+    }
+}

@@ -1,0 +1,211 @@
+package io.belay.driver;
+
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+
+import java.nio.ByteBuffer;
+import java.util.function.ObjIntConsumer;
+import java.util.function.Supplier;
+
+import io.aeron.protocol.DataHeaderFlyweight;
+import io.aeron.protocol.HeaderFlyweight;
+import io.belay.driver.RequestSessions.Session;
+import io.belay.driver.seal.Keyring;
+import io.belay.driver.seal.Sealer;
+import io.belay.driver.seal.Secret;
+import org.agrona.DirectBuffer;
+import org.agrona.collections.Hashing;
+import org.agrona.collections.Long2ObjectHashMap;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * Applies the roles of secrets to the frames of one driver. Four rules hold:
+ * <ol>
+ * <li>A client's secret is accepted only on the {@linkplain ClientStreams request streams} of its role.</li>
+ * <li>A session of requests belongs to the holder of the secret that opened it.</li>
+ * <li>Whatever answers such a session is encrypted with that secret, and is dropped once the secret is revoked. A reply stream
+ * names the session in its initial term id; see {@link io.belay.transport.InboundStream#replyChannel}.</li>
+ * <li>A driver whose own secret is a client's sends only requests with it, and also accepts the replies.</li>
+ * </ol>
+ * Aeron's receiver calls the methods of this class, and its sender those of {@link Publications}.
+ */
+final class RoleGate
+{
+    /** In data, padding and setup frames. In all frames the stream id follows the session id. */
+    private static final int DATA_SESSION_OFFSET = DataHeaderFlyweight.SESSION_ID_FIELD_OFFSET;
+    /** In all other frames. */
+    private static final int CONTROL_SESSION_OFFSET = HeaderFlyweight.MIN_HEADER_LENGTH;
+    private static final int SETUP_INITIAL_TERM_OFFSET = 20;
+
+    private final Supplier<Keyring> keyring;
+    private final RequestSessions sessions;
+    private final ObjIntConsumer<Secret> refusals;
+    private final UnsafeBuffer feedback = new UnsafeBuffer();
+
+    /**
+     * @param keyring  as it is now.
+     * @param sessions null for the driver of a coordinator, which serves no clients.
+     * @param refusals told the secret and the stream id of each frame that a role forbids.
+     */
+    RoleGate(final Supplier<Keyring> keyring, final RequestSessions sessions, final ObjIntConsumer<Secret> refusals)
+    {
+        this.keyring = keyring;
+        this.sessions = sessions;
+        this.refusals = refusals;
+    }
+
+    /**
+     * Decides on a frame that has come to the socket of a subscription.
+     *
+     * @param secret that has authenticated the frame; null for plaintext that the keyring accepts.
+     */
+    boolean admits(final Secret secret, final DirectBuffer frame, final int length)
+    {
+        if (null == secret || !hasIds(frame, length))
+        {
+            return isUnrestricted(secret) || refuse(secret, 0);
+        }
+
+        final int streamId = streamId(frame);
+        final boolean isPermitted = null != sessions && ClientStreams.carriesRequests(streamId) ?
+            ClientStreams.permits(secret.role(), streamId) && sessions.claim(sessionId(frame), secret) :
+            !secret.isClient() || (isOwn(secret) && ClientStreams.carriesReplies(streamId));
+
+        return isPermitted || refuse(secret, streamId);
+    }
+
+    /** Encrypts a status message or NAK of a subscription. Returns null if it must not be sent. */
+    ByteBuffer sealFeedback(final ByteBuffer frame, final Sealer sealer)
+    {
+        feedback.wrap(frame, frame.position(), frame.remaining());
+        final boolean answersRequests = null != sessions && ClientStreams.carriesRequests(streamId(feedback));
+
+        return sealFor(answersRequests ? sessions.find(sessionId(feedback)) : null, frame, sealer);
+    }
+
+    /** The publications of one socket. */
+    final class Publications
+    {
+        private final Long2ObjectHashMap<Session> requestsByReply = new Long2ObjectHashMap<>();
+        private final UnsafeBuffer sent = new UnsafeBuffer();
+
+        /** Encrypts a frame of a publication. Returns null if it must not be sent. */
+        ByteBuffer seal(final ByteBuffer frame, final Sealer sealer)
+        {
+            sent.wrap(frame, frame.position(), frame.remaining());
+            final int streamId = streamId(sent);
+            final Secret own = keyring.get().sealing();
+            if (!isUnrestricted(own) && !ClientStreams.permits(own.role(), streamId))
+            {
+                refuse(own, streamId);
+
+                return null;
+            }
+
+            return null != sessions && ClientStreams.carriesReplies(streamId) ?
+                sealFor(requestsOf(sent), frame, sealer) : sealer.seal(frame, own);
+        }
+
+        /** The first frame of each publication is a setup frame. */
+        private Session requestsOf(final DirectBuffer frame)
+        {
+            final long key = keyOf(frame);
+            Session requests = requestsByReply.get(key);
+            if (null == requests && HeaderFlyweight.HDR_TYPE_SETUP == typeOf(frame))
+            {
+                requests = sessions.findFromAnyThread(frame.getInt(SETUP_INITIAL_TERM_OFFSET, LITTLE_ENDIAN));
+                if (null != requests)
+                {
+                    requestsByReply.put(key, requests);
+                }
+            }
+
+            return requests;
+        }
+
+        /** As {@link RoleGate#admits}, for a status message or NAK that has come to this socket. */
+        boolean admitsFeedback(final Secret secret, final DirectBuffer frame, final int length)
+        {
+            if (isUnrestricted(secret) || !hasIds(frame, length))
+            {
+                return isUnrestricted(secret) || refuse(secret, 0);
+            }
+
+            final Session requests = requestsByReply.get(keyOf(frame));
+
+            return isOwn(secret) || (null != requests && requests.belongsTo(secret)) || refuse(secret, streamId(frame));
+        }
+
+        void onRemoved(final int sessionId, final int streamId)
+        {
+            requestsByReply.remove(Hashing.compoundKey(sessionId, streamId));
+        }
+    }
+
+    private ByteBuffer sealFor(final Session requests, final ByteBuffer frame, final Sealer sealer)
+    {
+        final Keyring present = keyring.get();
+        final Secret opener = null == requests ? null : requests.secret();
+        if (isUnrestricted(opener))
+        {
+            return sealer.seal(frame, present.sealing());
+        }
+
+        final Secret accepted = present.find(opener.id());
+
+        return null == accepted ? null : sealer.seal(frame, accepted);
+    }
+
+    private static boolean isUnrestricted(final Secret secret)
+    {
+        return null == secret || !secret.isClient();
+    }
+
+    private boolean isOwn(final Secret secret)
+    {
+        final Secret own = keyring.get().sealing();
+
+        return null != own && own.holder() == secret.holder();
+    }
+
+    private boolean refuse(final Secret secret, final int streamId)
+    {
+        refusals.accept(secret, streamId);
+
+        return false;
+    }
+
+    private static boolean hasIds(final DirectBuffer frame, final int length)
+    {
+        return length >= HeaderFlyweight.MIN_HEADER_LENGTH && length >= sessionOffset(frame) + 2 * Integer.BYTES;
+    }
+
+    private static long keyOf(final DirectBuffer frame)
+    {
+        return Hashing.compoundKey(sessionId(frame), streamId(frame));
+    }
+
+    private static int sessionId(final DirectBuffer frame)
+    {
+        return frame.getInt(sessionOffset(frame), LITTLE_ENDIAN);
+    }
+
+    private static int streamId(final DirectBuffer frame)
+    {
+        return frame.getInt(sessionOffset(frame) + Integer.BYTES, LITTLE_ENDIAN);
+    }
+
+    private static int sessionOffset(final DirectBuffer frame)
+    {
+        return switch (typeOf(frame))
+        {
+            case HeaderFlyweight.HDR_TYPE_DATA, HeaderFlyweight.HDR_TYPE_PAD, HeaderFlyweight.HDR_TYPE_SETUP ->
+                DATA_SESSION_OFFSET;
+            default -> CONTROL_SESSION_OFFSET;
+        };
+    }
+
+    private static int typeOf(final DirectBuffer frame)
+    {
+        return frame.getShort(HeaderFlyweight.TYPE_FIELD_OFFSET, LITTLE_ENDIAN) & 0xFFFF;
+    }
+}

@@ -1,0 +1,181 @@
+package io.belay.driver.seal;
+
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Test;
+
+/** The limits of a key, and what a client with a valid secret cannot do to other senders. */
+class KeyLimitsTest
+{
+    private static final Secret NODE = new Secret("node".getBytes(US_ASCII), "");
+    private static final Secret RISK = new Secret("risk".getBytes(US_ASCII), "", Role.READ, "risk");
+    private static final Secret TRADER = new Secret("trader".getBytes(US_ASCII), "", Role.APPEND, "trader");
+    private static final Keyring KEYRING = new Keyring(List.of(NODE, RISK, TRADER), true, false);
+    private static final int FRAME_BYTES = 60;
+    private static final int DATAGRAMS_PER_KEY = 3;
+    private static final int FAILURES_MAX = 5;
+    private static final long NOW_MS = 1_800_000_000_000L;
+
+    private final List<Refusal> refusals = new ArrayList<>();
+    private long sendersMs = NOW_MS;
+    private final Sealer sealer = newSealer();
+    private final Opener opener = newOpener();
+    private final Opener.Socket socket = opener.newSocket();
+
+    private Sealer newSealer()
+    {
+        return new Sealer(() -> KEYRING, () -> sendersMs, DATAGRAMS_PER_KEY * (FRAME_BYTES + Datagram.OVERHEAD));
+    }
+
+    private Opener newOpener()
+    {
+        return new Opener(() -> KEYRING, () -> NOW_MS, () -> 0, refusals::add, FAILURES_MAX);
+    }
+
+    private static byte[] next(final Sealer from, final Secret secret)
+    {
+        final ByteBuffer datagram = from.seal(ByteBuffer.allocate(FRAME_BYTES), secret);
+
+        return Arrays.copyOf(datagram.array(), datagram.remaining());
+    }
+
+    private List<byte[]> next(final int count)
+    {
+        return Stream.generate(() -> next(sealer, NODE)).limit(count).toList();
+    }
+
+    /** Returns null if it is accepted. */
+    private Refusal open(final Opener.Socket at, final byte[] datagram)
+    {
+        return Opener.REFUSED == at.open(new UnsafeBuffer(datagram.clone()), datagram.length, null) ? refusals.remove(0) : null;
+    }
+
+    private static long lifeOf(final byte[] datagram)
+    {
+        return new UnsafeBuffer(datagram).getLong(Datagram.LIFE_OFFSET, LITTLE_ENDIAN);
+    }
+
+    private static byte[] altered(final byte[] datagram)
+    {
+        final byte[] copy = datagram.clone();
+        copy[copy.length - 1] ^= 1;
+
+        return copy;
+    }
+
+    @Test
+    void shouldStopUsingAKeyAfterTooManyFailedAuthentications()
+    {
+        final List<byte[]> sent = next(DATAGRAMS_PER_KEY + 1);
+        assertNull(open(socket, sent.get(0)));
+        for (int i = 1; i < FAILURES_MAX; i++)
+        {
+            assertEquals(Refusal.FOREIGN, open(socket, altered(sent.get(2))));
+        }
+
+        assertNull(open(socket, sent.get(1)), "below the limit");
+        assertEquals(Refusal.FOREIGN, open(socket, altered(sent.get(2))));
+        assertEquals(Refusal.FOREIGN, open(socket, sent.get(2)), "authentic, but its key is used up");
+        assertEquals(FAILURES_MAX, opener.failureCount());
+        assertNull(open(socket, sent.get(DATAGRAMS_PER_KEY)), "the sender's next key");
+    }
+
+    @Test
+    void shouldAcceptDelayedDatagramsOfAnOldKeyOnceAndOnlyWithinTheWindow()
+    {
+        final Opener.Socket idle = opener.newSocket();
+        final List<byte[]> sent = next(DATAGRAMS_PER_KEY + 1);
+        assertNull(open(socket, sent.get(0)));
+        assertNull(open(socket, sent.get(DATAGRAMS_PER_KEY)));
+
+        assertNull(open(socket, sent.get(1)));
+        assertEquals(Refusal.REPEATED, open(socket, sent.get(1)));
+        next(ReplayWindow.LENGTH).forEach((datagram) -> assertNull(open(socket, datagram)));
+        assertEquals(Refusal.REPEATED, open(idle, sent.get(2)));
+    }
+
+    @Test
+    void shouldNotLetAClientMoveTheReplayWindowOfAnotherSender()
+    {
+        for (final Secret victim : List.of(NODE, TRADER))
+        {
+            final Sealer victims = newSealer();
+            final byte[] first = next(victims, victim);
+            assertNull(open(socket, first));
+
+            final Workspace space = new Workspace();
+            space.sealed.putBytes(0, first, 0, Datagram.HEADER_LENGTH);
+            space.sealed.putInt(Datagram.VERSION_OFFSET, Datagram.versionAndId(RISK.id()), LITTLE_ENDIAN);
+            space.sealed.putLong(Datagram.COUNT_OFFSET, Long.MAX_VALUE, LITTLE_ENDIAN);
+            RISK.cipher(lifeOf(first)).seal(space.nonce(), space.frame, 0, space.sealed.byteArray(), Datagram.HEADER_LENGTH);
+            assertNull(open(socket, Arrays.copyOf(space.sealed.byteArray(), Datagram.OVERHEAD)));
+
+            assertNull(open(socket, next(victims, victim)), victim::toString);
+        }
+    }
+
+    @Test
+    void shouldNotLetAClientEvictANode()
+    {
+        final byte[] ofNode = next(sealer, NODE);
+        assertNull(open(socket, ofNode));
+        final Sealer clients = new Sealer(() -> KEYRING, () -> NOW_MS, 0);
+        for (int i = 0; i <= Senders.LIVES_MAX; i++)
+        {
+            assertNull(open(socket, next(clients, RISK)));
+        }
+
+        assertEquals(1 + Senders.LIVES_MAX, opener.senderCount());
+        assertEquals(Refusal.REPEATED, open(socket, ofNode));
+    }
+
+    @Test
+    void shouldChangeKeysBeforeTheirVolumeIsExceeded()
+    {
+        final Map<Long, Long> countByLife =
+            next(4 * DATAGRAMS_PER_KEY).stream().collect(Collectors.groupingBy(KeyLimitsTest::lifeOf, Collectors.counting()));
+
+        assertEquals(Collections.nCopies(4, (long)DATAGRAMS_PER_KEY), List.copyOf(countByLife.values()));
+        assertEquals(3, sealer.rekeyCount());
+        assertTrue(16 * Sealer.KEY_BYTES_MAX < Math.pow(2, 24.5) * (1 << 14), "the limit of TLS 1.3");
+    }
+
+    /** Release 4599dc31 does not know that lives follow each other. It treats each as a new sender. */
+    @Test
+    void shouldSendWhatAReceiverWithoutHistoryAccepts()
+    {
+        for (int i = 0; i < 4 * DATAGRAMS_PER_KEY; i++)
+        {
+            assertNull(open(newOpener().newSocket(), next(sealer, 0 == i % 2 ? NODE : RISK)));
+        }
+    }
+
+    @Test
+    void shouldFollowAKnownSenderToItsNextKeyDespiteClockDriftAndAFlood()
+    {
+        assertNull(open(socket, next(sealer, NODE)));
+        for (int i = 0; i < Opener.VAIN_TRIES_MAX; i++)
+        {
+            assertEquals(Refusal.FOREIGN, open(socket, altered(next(newSealer(), NODE))));
+        }
+
+        assertEquals(Refusal.FOREIGN, open(socket, next(newSealer(), NODE)), "unknown senders must wait");
+        sendersMs += TimeUnit.HOURS.toMillis(1);
+        next(4 * DATAGRAMS_PER_KEY).forEach((datagram) -> assertNull(open(socket, datagram)));
+    }
+}
