@@ -12,6 +12,7 @@ import io.belay.driver.DriverRefusedException;
 import io.belay.driver.LentDriver;
 import io.belay.driver.LinkCounters;
 import io.belay.driver.PrivateDriver;
+import io.belay.transport.AcceptedSecrets;
 import io.belay.transport.AeronStreams;
 import io.belay.transport.Channels;
 import org.agrona.CloseHelper;
@@ -129,6 +130,19 @@ final class LinkDriver implements AutoCloseable
     AeronStreams streams()
     {
         return streams;
+    }
+
+    /** Returns the secrets that the node's drivers accept, or null if they are unknown. Thread-safe. */
+    AcceptedSecrets secrets(final AeronStreams shared)
+    {
+        final AcceptedSecrets ofLinks = AcceptedSecrets.read(directoryOf(streams));
+
+        return isPrivate() ? AcceptedSecrets.combine(ofLinks, AcceptedSecrets.read(directoryOf(shared))) : ofLinks;
+    }
+
+    private static Path directoryOf(final AeronStreams driver)
+    {
+        return Path.of(driver.aeron().context().aeronDirectoryName());
     }
 
     /** Returns the link counters of all drivers that the node uses. */

@@ -237,7 +237,7 @@ final class NodeWiring implements AutoCloseable
         live.open(journal.appendedSequence());
         final ColdTierFileCache coldTier = new ColdTierFileCache(() -> ColdTierFile.read(config.directory()), nanoClock);
         closeables.push(coldTier);
-        startAll(new ReportDesk(config.self().name(), aeronStreams, streams.reportRequests(),
+        startAll(new ReportDesk(config.self().name(), aeronStreams, streams.reportRequests(), () -> links.secrets(aeronStreams),
             (target) -> NodeReport.encode(target, mark, gauges, table, coldTier.get()), history));
         showOthers();
         closeables.push(NodeCounter.publish(

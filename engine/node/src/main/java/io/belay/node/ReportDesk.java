@@ -4,13 +4,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 
+import io.belay.coordination.cluster.SecretsPart;
 import io.belay.sbe.group.BooleanType;
 import io.belay.sbe.group.MessageHeaderDecoder;
 import io.belay.sbe.group.MessageHeaderEncoder;
 import io.belay.sbe.group.StatePartEncoder;
 import io.belay.sbe.group.StateRequestDecoder;
+import io.belay.transport.AcceptedSecrets;
 import io.belay.transport.Channels;
 import io.belay.transport.HostAddress;
 import io.belay.transport.InboundStream;
@@ -46,6 +49,7 @@ final class ReportDesk implements Agent
     private final String name;
     private final Streams streams;
     private final InboundStream requests;
+    private final SecretsPart secrets;
     private final ToIntFunction<MutableDirectBuffer> report;
     private final NodeHistory history;
     private final List<Asker> askers = new ArrayList<>();
@@ -79,12 +83,14 @@ final class ReportDesk implements Agent
         final String name,
         final Streams streams,
         final InboundStream requests,
+        final Supplier<AcceptedSecrets> secrets,
         final ToIntFunction<MutableDirectBuffer> report,
         final NodeHistory history)
     {
         this.name = name;
         this.streams = streams;
         this.requests = requests;
+        this.secrets = new SecretsPart(name, secrets);
         this.report = report;
         this.history = history;
     }
@@ -164,7 +170,7 @@ final class ReportDesk implements Agent
 
     private void answer(final Asker asker)
     {
-        while (asker.isOwed && asker.answers.isConnected())
+        while (asker.isOwed && asker.answers.isConnected() && (asker.sent > 0 || secrets.offer(asker.answers)))
         {
             asker.length = 0 == asker.sent ? report.applyAsInt(asker.bytes) : asker.length;
             final int length = Math.min(PART_BYTES, asker.length - asker.sent);

@@ -6,9 +6,11 @@ import static java.util.stream.Collectors.toSet;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
 
 import io.aeron.exceptions.AeronException;
 import io.belay.coordination.CoordinationState;
@@ -17,6 +19,7 @@ import io.belay.sbe.group.MessageHeaderDecoder;
 import io.belay.sbe.group.MessageHeaderEncoder;
 import io.belay.sbe.group.NodeRemovalEncoder;
 import io.belay.sbe.group.NodeRemovedDecoder;
+import io.belay.transport.AcceptedSecrets;
 import io.belay.transport.AeronStreams;
 import io.belay.wire.Defect;
 import io.belay.wire.Entry;
@@ -120,6 +123,24 @@ public final class GroupInquiry implements AutoCloseable
             null == source ? null : source.state(),
             null == source ? null : source.member(),
             questions.stream().map(StateQuestion::leaderName).filter(this::isMissing).findFirst().orElse(null));
+    }
+
+    /**
+     * Returns the secrets that the members have told since the last look began, by the members' names. A look ends with the
+     * leader's answer, so this waits up to a second for the other members that it has reached.
+     */
+    public Map<String, AcceptedSecrets> secrets()
+    {
+        final long startNs = System.nanoTime();
+        while (System.nanoTime() - startNs < PATIENCE_NS &&
+            questions.stream().anyMatch((question) -> question.isReached() && !question.isAnswered()))
+        {
+            LockSupport.parkNanos(LOOK_NS);
+            questions.forEach(StateQuestion::work);
+        }
+
+        return questions.stream().filter((question) -> null != question.secrets())
+            .collect(Collectors.toMap((question) -> question.member().name(), StateQuestion::secrets));
     }
 
     private void open(final GroupMembers.Member member)

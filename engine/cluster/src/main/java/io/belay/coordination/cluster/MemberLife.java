@@ -22,6 +22,7 @@ import io.aeron.cluster.service.ClusteredServiceContainer;
 import io.aeron.driver.MediaDriver;
 import io.belay.coordination.CurrentReads;
 import io.belay.coordination.GroupIdleStrategy;
+import io.belay.transport.AcceptedSecrets;
 import io.belay.transport.AeronStreams;
 import io.belay.transport.MortalThreads;
 import io.belay.transport.PropertyLoan;
@@ -113,7 +114,8 @@ final class MemberLife implements AutoCloseable
             new CompositeAgent(
                 new AppliedReport(self.id(), service, log, SystemNanoClock.INSTANCE),
                 new StateDesk(service, log, self, this::isLeader,
-                    new CurrentReads(self.id(), MemberParts.HEARTBEAT_TIMEOUT_NS), streams),
+                    new CurrentReads(self.id(), MemberParts.HEARTBEAT_TIMEOUT_NS), streams,
+                    () -> AcceptedSecrets.read(aeronDirectory)),
                 new LogKeeper(
                     service, log, this::isLeader, directory, parts.archiveClient(aeron), SystemNanoClock.INSTANCE),
                 new StalledLeader(archive.context().archiveMarkFile()::activityTimestampVolatile, this::isLeader,

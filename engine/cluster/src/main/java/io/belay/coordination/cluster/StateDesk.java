@@ -4,6 +4,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 import io.aeron.exceptions.AeronException;
 import io.belay.coordination.CurrentReads;
@@ -13,6 +14,7 @@ import io.belay.sbe.group.MessageHeaderDecoder;
 import io.belay.sbe.group.MessageHeaderEncoder;
 import io.belay.sbe.group.StatePartEncoder;
 import io.belay.sbe.group.StateRequestDecoder;
+import io.belay.transport.AcceptedSecrets;
 import io.belay.transport.Channels;
 import io.belay.transport.HostAddress;
 import io.belay.transport.InboundStream;
@@ -47,6 +49,7 @@ final class StateDesk implements Agent
     private final CurrentReads reads;
     private final Streams streams;
     private final InboundStream requests;
+    private final SecretsPart secrets;
     private final Map<String, Asker> askers = new HashMap<>();
     private final StateRequestDecoder request = new StateRequestDecoder();
     private final MessageHeaderDecoder headerDecoder = new MessageHeaderDecoder();
@@ -62,6 +65,7 @@ final class StateDesk implements Agent
      * @param isLeader whether it leads now, as far as it knows.
      * @param reads    that tell when the own state is current.
      * @param streams  of a client with a thread of its own: the one that asks here may be held up for longer than a driver waits.
+     * @param secrets  that this member's media driver accepts; null if unknown.
      */
     StateDesk(
         final GroupService service,
@@ -69,8 +73,10 @@ final class StateDesk implements Agent
         final GroupMembers.Member self,
         final BooleanSupplier isLeader,
         final CurrentReads reads,
-        final Streams streams)
+        final Streams streams,
+        final Supplier<AcceptedSecrets> secrets)
     {
+        this.secrets = new SecretsPart(self.name(), secrets);
         this.service = service;
         this.log = log;
         this.self = self;
@@ -179,7 +185,7 @@ final class StateDesk implements Agent
             }
 
             int count = 0;
-            while (sentLength < length && sendPart())
+            while (sentLength < length && (sentLength > 0 || sendSecrets()) && sendPart())
             {
                 count++;
             }
@@ -207,6 +213,11 @@ final class StateDesk implements Agent
             {
                 mark();
             }
+        }
+
+        private boolean sendSecrets()
+        {
+            return stream.isConnected() && secrets.offer(stream);
         }
 
         private boolean sendPart()

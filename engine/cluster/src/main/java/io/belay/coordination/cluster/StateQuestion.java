@@ -13,6 +13,7 @@ import io.belay.sbe.group.MessageHeaderDecoder;
 import io.belay.sbe.group.MessageHeaderEncoder;
 import io.belay.sbe.group.StatePartDecoder;
 import io.belay.sbe.group.StateRequestEncoder;
+import io.belay.transport.AcceptedSecrets;
 import io.belay.transport.AeronStreams;
 import io.belay.transport.Channels;
 import io.belay.transport.HostAddress;
@@ -51,6 +52,7 @@ final class StateQuestion implements AutoCloseable
     private boolean isAnswered;
     private boolean isCurrent;
     private String leaderName = "";
+    private AcceptedSecrets secrets;
 
     /**
      * @param member      to ask.
@@ -97,6 +99,7 @@ final class StateQuestion implements AutoCloseable
         isAnswered = false;
         isCurrent = false;
         leaderName = "";
+        secrets = null;
         askNs = System.nanoTime();
     }
 
@@ -154,7 +157,12 @@ final class StateQuestion implements AutoCloseable
         private void take(final StatePartDecoder part)
         {
             partsLength = 0 == part.partOffset() ? 0 : partsLength;
-            if (partsLength == part.partOffset())
+            if (SecretsPart.matches(part))
+            {
+                part.skipLeaderName();
+                secrets = SecretsPart.decode(part);
+            }
+            else if (partsLength == part.partOffset())
             {
                 leaderName = part.leaderName();
                 partsLength += part.getBytes(parts, partsLength, part.bytesLength());
@@ -194,6 +202,12 @@ final class StateQuestion implements AutoCloseable
     String leaderName()
     {
         return leaderName;
+    }
+
+    /** Returns null if the member has not told them. */
+    AcceptedSecrets secrets()
+    {
+        return secrets;
     }
 
     CoordinationState state()

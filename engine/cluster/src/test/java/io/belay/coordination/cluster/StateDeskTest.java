@@ -32,7 +32,7 @@ class StateDeskTest
             StateQuestion question = new StateQuestion(self, self.archiveEndpoint(), 1, streams, StateQuestion.ANSWER_PORT))
         {
             final StateDesk desk = new StateDesk(new GroupService(self.id(), 1, () -> {}), log, self, () -> false,
-                new CurrentReads(self.id(), MemberParts.HEARTBEAT_TIMEOUT_NS), streams);
+                new CurrentReads(self.id(), MemberParts.HEARTBEAT_TIMEOUT_NS), streams, () -> null);
             final long startNs = System.nanoTime();
             Await.until("the driver has looked", () -> System.nanoTime() - startNs > 2 * LIVENESS_NS);
             Await.until("an answer", () ->
@@ -62,7 +62,7 @@ class StateDeskTest
             StateQuestion question = new StateQuestion(absent, absent.archiveEndpoint(), 1, streams, answers))
         {
             final StateDesk desk = new StateDesk(new GroupService(self.id(), 1, () -> {}), log, self, () -> false,
-                new CurrentReads(self.id(), MemberParts.HEARTBEAT_TIMEOUT_NS), streams);
+                new CurrentReads(self.id(), MemberParts.HEARTBEAT_TIMEOUT_NS), streams, () -> null);
             Await.until("an answer at that port", () ->
             {
                 desk.doWork();

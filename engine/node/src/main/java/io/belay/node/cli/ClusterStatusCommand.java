@@ -26,6 +26,7 @@ import picocli.CommandLine.Spec;
             "It needs no coordinators, and runs on any machine that reaches the nodes' endpoints.",
         "LAG is in entries that the standby lacks. ONE MORE LOSS says what the death of another node would do: the market goes " +
             "on, stops, stops if it is that node, may stop with a coordinator, or loses data with its only disk.",
+        "With a secret file, it shows the ids of the secrets that each member accepts.",
         "With a cold tier, a table shows the txid and time that a rebuild of each market would reach."},
     footer = {"Exit codes: 0 well, 1 at risk: all markets take appends, but something is away",
         "or a backup is not OK, 2 wrong command line or configuration, 4 down: a market",
@@ -114,12 +115,12 @@ final class ClusterStatusCommand implements Callable<Integer>
         final PrintWriter out = spec.commandLine().getOut();
         if (Format.JSON == format)
         {
-            out.println(view.json());
+            out.println(view.json(look.secrets()));
         }
         else
         {
             final List<String> lines = new ClusterText(view, look, GroupCommand.nodeNames(settings), isAll).lines();
-            final List<Object> states = List.of(view.reasons(), view.coordinators(),
+            final List<Object> states = List.of(view.reasons(), view.coordinators(), look.secrets(),
                 view.markets().stream().map((market) -> List.of(market.owner(), market.standby(), market.loss())).toList());
             if (!isToWatch)
             {

@@ -65,6 +65,7 @@ final class ClusterText
         markets();
         backups();
         keepers();
+        secrets();
 
         // A script of before may read the coordinators' lines, which stand alone where no node is configured.
         return text.toString().lines()
@@ -148,6 +149,13 @@ final class ClusterText
             BackupTable.print(view.backups(), !isAll && view.backups().size() > ROWS_MAX,
                 (name) -> cut(name, BackupTable.MARKET_LENGTH_MAX), out);
         }
+    }
+
+    private void secrets()
+    {
+        final List<String> lines = look.secrets().lines();
+        out.print(lines.isEmpty() ? "" : System.lineSeparator());
+        lines.forEach((line) -> Paragraph.print(out, "", TerminalText.of(line)));
     }
 
     private static String wOf(final MarketView market)

@@ -21,6 +21,7 @@ import io.belay.node.CoordinatorConfig;
 import io.belay.node.LinkSettings;
 import io.belay.node.NodeReport;
 import io.belay.node.Settings;
+import io.belay.transport.AcceptedSecrets;
 import io.belay.transport.HostAddress;
 import org.agrona.CloseHelper;
 
@@ -51,6 +52,7 @@ public final class ClusterLook implements AutoCloseable
     private GroupInquiry group;
     private CompletableFuture<GroupInquiry.Findings> asking;
     private GroupInquiry.Findings findings;
+    private volatile Map<String, AcceptedSecrets> coordinatorSecrets = Map.of();
     private long askedNs = System.nanoTime() - GROUP_INTERVAL_NS;
     private long lookedNs;
     private boolean hasLooked;
@@ -104,7 +106,7 @@ public final class ClusterLook implements AutoCloseable
         if (null != group && null == asking && System.nanoTime() - askedNs >= GROUP_INTERVAL_NS)
         {
             askedNs = System.nanoTime();
-            asking = CompletableFuture.supplyAsync(() -> group.look(FIRST_NS), asker);
+            asking = CompletableFuture.supplyAsync(this::askGroup, asker);
         }
 
         final Map<String, NodeReport> reports = nodes.look(hasLooked ? LATER_NS : FIRST_NS);
@@ -123,6 +125,23 @@ public final class ClusterLook implements AutoCloseable
                 .toList(),
             null == members ? List.of() : members.all().stream().map(this::coordinator).toList(),
             markets);
+    }
+
+    private GroupInquiry.Findings askGroup()
+    {
+        final GroupInquiry.Findings found = group.look(FIRST_NS);
+        coordinatorSecrets = null == driver.link() ? Map.of() : group.secrets();
+
+        return found;
+    }
+
+    /** Returns the secrets of the members at the last look. It has no members if this command has no secret file. */
+    public ClusterSecrets secrets()
+    {
+        return new ClusterSecrets(null == driver.link() ? List.of() : Stream.concat(
+            endpoints.keySet().stream().map((name) -> new ClusterSecrets.Member("node", name, nodes.secrets(name))),
+            Stream.ofNullable(members).flatMap((all) -> all.all().stream()).map(GroupMembers.Member::name)
+                .map((name) -> new ClusterSecrets.Member("coordinator", name, coordinatorSecrets.get(name)))).toList());
     }
 
     private ClusterView.Coordinator coordinator(final GroupMembers.Member member)

@@ -115,6 +115,12 @@ public record ClusterView(
     /** One object on one line. */
     public String json()
     {
+        return json(new ClusterSecrets(List.of()));
+    }
+
+    /** The same with the members' secrets. */
+    public String json(final ClusterSecrets secrets)
+    {
         final JsonLine line = new JsonLine();
         line.text("time", time.toString());
         line.text("verdict", verdict().word());
@@ -129,6 +135,7 @@ public record ClusterView(
             line.text("state", each.state);
         });
         list(line, "markets", markets, (market) -> market(line, market));
+        secrets.writeTo(line);
 
         return line.take();
     }

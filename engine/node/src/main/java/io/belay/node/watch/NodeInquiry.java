@@ -8,11 +8,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 import io.aeron.exceptions.AeronException;
+import io.belay.coordination.cluster.SecretsPart;
 import io.belay.node.NodeReport;
 import io.belay.sbe.group.MessageHeaderDecoder;
 import io.belay.sbe.group.MessageHeaderEncoder;
 import io.belay.sbe.group.StatePartDecoder;
 import io.belay.sbe.group.StateRequestEncoder;
+import io.belay.transport.AcceptedSecrets;
 import io.belay.transport.AeronStreams;
 import io.belay.transport.Channels;
 import io.belay.transport.HostAddress;
@@ -54,6 +56,7 @@ public final class NodeInquiry implements AutoCloseable
         private int length;
         private long dueNs;
         private NodeReport report;
+        private AcceptedSecrets secrets;
 
         Question(final String endpoint)
         {
@@ -94,9 +97,16 @@ public final class NodeInquiry implements AutoCloseable
         return reports;
     }
 
+    /** Returns the secrets that a node has told during the last look, or null. */
+    public AcceptedSecrets secrets(final String node)
+    {
+        return questions.get(node).secrets;
+    }
+
     private void begin(final Question question)
     {
         question.report = null;
+        question.secrets = null;
         question.dueNs = System.nanoTime();
         try
         {
@@ -154,7 +164,11 @@ public final class NodeInquiry implements AutoCloseable
 
         final StatePartDecoder part = new StatePartDecoder().wrapAndApplyHeader(buffer, offset, new MessageHeaderDecoder());
         final Question question = questions.get(part.leaderName());
-        if (null != question && (0 == part.partOffset() || question.length == part.partOffset()) &&
+        if (null != question && SecretsPart.matches(part))
+        {
+            question.secrets = SecretsPart.decode(part);
+        }
+        else if (null != question && (0 == part.partOffset() || question.length == part.partOffset()) &&
             part.partOffset() + part.bytesLength() <= Math.min(part.wholeLength(), REPORT_BYTES_MAX))
         {
             question.length = (int)part.partOffset() + part.getBytes(question.parts, (int)part.partOffset(), part.bytesLength());
