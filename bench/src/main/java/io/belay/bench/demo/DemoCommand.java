@@ -98,7 +98,8 @@ public final class DemoCommand implements SubCommand, Callable<Integer>
     private int readers;
 
     @Option(names = "--sealed", description = "Each node has a driver of its own, which seals its links. Afterwards a reader " +
-        "with a wrong secret must hear nothing, and one with the right secret all, while that is replaced.")
+        "with a wrong secret must hear nothing, and one with the right secret all, while that is replaced. Then a reader " +
+        "with the role 'read' reads, cannot append, and is revoked while trading continues.")
     private boolean sealed;
 
     @Option(names = "--cold", paramLabel = "DIR", description = "Another demo: the markets are written into DIR, an empty " +

@@ -27,7 +27,7 @@ import io.belay.transport.UdpPorts;
 
 /**
  * The sealed links of a demo. When all is traded, two readers come as from other machines: one with a wrong secret, and one with
- * the right one, which is replaced while that reads.
+ * the right one, which is replaced while that reads. {@link DemoRoles} follows.
  */
 final class DemoLinks
 {
@@ -41,6 +41,8 @@ final class DemoLinks
     private final RunDirectories directories;
     private final RunProcesses processes;
     private final String secret = SecretFile.newSecret();
+    private final String next = SecretFile.newSecret();
+    private final String clientsEndpoint = "127.0.0.1:" + UdpPorts.free();
     private final RunSecrets secrets;
     private final Books books;
     private final OrderEvent event = new OrderEvent();
@@ -62,6 +64,12 @@ final class DemoLinks
         return secrets.nodeLines();
     }
 
+    /** Returns the setting by which the owner accepts clients of other machines. */
+    String clientsLine()
+    {
+        return "belay.node." + NodeFile.OWNER + ".clients=" + clientsEndpoint;
+    }
+
     String inWords()
     {
         return "seals with " + Secret.nameOf(secrets.keyring().sealingId());
@@ -81,7 +89,8 @@ final class DemoLinks
             processes.awaitReady(serve);
             final boolean isKeptOut = isStrangerKeptOut(server);
 
-            return isMemberServed(server, stateHash) && isKeptOut;
+            return isMemberServed(server, stateHash) && isKeptOut &&
+                new DemoRoles(screen, directories, secrets, clientsEndpoint).prove(next, server);
         }
     }
 
@@ -89,7 +98,7 @@ final class DemoLinks
     {
         final long startNs = System.nanoTime();
         boolean isHeard = false;
-        try (BelayDriver driver = readersDriver(new RunSecrets(directories, "wrong", SecretFile.newSecret()));
+        try (BelayDriver driver = clientDriver("stranger", directories, SecretFile.newSecret());
             BelayReader reader = connect(driver, server))
         {
             isHeard = reader.isOpen();
@@ -112,10 +121,9 @@ final class DemoLinks
 
     private boolean isMemberServed(final String server, final long stateHash) throws IOException, InterruptedException
     {
-        final String next = SecretFile.newSecret();
         final String[][] steps = {{secret, next}, {next, secret}, {next}};
         boolean isReplaced = true;
-        try (BelayDriver driver = readersDriver(secrets);
+        try (BelayDriver driver = launchDriver("reader", directories, secrets);
             BelayReader reader = connect(driver, server))
         {
             for (int step = 1; step <= steps.length; step++)
@@ -140,18 +148,25 @@ final class DemoLinks
         return isWhole && isReplaced;
     }
 
-    private BelayDriver readersDriver(final RunSecrets itsSecrets)
+    /** Starts the driver of a client that has one secret. */
+    static BelayDriver clientDriver(final String name, final RunDirectories directories, final String secret) throws IOException
+    {
+        return launchDriver(name, directories, new RunSecrets(directories, name + ".secret", secret));
+    }
+
+    private static BelayDriver launchDriver(final String name, final RunDirectories directories, final RunSecrets itsSecrets)
     {
         final BelayDriver driver = BelayDriver.launch(DriverConfig.embedded()
-            .withDirectory(NodeFile.driverOf("reader", directories).toString()).withLink(itsSecrets.config()));
+            .withDirectory(NodeFile.driverOf(name, directories).toString()).withLink(itsSecrets.config()));
         driver.link().reportTo((change) -> {}, (refusals) -> {});
 
         return driver;
     }
 
-    private static BelayReader connect(final BelayDriver driver, final String server)
+    private BelayReader connect(final BelayDriver driver, final String server)
     {
-        return BelayReader.connect(new BelayReader.Context().aeronDirectoryName(driver.aeronDirectoryName()).from(server));
+        return BelayReader.connect(new BelayReader.Context().aeronDirectoryName(driver.aeronDirectoryName()).from(server)
+            .markets(config.markets().toArray(String[]::new)));
     }
 
     private void readTo(final BelayReader reader, final long count)

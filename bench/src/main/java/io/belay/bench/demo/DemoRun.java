@@ -226,7 +226,14 @@ final class DemoRun implements Demo
             more.addAll(Accident.configuration(config.fault()));
         }
 
-        return processes.startNode(name, nodes.write(name, directories, config.markets(), more, config.sealed()));
+        final List<String> markets = new ArrayList<>(config.markets());
+        if (null != links)
+        {
+            more.add(links.clientsLine());
+            markets.add(DemoRoles.MARKET);
+        }
+
+        return processes.startNode(name, nodes.write(name, directories, markets, more, config.sealed()));
     }
 
     private void announce(final String role, final ChildProcess node, final String name, final String more)

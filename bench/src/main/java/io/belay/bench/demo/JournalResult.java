@@ -41,6 +41,11 @@ record JournalResult(long entries, long unacknowledged, long presentBefore, long
         final long[] counts = new long[3];
         JournalFrames.read(directory, (frame, buffer, bytesOffset) ->
         {
+            if (DemoRoles.MARKET_ID == frame.marketId())
+            {
+                return;
+            }
+
             audit.isSound(frame);
             final Append append = audit.acknowledged(frame);
             counts[0]++;

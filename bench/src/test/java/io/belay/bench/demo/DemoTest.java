@@ -100,6 +100,11 @@ class DemoTest
         assertTrue(out.toString().contains("wrong secret heard nothing"), out::toString);
         assertTrue(out.toString().contains("after 1,500 frames each driver seals with"), out::toString);
         assertTrue(out.toString().contains("read 2,000 frames meanwhile, and has the same books"), out::toString);
+        for (final String words : List.of("'risk' has read", "'risk' cannot append", "'risk' was revoked", "each was durable"))
+        {
+            assertTrue(out.toString().contains(words), out::toString);
+        }
+
         assertDefaultLayout();
         assertNoTraceIn(Path.of("/dev/shm"));
     }

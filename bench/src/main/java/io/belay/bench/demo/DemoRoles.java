@@ -1,0 +1,213 @@
+package io.belay.bench.demo;
+
+import java.io.IOException;
+import java.util.Locale;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+
+import io.belay.bench.process.NodeFile;
+import io.belay.bench.process.RunDirectories;
+import io.belay.bench.process.RunSecrets;
+import io.belay.bench.process.Until;
+import io.belay.client.BelayClient;
+import io.belay.client.BelayException;
+import io.belay.client.Market;
+import io.belay.client.Outcome;
+import io.belay.driver.BelayDriver;
+import io.belay.driver.SecretFile;
+import io.belay.driver.seal.Keyring;
+import io.belay.driver.seal.Role;
+import io.belay.fanout.BelayReader;
+import io.belay.node.NodeCounters.NodeField;
+import io.belay.node.NodeStatus;
+import io.belay.transport.AcceptedSecrets;
+import io.belay.wire.MarketId;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * Shows the roles of secrets. A trading process with an {@code append} secret trades throughout. A risk system with a
+ * {@code read} secret reads those orders, tries to append, and is then revoked. Both connect as from other machines.
+ */
+final class DemoRoles
+{
+    /** A market of its own, so that the orders of this part stay out of the demo's comparison of journals. */
+    static final String MARKET = "DEMO-ROLES";
+    static final long MARKET_ID = MarketId.of(MARKET);
+
+    private static final int FRAMES_TO_READ = 200;
+    private static final int ORDER_BYTES = 64;
+    private static final long ORDER_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(2);
+    private static final long ATTEMPT_NS = TimeUnit.SECONDS.toNanos(2);
+    private static final long WAIT_NS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final long LOOK_INTERVAL_MS = 50;
+    private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(60);
+
+    private final Screen screen;
+    private final RunDirectories directories;
+    private final RunSecrets ofServers;
+    private final String clientsEndpoint;
+    private final String traderSecret = SecretFile.newSecret();
+    private final String readerSecret = SecretFile.newSecret();
+    private volatile long tradedTxid;
+    private volatile boolean isOver;
+    private long readTxid;
+
+    DemoRoles(final Screen screen, final RunDirectories directories, final RunSecrets ofServers, final String clientsEndpoint)
+    {
+        this.screen = screen;
+        this.directories = directories;
+        this.ofServers = ofServers;
+        this.clientsEndpoint = clientsEndpoint;
+    }
+
+    /** Returns whether each role could do what it should, and no more. */
+    boolean prove(final String nodeSecret, final String server) throws IOException, InterruptedException
+    {
+        final String traderLine = Role.APPEND + " trader " + traderSecret;
+        screen.step("roles", "each server " + writeSecrets(nodeSecret, traderLine, Role.READ + " risk " + readerSecret));
+        // The clients' files omit their roles. It is the servers that enforce them.
+        try (BelayDriver traders = DemoLinks.clientDriver("trader", directories, traderSecret);
+            BelayDriver readers = DemoLinks.clientDriver("risk", directories, readerSecret);
+            BelayClient trader = connect(traders, PATIENCE_NS);
+            BelayReader reader = BelayReader.connect(
+                new BelayReader.Context().aeronDirectoryName(readers.aeronDirectoryName()).from(server).markets(MARKET)))
+        {
+            final FutureTask<Boolean> trading = new FutureTask<>(() -> trade(trader.market(MARKET)));
+            new Thread(trading, "demo-trader").start();
+            final boolean isEnforced;
+            try
+            {
+                isEnforced = reads(reader) && cannotAppend(readers, reader) && isRevoked(reader, nodeSecret, traderLine);
+            }
+            finally
+            {
+                isOver = true;
+            }
+
+            return hasTraded(trading) && isEnforced;
+        }
+    }
+
+    private BelayClient connect(final BelayDriver driver, final long timeoutNs)
+    {
+        return BelayClient.connect(new BelayClient.Context().aeronDirectoryName(driver.aeronDirectoryName())
+            .remoteNode(NodeFile.OWNER, clientsEndpoint).connectTimeoutNs(timeoutNs).outcomeTimeoutNs(timeoutNs));
+    }
+
+    private static Outcome order(final Market market)
+    {
+        return market.appendAndAwait(new UnsafeBuffer(new byte[ORDER_BYTES]), 0, ORDER_BYTES);
+    }
+
+    private boolean trade(final Market market)
+    {
+        while (!isOver)
+        {
+            final Outcome outcome = order(market);
+            if (!outcome.isDurable())
+            {
+                return false;
+            }
+
+            tradedTxid = outcome.txid();
+            LockSupport.parkNanos(ORDER_INTERVAL_NS);
+        }
+
+        return true;
+    }
+
+    private boolean reads(final BelayReader reader) throws IOException, InterruptedException
+    {
+        final boolean hasRead = readUntil(reader, () -> readTxid >= FRAMES_TO_READ);
+        screen.verdict("read", hasRead, String.format(Locale.ROOT,
+            "'risk' has read %,d orders of 'trader', encrypted with its own secret", readTxid));
+
+        return hasRead;
+    }
+
+    private boolean cannotAppend(final BelayDriver driver, final BelayReader reader) throws IOException, InterruptedException
+    {
+        boolean isAdmitted;
+        try (BelayClient client = connect(driver, ATTEMPT_NS))
+        {
+            isAdmitted = order(client.market(MARKET)).isDurable();
+        }
+        catch (final BelayException ex)
+        {
+            isAdmitted = false;
+        }
+
+        final boolean isRefused = !isAdmitted && readUntil(reader, () -> ownerValue(NodeField.LINK_FORBIDDEN) > 0);
+        screen.verdict("append", isRefused, String.format(Locale.ROOT, "'risk' %s; the node refused %,d of its datagrams",
+            isAdmitted ? "HAS APPENDED" : "cannot append", ownerValue(NodeField.LINK_FORBIDDEN)));
+
+        return isRefused;
+    }
+
+    private boolean isRevoked(final BelayReader reader, final String... remainingLines) throws IOException, InterruptedException
+    {
+        final long readingTxid = tradedTxid;
+        final boolean wasReading = readUntil(reader, () -> readTxid > readingTxid);
+        final long startNs = System.nanoTime();
+        writeSecrets(remainingLines);
+        final double seconds = (System.nanoTime() - startNs) / 1e9;
+        final long revokedTxid = tradedTxid + 1; // One order may be committed and not yet acknowledged.
+        final boolean hasContinued = readUntil(reader, () -> tradedTxid >= revokedTxid + 2 * FRAMES_TO_READ);
+        final boolean isRevoked = wasReading && hasContinued && readTxid <= revokedTxid;
+        screen.verdict("revoke", isRevoked, String.format(Locale.ROOT, "'risk' %s %.1f s after its line was removed: " +
+            "it has read up to txid %,d, and trading has continued to %,d",
+            isRevoked ? "was revoked" : "WAS NOT REVOKED", seconds, readTxid, tradedTxid));
+
+        return isRevoked;
+    }
+
+    private boolean hasTraded(final FutureTask<Boolean> trading) throws InterruptedException
+    {
+        String failure;
+        try
+        {
+            failure = trading.get() ? "" : "an order was not durable";
+        }
+        catch (final ExecutionException ex)
+        {
+            failure = ex.getCause().toString();
+        }
+
+        screen.verdict("trading", failure.isEmpty(), String.format(Locale.ROOT, "'trader' has appended %,d orders meanwhile; %s",
+            tradedTxid, failure.isEmpty() ? "each was durable" : failure));
+
+        return failure.isEmpty();
+    }
+
+    /** Returns when the owner's media driver has read the file. */
+    private Keyring writeSecrets(final String... lines) throws IOException, InterruptedException
+    {
+        final Keyring keyring = ofServers.write(lines);
+        Until.holds(LOOK_INTERVAL_MS, PATIENCE_NS, () ->
+        {
+            final AcceptedSecrets used = AcceptedSecrets.read(directories.aeron());
+
+            return null != used && lines.length == used.accepts().size();
+        });
+
+        return keyring;
+    }
+
+    private boolean readUntil(final BelayReader reader, final BooleanSupplier condition) throws IOException, InterruptedException
+    {
+        return Until.holds(1, PATIENCE_NS, () ->
+        {
+            reader.await((frame) -> readTxid = frame.txid(), FRAMES_TO_READ, WAIT_NS);
+
+            return condition.getAsBoolean();
+        });
+    }
+
+    private long ownerValue(final NodeField field)
+    {
+        return NodeStatus.read(directories.node(NodeFile.OWNER)).value(field);
+    }
+}
