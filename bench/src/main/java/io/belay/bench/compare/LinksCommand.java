@@ -1,8 +1,11 @@
 package io.belay.bench.compare;
 
 import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.stream.IntStream;
 
 import io.belay.bench.load.LoadPlan;
 import io.belay.bench.process.JavaCommand;
@@ -20,6 +23,7 @@ import io.belay.bench.run.SystemOptions;
 import io.belay.bench.system.BelaySettings;
 import io.belay.bench.system.BelaySystem;
 import io.belay.driver.SecretFile;
+import io.belay.driver.seal.Role;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -44,6 +48,8 @@ public final class LinksCommand implements Callable<Integer>
     private static final int BYTES = 256;
     private static final int IN_FLIGHT = 256;
     private static final double RATE = 5000;
+    /** Lines for clients in the secret file, as in a cluster that uses roles. */
+    private static final int CLIENT_COUNT = 50;
 
     @Option(names = "--rounds", paramLabel = "N", defaultValue = "10", description = "Default: ${DEFAULT-VALUE}.")
     private int rounds;
@@ -55,6 +61,11 @@ public final class LinksCommand implements Callable<Integer>
     @Option(names = "--duration", paramLabel = "TIME", defaultValue = "1200ms", converter = Duration.class,
         description = "Of each measurement. Default: ${DEFAULT-VALUE}.")
     private Duration duration;
+
+    @Option(names = "--baseline", paramLabel = "DIR",
+        description = "Another build of Belay, whose encrypted links are measured too. In a git clone, scripts/baseline builds " +
+            "the last release.")
+    private Path baseline;
 
     @Mixin
     private SystemOptions system;
@@ -76,9 +87,20 @@ public final class LinksCommand implements Callable<Integer>
             LoadPlan.open(RATE, BYTES, duration.ns() / 6, duration.ns()),
             LoadPlan.closed(IN_FLIGHT, BYTES, duration.ns() / 6, duration.ns() / 2));
 
+        final List<Contender> contenders =
+            new ArrayList<>(List.of(Contenders.belay(Goals.BELAY, settings(), plans), encrypted(plans)));
+        if (null != baseline)
+        {
+            contenders.add(encryptedBy(Baseline.in(baseline), plans));
+        }
+
         final Comparison comparison = new Comparison(found, warmup.ns());
-        comparison.run(List.of(Contenders.belay(Goals.BELAY, settings(), plans), encrypted(plans)), 1, rounds);
-        final List<Goal> goals = LinkGoals.rows(found.measurements(), found.figures());
+        comparison.run(contenders, 1, rounds);
+        final List<Goal> goals = new ArrayList<>(LinkGoals.rows(found.measurements(), found.figures()));
+        if (null != baseline)
+        {
+            goals.addAll(LinkGoals.againstBaseline(found.measurements()));
+        }
 
         return comparison.end(found.file(system.profile(), rounds, false, goals), output);
     }
@@ -92,11 +114,24 @@ public final class LinksCommand implements Callable<Integer>
     {
         return new Contender(LinkGoals.SEALED, plans, (site, round) ->
         {
-            final RunSecrets secrets = new RunSecrets(site.directories(), "secret", SecretFile.newSecret());
+            final RunSecrets secrets = new RunSecrets(site.directories(), "secret", IntStream.rangeClosed(0, CLIENT_COUNT)
+                .mapToObj((i) -> SecretFile.newLine(0 == i ? Role.NODE : Role.READ, "holder-" + i)).toArray(String[]::new));
             final LoadedSystem encrypted = new BelaySystem(site, settings().with(secrets.nodeLines()))
                 .loadInTurns(LinkGoals.SEALED, plans, JavaCommand.ofThisProcess());
 
             return new Flood(encrypted, site.ownerAddress(), secrets.keyring());
         });
+    }
+
+    /** The load generator is this build's in both cases, so that only nodes and drivers differ. */
+    private Contender encryptedBy(final Baseline other, final List<LoadPlan> plans)
+    {
+        return new Contender(LinkGoals.BASELINE_SEALED, plans, (site, round) ->
+        {
+            final RunSecrets secrets = new RunSecrets(site.directories(), "secret", SecretFile.newSecret());
+
+            return new BelaySystem(site, settings().with(secrets.nodeLines()))
+                .loadInTurns(LinkGoals.BASELINE_SEALED, plans, JavaCommand.ofThisProcess());
+        }, other.nodes());
     }
 }

@@ -13,6 +13,8 @@ public final class LinkGoals
 {
     /** Name of the system whose drivers seal. */
     public static final String SEALED = "belay-sealed";
+    /** Name of the same system, run by another build. */
+    public static final String BASELINE_SEALED = "baseline-sealed";
     /** Name of such a system while foreign datagrams come to its owner. */
     public static final String FLOODED = "belay-flooded";
 
@@ -52,5 +54,15 @@ public final class LinkGoals
             Goals.goal("p99 under 50,000 foreign datagrams/s, against an unrelated socket", "x", new Bounds(2, 1.2, true),
                 PerRound.against(isTooWeak ? List.of() : all, FLOODED, BESIDE_FLOOD, false, Measurement::p99Ns),
                 isTooWeak ? String.format(Locale.ROOT, "only %,.0f datagrams/s were sent", sent) : MISSING));
+    }
+
+    /** Returns the rows that compare encrypted links with those of another build. */
+    public static List<Goal> againstBaseline(final List<Measurement> all)
+    {
+        return List.of(
+            Goals.goal("p50 of acks at 5,000/s, sealed against the baseline sealed", "x", new Bounds(1.05, 1.02, true),
+                PerRound.against(all, SEALED, BASELINE_SEALED, false, Measurement::p50Ns), MISSING),
+            Goals.goal("frames/s, 256 in flight, sealed against the baseline sealed", "x", new Bounds(0.95, 0.98, false),
+                PerRound.against(all, SEALED, BASELINE_SEALED, true, Measurement::rate), MISSING));
     }
 }
