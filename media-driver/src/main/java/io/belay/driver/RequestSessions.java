@@ -11,7 +11,7 @@ import org.agrona.concurrent.NanoClock;
  */
 final class RequestSessions
 {
-    /** Limits the memory that one client can occupy. */
+    /** Limits each client's share of the table. */
     static final int SESSIONS_PER_CLIENT_MAX = 4_096;
 
     private final Int2ObjectHashMap<Session> byId = new Int2ObjectHashMap<>();

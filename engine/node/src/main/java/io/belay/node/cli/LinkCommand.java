@@ -53,7 +53,8 @@ public final class LinkCommand implements Callable<Integer>
         name = "new",
         description = "Prints a new secret: 'belay link new > FILE', or '>> FILE' for one more. A file that gets it is closed " +
             "to other users first.",
-        footer = "Exit codes: 0 printed, 2 wrong command line, 6 the file stays open to others, 74 it cannot be written.",
+        footer = {"Exit codes: 0 printed, 2 wrong command line, 6 the file stays open to others,",
+            "74 it cannot be written."},
         mixinStandardHelpOptions = true)
     static final class New implements Callable<Integer>
     {
