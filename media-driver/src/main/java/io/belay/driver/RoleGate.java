@@ -66,7 +66,8 @@ final class RoleGate
         }
 
         final int streamId = streamId(frame);
-        final boolean isPermitted = null != sessions && ClientStreams.carriesRequests(streamId) ?
+        final boolean isRequest = null != sessions && ClientStreams.carriesRequests(streamId);
+        final boolean isPermitted = isRequest ?
             ClientStreams.permits(secret.role(), streamId) && sessions.claim(sessionId(frame), secret) :
             !secret.isClient() || (isOwn(secret) && ClientStreams.carriesReplies(streamId));
 

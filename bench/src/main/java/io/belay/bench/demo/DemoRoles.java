@@ -21,6 +21,7 @@ import io.belay.driver.SecretFile;
 import io.belay.driver.seal.Keyring;
 import io.belay.driver.seal.Role;
 import io.belay.fanout.BelayReader;
+import io.belay.fanout.CommittedFrame;
 import io.belay.node.NodeCounters.NodeField;
 import io.belay.node.NodeStatus;
 import io.belay.transport.AcceptedSecrets;
@@ -200,10 +201,15 @@ final class DemoRoles
     {
         return Until.holds(1, PATIENCE_NS, () ->
         {
-            reader.await((frame) -> readTxid = frame.txid(), FRAMES_TO_READ, WAIT_NS);
+            reader.await(this::onFrame, FRAMES_TO_READ, WAIT_NS);
 
             return condition.getAsBoolean();
         });
+    }
+
+    private void onFrame(final CommittedFrame frame)
+    {
+        readTxid = frame.txid();
     }
 
     private long ownerValue(final NodeField field)

@@ -12,7 +12,6 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-import io.belay.driver.seal.Senders.Key;
 import io.belay.driver.seal.Senders.Life;
 import io.belay.driver.seal.Senders.Sender;
 import org.agrona.DirectBuffer;
@@ -228,7 +227,7 @@ public final class Opener
         return vainTries < VAIN_TRIES_MAX ? null : Refusal.FOREIGN;
     }
 
-    private boolean decrypt(final Key key, final MutableDirectBuffer buffer, final int length)
+    private boolean decrypt(final Senders.Key key, final MutableDirectBuffer buffer, final int length)
     {
         if (key.failureCount >= keyFailuresMax)
         {

@@ -4,7 +4,7 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import java.nio.ByteBuffer;
 import java.security.SecureRandom;
-import java.util.IdentityHashMap;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -35,7 +35,7 @@ public final class Sealer
     private final long keyBytesMax;
     private final Workspace space = new Workspace();
     private final ByteBuffer datagram = ByteBuffer.wrap(space.sealed.byteArray());
-    private final Map<Secret, Gcm> ciphers = new IdentityHashMap<>();
+    private final Map<Secret, Gcm> ciphers = new HashMap<>();
     private final AtomicLong shownCount = new AtomicLong();
     private final AtomicLong rekeyCount = new AtomicLong();
     private long life = new SecureRandom().nextLong();

@@ -73,7 +73,7 @@ class KeyLimitsTest
     private static byte[] altered(final byte[] datagram)
     {
         final byte[] copy = datagram.clone();
-        copy[copy.length - 1] ^= 1;
+        copy[copy.length - 1] ^= (byte)1;
 
         return copy;
     }
