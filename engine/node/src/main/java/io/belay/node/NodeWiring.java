@@ -246,7 +246,7 @@ final class NodeWiring implements AutoCloseable
         final ColdTierFileCache coldTier = new ColdTierFileCache(() -> ColdTierFile.read(config.directory()), nanoClock);
         closeables.push(coldTier);
         final CommandRegistry commands = wireCommands(history);
-        startAll(new ReportDesk(config.self().name(), aeronStreams, reportRequests,
+        startAll(new ReportDesk(config.self().name(), aeronStreams, reportRequests, () -> links.secrets(aeronStreams),
             (target) -> NodeReport.encode(target, mark, gauges, table, coldTier.get())), history);
         closeables.push(OperatorSocket.open(
             NodeCounter.operatorSocket(aeronStreams.aeron().context().aeronDirectoryName(), config.self().id()), commands,
