@@ -226,7 +226,8 @@ groups:
       - alert: BelayDatagramsRefused
         expr: |-
           rate(belay_link_refused_foreign_total[5m]) > 0 or rate(belay_link_refused_plain_total[5m]) > 0
-          or rate(belay_link_refused_stale_total[5m]) > 0 or belay_link_file_refused == 1
+          or rate(belay_link_refused_stale_total[5m]) > 0 or rate(belay_link_refused_forbidden_total[5m]) > 0
+          or belay_link_file_refused == 1
         for: 10m
         labels:
           severity: ticket

@@ -667,6 +667,14 @@ tests:
       - expr: count(ALERTS{alertname="BelayDatagramsRefused",alertstate="firing"})
         eval_time: 25m
         exp_samples: [{ value: 1 }]
+  - name: A client keeps sending what its role does not permit
+    interval: 1m
+    input_series:
+      - { series: 'belay_link_refused_forbidden_total{job="belay",instance="a",node="alpha"}', values: 0+1x20 }
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="BelayDatagramsRefused",alertstate="firing"})
+        eval_time: 15m
+        exp_samples: [{ value: 1 }]
   - name: A secret file stays invalid
     interval: 1m
     input_series:

@@ -101,16 +101,19 @@ class AeronKeysTest
 
     private static List<String> classesOfClientAndDriver() throws IOException
     {
-        final Path jar = Path.of(io.aeron.Aeron.class.getProtectionDomain().getCodeSource().getLocation().getPath());
-        try (JarFile file = new JarFile(jar.toFile()))
+        final Set<String> names = new TreeSet<>();
+        for (final Class<?> type : List.of(io.aeron.Aeron.class, io.aeron.driver.MediaDriver.class))
         {
-            final List<String> names = file.stream().map((entry) -> entry.getName())
-                .filter((name) -> name.matches("io/aeron/([A-Z]|driver/|logbuffer/|status/|exceptions/).*\\.class"))
-                .map((name) -> name.replace('/', '.').replace(".class", ""))
-                .toList();
-            assertTrue(names.size() > 100, () -> names.size() + " classes");
-
-            return names;
+            try (JarFile jar = new JarFile(type.getProtectionDomain().getCodeSource().getLocation().getPath()))
+            {
+                jar.stream().map((entry) -> entry.getName())
+                    .filter((name) -> name.matches("io/aeron/([A-Z]|driver/|logbuffer/|status/|exceptions/).*\\.class"))
+                    .forEach((name) -> names.add(name.replace('/', '.').replace(".class", "")));
+            }
         }
+
+        assertTrue(names.size() > 100, () -> names.size() + " classes");
+
+        return List.copyOf(names);
     }
 }
