@@ -67,7 +67,7 @@ final class Appends implements Session.Listener
     String aeronDirectory()
     {
         return null != context.streams ?
-            context.streams.aeron().context().aeronDirectoryName() : DriverNodes.driverDirectory(context.aeronDirectoryName);
+            context.streams.directoryName() : DriverNodes.driverDirectory(context.aeronDirectoryName);
     }
 
     /** The node that the client was told to connect to grants it a session, or says why not. */

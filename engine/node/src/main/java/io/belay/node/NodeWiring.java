@@ -249,7 +249,7 @@ final class NodeWiring implements AutoCloseable
         startAll(new ReportDesk(config.self().name(), aeronStreams, reportRequests, () -> links.secrets(aeronStreams),
             (target) -> NodeReport.encode(target, mark, gauges, table, coldTier.get())), history);
         closeables.push(OperatorSocket.open(
-            NodeCounter.operatorSocket(aeronStreams.aeron().context().aeronDirectoryName(), config.self().id()), commands,
+            NodeCounter.operatorSocket(aeronStreams.directoryName(), config.self().id()), commands,
             this::warn));
         showOthers();
         closeables.push(NodeCounter.publish(

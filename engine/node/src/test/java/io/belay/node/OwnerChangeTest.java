@@ -4,6 +4,7 @@ import static io.belay.node.Cluster.ALPHA;
 import static io.belay.node.Cluster.BETA;
 import static io.belay.node.Cluster.GAMMA;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.charset.StandardCharsets;
@@ -158,7 +159,7 @@ class OwnerChangeTest
     }
 
     @Test
-    void shouldNotCallANodeWellWhosePlaceAnotherOneHasTaken()
+    void shouldShowANodeWhosePlaceAnotherOneHasTakenAsASpareAndRefuseItsPromotion()
     {
         cluster.withGamma();
         startPair();
@@ -172,8 +173,7 @@ class OwnerChangeTest
 
         alpha = cluster.start(ALPHA);
         Await.until("alpha knows", () -> alpha.err().contains("has come to own the market"), alpha::err);
-        Await.until("alpha is not well", () -> !alpha.market(BTC).isOwner() && !alpha.market(BTC).isWell(),
-            () -> alpha.status().markets());
+        Await.until("alpha is a spare", () -> alpha.market(BTC).isConfirmedSpare(), () -> alpha.status().markets());
         final Change change = cluster.connect(ALPHA).operator().promote(BTC, false, TIMEOUT_NS);
         assertEquals(Change.Ending.REFUSED, change.ending(), change::toString);
         assertTrue(change.text().contains("node 'beta' owns the market and lives"), change::text);
@@ -183,7 +183,8 @@ class OwnerChangeTest
             appendDurably(market, "while alpha is left", 2);
         }
 
-        assertEquals("WAITING", alpha.market(BTC).state(), "an attempt of its own, which has ended, is no owner");
+        assertFalse(alpha.market(BTC).isOwner(), "an attempt of its own, which has ended, is no owner");
+        Await.until("alpha is still a spare", () -> alpha.market(BTC).isConfirmedSpare(), () -> alpha.status().markets());
     }
 
     @Test

@@ -334,6 +334,12 @@ public final class AeronStreams implements Streams, AutoCloseable
         return ((AeronInboundStream)stream).endpoint();
     }
 
+    /** Returns the directory of the media driver. */
+    public String directoryName()
+    {
+        return aeron.context().aeronDirectoryName();
+    }
+
     /**
      * @return the client, for counters and correlation ids.
      */

@@ -144,7 +144,7 @@ public final class MarketCheck
     {
         if (branches.isEmpty())
         {
-            return "the cold tier has no entries of this market";
+            return "the cold tier has no entries of this market. If a node has them, 'belay files run' uploads them: see its log";
         }
 
         if (names.stream().noneMatch((name) -> ObjectName.Kind.ORIGIN == name.kind()))

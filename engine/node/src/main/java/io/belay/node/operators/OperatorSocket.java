@@ -10,13 +10,13 @@ import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
+import io.belay.wake.SharedAccess;
 import org.agrona.CloseHelper;
 
 /**
@@ -79,7 +79,7 @@ public final class OperatorSocket implements AutoCloseable
         selector = Selector.open();
         server = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
         server.bind(UnixDomainSocketAddress.of(path), CONNECTIONS_MAX);
-        Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rw-rw----"));
+        SharedAccess.grant(path);
         server.configureBlocking(false).register(selector, SelectionKey.OP_ACCEPT);
         thread.setDaemon(true);
         thread.start();
