@@ -167,6 +167,11 @@ final class AeronInboundStream implements InboundStream
         }
 
         image = (Image)header.context();
+        if (isMalformed(length, header))
+        {
+            return ControlledFragmentHandler.Action.CONTINUE;
+        }
+
         try
         {
             // An image can be polled before its event is queued. Then the fragment waits, so that a listener hears of
@@ -200,6 +205,16 @@ final class AeronInboundStream implements InboundStream
         whole.putBytes(0, buffer, offset, length);
 
         return onMessage(whole, 0, length, header);
+    }
+
+    /**
+     * The driver checks only the first header of a datagram, and not its length. A forged length would exhaust the heap, and a
+     * forged session would pass for another sender. With true term offsets, no fragmented message is longer than a term.
+     */
+    private boolean isMalformed(final int length, final Header header)
+    {
+        return length < 0 || length > image.mtuLength() || header.sessionId() != image.sessionId() ||
+            header.termOffset() != header.offset();
     }
 
     private ControlledFragmentHandler.Action onMessage(

@@ -12,12 +12,16 @@ import java.util.ArrayList;
 import java.util.List;
 
 import io.aeron.ExclusivePublication;
+import io.aeron.logbuffer.BufferClaim;
+import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class AeronStreamsTest
 {
@@ -94,6 +98,29 @@ class AeronStreamsTest
         assertTrue(send(out, 1, 8));
         pollFor(in, 1);
         assertEquals(List.of("1:8"), recorder.messages);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"length, 0, 2000", "short length, 0, 8", "term offset, 8, 4096", "session, 12, 77"})
+    void shouldDropAFrameWithAForgedHeader(final String field, final int fieldOffset, final int value)
+    {
+        final InboundStream in = streams.inbound(IPC, 1, recorder);
+        final ExclusivePublication out = streams.aeron().addExclusivePublication(IPC, 1);
+        final BufferClaim claim = new BufferClaim();
+        Await.until("room", () -> out.tryClaim(8, claim) > 0);
+        final UnsafeBuffer log = new UnsafeBuffer(claim.buffer().addressOffset(), 4096);
+        claim.commit();
+        log.putInt(fieldOffset, value);
+        final int next = BitUtil.align(log.getInt(0), 32);
+        log.putBytes(next, log, 0, 32);
+        log.putInt(next + 8, next);
+        log.putInt(next + 12, out.sessionId());
+        log.putInt(next + 32, 2);
+        log.putInt(next, 32 + 8);
+
+        pollFor(in, 1);
+
+        assertEquals(List.of("2:8"), recorder.messages, field);
     }
 
     @Test
