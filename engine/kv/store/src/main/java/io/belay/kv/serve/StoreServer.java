@@ -56,8 +56,10 @@ public final class StoreServer implements AutoCloseable
     private final Long2ObjectHashMap<ClientSession> sessions = new Long2ObjectHashMap<>();
     /** That are owed a status or a page. */
     private final ArrayList<ClientSession> owed = new ArrayList<>();
-    private final MessageHandler onLocal = (buffer, offset, length, sourceId) -> onMessage(buffer, offset, length, true);
-    private final MessageHandler onRemote = (buffer, offset, length, sourceId) -> onMessage(buffer, offset, length, false);
+    private final MessageHandler onLocal =
+        (buffer, offset, length, sourceId) -> onMessage(buffer, offset, length, sourceId, true);
+    private final MessageHandler onRemote =
+        (buffer, offset, length, sourceId) -> onMessage(buffer, offset, length, sourceId, false);
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final KvHelloDecoder hello = new KvHelloDecoder();
     private final KvReadDecoder read = new KvReadDecoder();
@@ -90,6 +92,8 @@ public final class StoreServer implements AutoCloseable
     {
         private final OutboundStream answers;
         private final int streamId;
+        private final int sourceId;
+        private final boolean isLocal;
         private final ExpandableArrayBuffer read = new ExpandableArrayBuffer();
         private boolean follows;
         private boolean isStatusOwed;
@@ -99,10 +103,18 @@ public final class StoreServer implements AutoCloseable
         private long tick;
         private long heardNs;
 
-        ClientSession(final OutboundStream answers, final int streamId)
+        ClientSession(final OutboundStream answers, final int streamId, final int sourceId, final boolean isLocal)
         {
             this.streamId = streamId;
             this.answers = answers;
+            this.sourceId = sourceId;
+            this.isLocal = isLocal;
+        }
+
+        /** The session id alone proves nothing: every reader of the store's market can see it. */
+        boolean isFrom(final int source, final boolean isLocalSource)
+        {
+            return sourceId == source && isLocal == isLocalSource;
         }
     }
 
@@ -123,22 +135,23 @@ public final class StoreServer implements AutoCloseable
         return requests.poll(isLocal ? onLocal : onRemote, REQUESTS_MAX);
     }
 
-    private boolean onMessage(final DirectBuffer buffer, final int offset, final int length, final boolean isLocal)
+    private boolean onMessage(
+        final DirectBuffer buffer, final int offset, final int length, final int sourceId, final boolean isLocal)
     {
         final int template = Defect.NONE == MessageGuard.check(buffer, offset, length) ? Entry.templateId(buffer, offset) : 0;
         if (KvHelloDecoder.TEMPLATE_ID == template)
         {
-            onHello(hello.wrapAndApplyHeader(buffer, offset, header), isLocal);
+            onHello(hello.wrapAndApplyHeader(buffer, offset, header), sourceId, isLocal);
         }
         else if (KvReadDecoder.TEMPLATE_ID == template && length <= READ_LENGTH_MAX)
         {
-            onRead(buffer, offset, length);
+            onRead(buffer, offset, length, sourceId, isLocal);
         }
 
         return true;
     }
 
-    private void onHello(final KvHelloDecoder said, final boolean isLocal)
+    private void onHello(final KvHelloDecoder said, final int sourceId, final boolean isLocal)
     {
         ClientSession session = sessions.get(said.session());
         if (null == session)
@@ -150,12 +163,12 @@ public final class StoreServer implements AutoCloseable
                 return;
             }
 
-            session = new ClientSession(opener.open(endpoint, said.streamId()), said.streamId());
+            session = new ClientSession(opener.open(endpoint, said.streamId()), said.streamId(), sourceId, isLocal);
             sessions.put(said.session(), session);
         }
-        else if (session.streamId != said.streamId())
+        else if (session.streamId != said.streamId() || !session.isFrom(sourceId, isLocal))
         {
-            return; // It knows this copy by two addresses.
+            return; // The client knows this replica by two addresses, or another client uses its session id.
         }
 
         owe(session);
@@ -163,10 +176,11 @@ public final class StoreServer implements AutoCloseable
         session.isStatusOwed = true;
     }
 
-    private void onRead(final DirectBuffer buffer, final int offset, final int length)
+    private void onRead(final DirectBuffer buffer, final int offset, final int length, final int sourceId, final boolean isLocal)
     {
         final ClientSession session = sessions.get(read.wrapAndApplyHeader(buffer, offset, header).session());
-        if (null != session && read.skipFrom() <= Keys.BOUND_LENGTH_MAX && read.toLength() <= Keys.BOUND_LENGTH_MAX)
+        if (null != session && session.isFrom(sourceId, isLocal) &&
+            read.skipFrom() <= Keys.BOUND_LENGTH_MAX && read.toLength() <= Keys.BOUND_LENGTH_MAX)
         {
             owe(session);
             // One that is asked again keeps its tick, unless it waits for a time to come.

@@ -176,6 +176,22 @@ class StoreServerTest implements StoreServer.Self
     }
 
     @Test
+    void shouldIgnoreAReadWithTheSessionIdOfAnotherClient()
+    {
+        hello();
+        final KvReadEncoder read = TestPage.read(ReadKind.GET, "a", "").mode(ReadMode.APPLIED);
+        assertTrue(streams.outbound(CHANNEL, REQUESTS).offer(read.buffer(), 0, read.limit()));
+        assertEquals(List.of(), cycle());
+
+        isLocal = false;
+        assertEquals(List.of(), ask(read));
+        assertEquals(List.of(), hello());
+
+        isLocal = true;
+        assertEquals(List.of("DONE at 0 [a=1]"), ask(read));
+    }
+
+    @Test
     void shouldDropReadsOfStrangersAndOfEndsThatAreTooLong()
     {
         assertEquals(List.of(), get(ReadMode.APPLIED, 0));
@@ -316,7 +332,7 @@ class StoreServerTest implements StoreServer.Self
             final byte[] sound = 0 == random.nextInt(5) ?
                 SampleMessages.of("kv/KvHello") : Arrays.copyOf(read.buffer().byteArray(), read.limit());
             final byte[] request = 0 == random.nextInt(3) ? sound : damage.of(sound);
-            isLocal = random.nextBoolean();
+            isLocal = 0 != random.nextInt(5);
             nowNs += TimeUnit.MILLISECONDS.toNanos(100);
             assertTrue(0 == request.length || requests.offer(new UnsafeBuffer(request), 0, request.length));
             final int count = cycle().size();
@@ -325,6 +341,7 @@ class StoreServerTest implements StoreServer.Self
             return 0 == count + cycle().size();
         });
 
+        isLocal = true;
         assertEquals(List.of("DONE at 0 [a=1]"), get(ReadMode.AT, first));
     }
 }
