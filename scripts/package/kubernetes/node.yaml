@@ -36,7 +36,7 @@ metadata:
 spec:
   serviceName: node
   replicas: 2
-  # With OrderedReady the first pod would wait for its standby for ever. With Parallel an update needs update-policy.yaml.
+  # With OrderedReady the first pod would wait for its standby for ever. With Parallel an update needs the update policy.
   podManagementPolicy: Parallel
   # Lets markets return to a restarted node before the next one stops.
   minReadySeconds: 10

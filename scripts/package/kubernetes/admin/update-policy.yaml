@@ -1,6 +1,8 @@
 # A rolling update ignores disruption budgets, and stops the last pod of a StatefulSet even if the others are not ready. This policy
 # makes it wait. It restricts only the StatefulSet controller: 'kubectl delete pod' always works.
 # Both objects are cluster-wide, so applying them needs a cluster administrator. Give each namespace a binding of its own.
+# Apply this file once, and do not delete it. Without a binding, the API server stops following EndpointSlices for policies until
+# it is restarted (Kubernetes issue 130887), and a new binding would decide on stale data.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:

@@ -63,8 +63,8 @@ class KubernetesRolloutTest
         assertEquals(0, new ProcessBuilder(JavaCommand.ofThisProcess().running(Belay.class, List.of("link", "new")))
             .redirectOutput(secret.toFile()).start().onExit().join().exitValue());
         plane.kubectl("create", "secret", "generic", "link", "--from-file=secret=" + secret);
-        final String output = plane.kubectl(
-            "apply", "--validate=strict", "-f", Repository.root().resolve("scripts/package/kubernetes").toString());
+        final String output = plane.kubectl("apply", "--validate=strict", "--recursive", "-f",
+            Repository.root().resolve("scripts/package/kubernetes").toString());
         assertFalse(output.contains("Warning"), output);
         awaitSettled();
     }

@@ -46,9 +46,9 @@ class KubernetesTest
     static void read() throws IOException
     {
         final List<String> texts = new ArrayList<>();
-        try (Stream<Path> files = Files.list(Repository.root().resolve("scripts/package/kubernetes")))
+        try (Stream<Path> files = Files.walk(Repository.root().resolve("scripts/package/kubernetes")))
         {
-            for (final Path file : files.toList())
+            for (final Path file : files.filter(Files::isRegularFile).toList())
             {
                 texts.add(Files.readString(file));
             }
