@@ -175,8 +175,7 @@ final class MarketEvents implements OwnerEvents
         final long durationNs)
     {
         final Course market = markets.get(marketId);
-        history.addCommand(Event.Kind.COMMAND, null == market ? null : market.configured.name(), command + ": " + ending, text,
-            durationNs, caller);
+        history.onResult(null == market ? null : market.configured.name(), command, ending, text, durationNs, caller);
     }
 
     private void tell(final Course market, final Event.Kind kind, final String what, final String cause, final long durationNs)

@@ -14,7 +14,10 @@ import java.util.concurrent.locks.LockSupport;
 
 import io.belay.node.history.Event;
 import io.belay.node.history.EventFile;
+import io.belay.node.history.RefusalLimit;
 import io.belay.replication.log.Caller;
+import io.belay.replication.log.CommandAuthoriser;
+import io.belay.sbe.client.CommandCode;
 
 /** Takes a node's events from any thread, and writes them on one that may wait for the disk. */
 public final class NodeHistory
@@ -30,6 +33,7 @@ public final class NodeHistory
     private final Queue<Event> queue = new ConcurrentLinkedQueue<>();
     private final List<Event> waiting = new ArrayList<>();
     private final long startNs = System.nanoTime();
+    private final RefusalLimit refusals = new RefusalLimit(startNs);
     private final AtomicReference<CountDownLatch> waiter = new AtomicReference<>();
     private volatile Thread writer;
     private volatile String failure;
@@ -79,8 +83,33 @@ public final class NodeHistory
         queue.add(Event.of(node, kind, null == market ? List.of() : List.of(market), what, cause, durationNs));
     }
 
-    /** Adds an event of an operator command, which the writer fsyncs at once. Does not block. */
-    void addCommand(
+    /** Logs a command before it runs, and waits for the fsync unless the caller is refused. */
+    void onRequest(final String market, final String command, final CommandAuthoriser.Decision decision)
+    {
+        final boolean isRefusal = null != decision.refusal();
+        addCommand(Event.Kind.REQUEST, market, command, isRefusal ? refusals.admit("", System.nanoTime()) : "", 0,
+            decision.caller());
+        if (!isRefusal)
+        {
+            awaitWrite();
+        }
+    }
+
+    /** Logs how a command has ended. Does not block. */
+    void onResult(
+        final String market,
+        final String command,
+        final String result,
+        final String cause,
+        final long durationNs,
+        final Caller caller)
+    {
+        addCommand(Event.Kind.COMMAND, market, command + ": " + result,
+            CommandCode.REFUSED.name().equals(result) ? refusals.admit(cause, System.nanoTime()) : cause, durationNs, caller);
+    }
+
+    /** The writer fsyncs the event at once. An event whose cause is null is skipped. */
+    private void addCommand(
         final Event.Kind kind,
         final String market,
         final String what,
@@ -88,12 +117,15 @@ public final class NodeHistory
         final long durationNs,
         final Caller caller)
     {
-        queue.add(Event.of(node, kind, null == market ? List.of() : List.of(market), what, cause, durationNs).by(caller));
-        LockSupport.unpark(writer);
+        if (null != cause)
+        {
+            queue.add(Event.of(node, kind, null == market ? List.of() : List.of(market), what, cause, durationNs).by(caller));
+            LockSupport.unpark(writer);
+        }
     }
 
     /** Waits until the writer has tried to write the events added so far. Only one thread at a time may wait. */
-    void awaitWrite()
+    private void awaitWrite()
     {
         final CountDownLatch written = new CountDownLatch(1);
         waiter.set(written);

@@ -27,7 +27,6 @@ import io.belay.journal.FileSnapshotStore;
 import io.belay.journal.HousekeepingIdleStrategy;
 import io.belay.journal.SnapshotStore;
 import io.belay.journal.StoredSnapshot;
-import io.belay.node.history.Event;
 import io.belay.node.operators.CommandRegistry;
 import io.belay.node.operators.OperatorSocket;
 import io.belay.replication.JournalFrameSink;
@@ -259,11 +258,8 @@ final class NodeWiring implements AutoCloseable
     private CommandRegistry wireCommands(final NodeHistory history)
     {
         final Long2ObjectHashMap<String> names = marketNames();
-        final CommandRegistry commands = new CommandRegistry(config.operators(), config.directory(), (command, caller) ->
-        {
-            history.addCommand(Event.Kind.REQUEST, names.get(command.marketId()), command.inWords(), "", 0, caller);
-            history.awaitWrite();
-        }, this::warn);
+        final CommandRegistry commands = new CommandRegistry(config.operators(), config.directory(),
+            (command, decision) -> history.onRequest(names.get(command.marketId()), command.inWords(), decision), this::warn);
         replication.owner().authoriser(commands);
 
         return commands;

@@ -33,7 +33,7 @@ public final class CommandRegistry implements CommandAuthoriser
 
     private final OperatorGroup group;
     private final PeerCredentials credentials;
-    private final BiConsumer<OperatorCommand, Caller> log;
+    private final BiConsumer<OperatorCommand, Decision> log;
     private final Consumer<String> warnings;
     private final Map<Object, Decision> decisions = new ConcurrentHashMap<>();
     private final Deque<Object> keys = new ArrayDeque<>();
@@ -47,7 +47,7 @@ public final class CommandRegistry implements CommandAuthoriser
     public CommandRegistry(
         final OperatorGroup group,
         final Path nodeDirectory,
-        final BiConsumer<OperatorCommand, Caller> log,
+        final BiConsumer<OperatorCommand, Decision> log,
         final Consumer<String> warnings)
     {
         this.group = group;
@@ -83,7 +83,7 @@ public final class CommandRegistry implements CommandAuthoriser
         }
 
         final Decision decision = new Decision(peer.caller(), group.refusalOf(peer));
-        log.accept(command, peer.caller());
+        log.accept(command, decision);
         if (DECISIONS_MAX == keys.size())
         {
             decisions.remove(keys.remove());

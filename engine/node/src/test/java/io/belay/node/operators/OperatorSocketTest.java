@@ -48,7 +48,7 @@ class OperatorSocketTest
     {
         path = Files.createFile(directory.resolve("socket")); // As a killed node leaves it.
         final OperatorGroup group = new OperatorGroup(Files.getAttribute(directory, "unix:gid").toString());
-        registry = new CommandRegistry(group, directory, (command, caller) -> logged.add(command), warnings::add);
+        registry = new CommandRegistry(group, directory, (command, decision) -> logged.add(command), warnings::add);
         closeables.add(OperatorSocket.open(path, registry, warnings::add));
     }
 

@@ -20,10 +20,16 @@ import io.belay.sbe.client.CommandRequestDecoder;
 public record OperatorCommand(
     long sessionId, long correlationId, long marketId, Command type, boolean isLossAccepted, boolean isVouched, String nodeName)
 {
+    /** Longer than any node's name. The name is logged, so a client must not choose its length. */
+    private static final int NAME_LENGTH_MAX = 128;
+
     public static OperatorCommand of(final CommandRequestDecoder request)
     {
+        final String name = request.nodeName();
+
         return new OperatorCommand(request.clientSession(), request.correlationId(), request.marketId(), request.command(),
-            BooleanType.T == request.lossAccepted(), BooleanType.T == request.vouched(), request.nodeName());
+            BooleanType.T == request.lossAccepted(), BooleanType.T == request.vouched(),
+            name.substring(0, Math.min(name.length(), NAME_LENGTH_MAX)));
     }
 
     /** Returns a map key. A record's own {@code equals} is linked at its first call, which would stall the owner agent. */
