@@ -21,7 +21,7 @@ import org.agrona.CloseHelper;
 public final class Stager implements AutoCloseable
 {
     private static final int THREADS = 32;
-    private static final int BATCH_FILES = 1_000;
+    private static final int BATCH_FILES = 10_000;
     /** Also bounds the data that is synced at once. A longer file is a batch of its own. */
     private static final long BATCH_BYTES = 16 << 20;
 

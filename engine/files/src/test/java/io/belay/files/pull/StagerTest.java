@@ -149,7 +149,7 @@ class StagerTest
     @Test
     void shouldLimitBatchesByCountAndByLength()
     {
-        assertEquals(List.of(1_000, 1_000, 1), sizes(Collections.nCopies(2_001, new Stager.Source("a", source, 1))));
+        assertEquals(List.of(10_000, 10_000, 1), sizes(Collections.nCopies(20_001, new Stager.Source("a", source, 1))));
         assertEquals(List.of(2, 1, 2), sizes(LongStream.of(1, 1, 1L << 30, 8 << 20, 8 << 20)
             .mapToObj((length) -> new Stager.Source("a", source, length)).toList()));
     }
