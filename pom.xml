@@ -16,7 +16,11 @@
 
   <modules>
     <module>sbe-schemas</module>
+    <module>sbe-schemas/support</module>
+    <module>journal/transfer</module>
     <module>journal</module>
+    <module>media-driver/wake</module>
+    <module>media-driver/transport</module>
     <module>media-driver</module>
     <module>engine</module>
     <module>bench</module>
@@ -64,12 +68,17 @@
     <belay.test.compiler>-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=5 -XX:+UseSerialGC</belay.test.compiler>
     <!-- Processes that share the test classes of a module. More pay off where tests wait for a disk or another process. -->
     <belay.test.processes>1</belay.test.processes>
-    <!-- The tests of the module node make it, and those of later modules start their processes sooner with it. -->
-    <belay.test.archive>${maven.multiModuleProjectDirectory}/engine/node/target/classes-${java.runtime.version}.jsa</belay.test.archive>
+    <!-- The tests of the module cli make it, and those of later modules start their processes sooner with it. -->
+    <belay.test.archive>${maven.multiModuleProjectDirectory}/engine/cli/target/classes-${java.runtime.version}.jsa</belay.test.archive>
   </properties>
 
   <dependencyManagement>
     <dependencies>
+      <dependency>
+        <groupId>io.belay</groupId>
+        <artifactId>belay-support</artifactId>
+        <version>${project.version}</version>
+      </dependency>
       <dependency>
         <groupId>io.belay</groupId>
         <artifactId>belay-sbe-schemas</artifactId>
@@ -104,13 +113,6 @@
         <groupId>io.belay</groupId>
         <artifactId>belay-media-driver</artifactId>
         <version>${project.version}</version>
-        <exclusions>
-          <exclusion>
-            <!-- Of its command alone: whoever has commands names it. -->
-            <groupId>info.picocli</groupId>
-            <artifactId>picocli</artifactId>
-          </exclusion>
-        </exclusions>
       </dependency>
       <dependency>
         <groupId>io.belay</groupId>
@@ -196,11 +198,6 @@
       </dependency>
       <dependency>
         <groupId>io.belay</groupId>
-        <artifactId>belay-cluster</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.belay</groupId>
         <artifactId>belay-node</artifactId>
         <version>${project.version}</version>
         <!-- The product has these inside aeron-all. The libraries name them, so that Maven can see an application's conflict. -->
@@ -214,6 +211,17 @@
             <artifactId>agrona</artifactId>
           </exclusion>
         </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>io.belay</groupId>
+        <artifactId>belay-node</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.belay</groupId>
+        <artifactId>belay-cli</artifactId>
+        <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.aeron</groupId>
@@ -536,6 +544,46 @@
   </build>
 
   <profiles>
+    <profile>
+      <!-- For those who program against the client and the reader: scripts/belay client. -->
+      <id>client</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-source-plugin</artifactId>
+            <version>3.3.1</version>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>jar-no-fork</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-javadoc-plugin</artifactId>
+            <version>3.11.3</version>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>jar</goal>
+                </goals>
+              </execution>
+            </executions>
+            <configuration>
+              <show>public</show>
+              <!-- What a signature says is not said again. -->
+              <doclint>all,-missing</doclint>
+              <failOnWarnings>true</failOnWarnings>
+              <quiet>true</quiet>
+              <notimestamp>true</notimestamp>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <profile>
       <!-- These are made of what other modules test with. -->
       <id>with-test-kit</id>

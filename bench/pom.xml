@@ -19,7 +19,7 @@
   <dependencies>
     <dependency>
       <groupId>io.belay</groupId>
-      <artifactId>belay-node</artifactId>
+      <artifactId>belay-cli</artifactId>
     </dependency>
     <dependency>
       <groupId>org.hdrhistogram</groupId>
@@ -32,22 +32,6 @@
     <dependency>
       <groupId>com.google.code.gson</groupId>
       <artifactId>gson</artifactId>
-    </dependency>
-    <dependency>
-      <!-- Provided: copied into lib/aws, and not named in the manifest. -->
-      <groupId>software.amazon.awssdk</groupId>
-      <artifactId>s3</artifactId>
-      <scope>provided</scope>
-    </dependency>
-    <dependency>
-      <groupId>software.amazon.awssdk</groupId>
-      <artifactId>sts</artifactId>
-      <scope>provided</scope>
-    </dependency>
-    <dependency>
-      <groupId>software.amazon.awssdk</groupId>
-      <artifactId>url-connection-client</artifactId>
-      <scope>provided</scope>
     </dependency>
     <dependency>
       <!-- Only to compare it with the copy inside aeron-all, which is the one that the product runs with. -->
@@ -74,28 +58,60 @@
       <version>${jackson.version}</version>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>s3</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>sts</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>url-connection-client</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
     <plugins>
       <plugin>
-        <!-- target/belay is the whole product: belay.jar to start, and lib beside it. -->
+        <!-- target/belay is a copy of the product, with the demos and benchmarks in lib/bench. -->
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-resources-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>copy-product</id>
+            <phase>package</phase>
+            <goals>
+              <goal>copy-resources</goal>
+            </goals>
+            <configuration>
+              <outputDirectory>${project.build.directory}/belay</outputDirectory>
+              <overwrite>true</overwrite>
+              <resources>
+                <resource>
+                  <directory>${project.basedir}/../engine/cli/target/belay</directory>
+                </resource>
+              </resources>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>
-          <outputDirectory>${project.build.directory}/belay</outputDirectory>
-          <finalName>belay</finalName>
+          <outputDirectory>${project.build.directory}/belay/lib/bench</outputDirectory>
+          <finalName>belay-bench</finalName>
           <archive>
             <manifest>
-              <mainClass>io.belay.node.cli.Belay</mainClass>
-              <addClasspath>true</addClasspath>
-              <classpathPrefix>lib/</classpathPrefix>
               <addDefaultImplementationEntries>true</addDefaultImplementationEntries>
             </manifest>
             <manifestEntries>
-              <Add-Opens>java.base/jdk.internal.misc java.base/java.util.zip java.base/java.lang.reflect java.base/sun.nio.ch</Add-Opens>
-              <Add-Exports>java.base/jdk.internal.ref</Add-Exports>
-              <Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
+              <Class-Path>HdrHistogram-${hdrhistogram.version}.jar fastcsv-${fastcsv.version}.jar</Class-Path>
             </manifestEntries>
           </archive>
         </configuration>
@@ -127,21 +143,9 @@
               <goal>copy-dependencies</goal>
             </goals>
             <configuration>
-              <includeScope>runtime</includeScope>
+              <includeArtifactIds>HdrHistogram,fastcsv</includeArtifactIds>
               <silent>true</silent>
-              <outputDirectory>${project.build.directory}/belay/lib</outputDirectory>
-            </configuration>
-          </execution>
-          <execution>
-            <id>assemble-aws-sdk</id>
-            <phase>package</phase>
-            <goals>
-              <goal>copy-dependencies</goal>
-            </goals>
-            <configuration>
-              <includeScope>provided</includeScope>
-              <silent>true</silent>
-              <outputDirectory>${project.build.directory}/belay/lib/aws</outputDirectory>
+              <outputDirectory>${project.build.directory}/belay/lib/bench</outputDirectory>
             </configuration>
           </execution>
         </executions>

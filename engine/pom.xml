@@ -13,10 +13,7 @@
   <name>Belay :: engine</name>
 
   <modules>
-    <module>wake</module>
-    <module>transport</module>
     <module>clock</module>
-    <module>transfer</module>
     <module>client</module>
     <module>replication</module>
     <module>fanout</module>
@@ -24,8 +21,9 @@
     <module>kv/client</module>
     <module>kv/store</module>
     <module>coordination</module>
-    <module>cluster</module>
+    <module>coordination/relocation</module>
     <module>node</module>
+    <module>cli</module>
   </modules>
 
   <build>
@@ -57,47 +55,4 @@
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <profile>
-      <!-- For those who program against the client and the reader: scripts/belay client. -->
-      <id>client</id>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-source-plugin</artifactId>
-            <version>3.3.1</version>
-            <executions>
-              <execution>
-                <goals>
-                  <goal>jar-no-fork</goal>
-                </goals>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-javadoc-plugin</artifactId>
-            <version>3.11.3</version>
-            <executions>
-              <execution>
-                <goals>
-                  <goal>jar</goal>
-                </goals>
-              </execution>
-            </executions>
-            <configuration>
-              <show>public</show>
-              <!-- What a signature says is not said again. -->
-              <doclint>all,-missing</doclint>
-              <failOnWarnings>true</failOnWarnings>
-              <quiet>true</quiet>
-              <notimestamp>true</notimestamp>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-  </profiles>
 </project>

@@ -12,11 +12,16 @@
   <name>Belay :: journal</name>
 
   <properties>
+    <maven.javadoc.skip>true</maven.javadoc.skip>
     <!-- Many of these tests wait for a disk. -->
     <belay.test.processes>3</belay.test.processes>
   </properties>
 
   <dependencies>
+    <dependency>
+      <groupId>io.belay</groupId>
+      <artifactId>belay-support</artifactId>
+    </dependency>
     <dependency>
       <groupId>io.belay</groupId>
       <artifactId>belay-sbe-schemas</artifactId>
@@ -33,10 +38,6 @@
     <dependency>
       <groupId>net.openhft</groupId>
       <artifactId>chronicle-queue</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>info.picocli</groupId>
-      <artifactId>picocli</artifactId>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
@@ -68,6 +69,8 @@
                 <include>io/belay/journal/StableDisk*</include>
                 <include>io/belay/journal/Frames*</include>
                 <include>io/belay/journal/tools/WalEntries*</include>
+                <include>io/belay/journal/tools/NextSchema*</include>
+                <include>belay/belay-wal-next.sbeir</include>
               </includes>
             </configuration>
           </execution>

@@ -11,6 +11,10 @@
   <artifactId>belay-sbe-schemas</artifactId>
   <name>Belay :: layouts</name>
 
+  <properties>
+    <maven.javadoc.skip>true</maven.javadoc.skip>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>org.agrona</groupId>

@@ -1,6 +1,6 @@
 <?xml version="1.0"?>
 <!DOCTYPE module PUBLIC "-//Checkstyle//DTD Checkstyle Configuration 1.3//EN" "https://checkstyle.org/dtds/configuration_1_3.dtd">
-<!-- What mvn verify holds the sources of all modules to. StyleRulesTest has a breach of each rule. -->
+<!-- What mvn verify holds the sources of all modules to. -->
 <module name="Checker">
   <module name="FileTabCharacter"/>
   <module name="LineLength">

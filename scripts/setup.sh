@@ -120,12 +120,20 @@ build_module()
 # What the build makes is as new as this file says, which carries the time at which the build began.
 STAMP=bench/target/belay/.built
 
-# Folders count too: a deleted source changes the time of its folder.
+# Whether a source of the product, or one of the further paths, is newer than the file "$1". Directories count too, because
+# deleting a source changes the time of its directory. Patterns that match nothing are no error.
+has_newer_source()
+{
+    BUILT=$1
+    shift
+    [ -n "$(cd "$ROOT" && find pom.xml .mvn ./*/pom.xml ./*/src/main engine/kv/*/pom.xml engine/kv/*/src/main "$@" \
+        $(for LAYER in sbe-schemas journal media-driver engine; do echo "$LAYER"/*/pom.xml "$LAYER"/*/src/main; done) \
+        -newer "$BUILT" -print -quit 2>/dev/null)" ]
+}
+
 is_built()
 {
-    [ -f "$ROOT/$STAMP" ] && [ -f "$ROOT/bench/target/belay/belay.jar" ] &&
-        [ -z "$(cd "$ROOT" && find pom.xml .mvn ./*/pom.xml ./*/src/main engine/*/pom.xml engine/*/src/main \
-            -newer "$STAMP" -print -quit)" ]
+    [ -f "$ROOT/$STAMP" ] && [ -f "$ROOT/bench/target/belay/belay.jar" ] && ! has_newer_source "$STAMP"
 }
 
 # One at a time: two Mavens in one tree spoil each other's output. "$@" is the build.
@@ -174,9 +182,7 @@ require_built()
 # command asks for it, so that nobody else waits for it or downloads what it needs. "$1" is its folder.
 is_module_built()
 {
-    [ -f "$ROOT/$1/target/.built" ] &&
-        [ -z "$(cd "$ROOT" && find pom.xml .mvn ./*/pom.xml ./*/src/main engine/*/pom.xml engine/*/src/main \
-            "$1/pom.xml" "$1/src/main" -newer "$1/target/.built" -print -quit)" ]
+    [ -f "$ROOT/$1/target/.built" ] && ! has_newer_source "$1/target/.built" "$1/pom.xml" "$1/src/main"
 }
 
 build_module_if_stale()

@@ -36,7 +36,7 @@
           <finalName>belay-crash</finalName>
           <archive>
             <manifest>
-              <mainClass>io.belay.node.cli.Belay</mainClass>
+              <mainClass>io.belay.cli.Belay</mainClass>
               <addClasspath>true</addClasspath>
               <classpathPrefix>lib/</classpathPrefix>
             </manifest>

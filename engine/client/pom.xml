@@ -55,7 +55,7 @@
           <archive>
             <manifestEntries>
               <!-- Not generated: an installation has aeron-all, and javac warns of entries that are missing. -->
-              <Class-Path>belay-sbe-schemas-${project.version}.jar belay-transport-${project.version}.jar belay-wake-${project.version}.jar belay-media-driver-${project.version}.jar commons-codec-${commons-codec.version}.jar aeron-all-${aeron.version}.jar</Class-Path>
+              <Class-Path>belay-support-${project.version}.jar belay-sbe-schemas-${project.version}.jar belay-transport-${project.version}.jar belay-wake-${project.version}.jar belay-media-driver-${project.version}.jar commons-codec-${commons-codec.version}.jar aeron-all-${aeron.version}.jar</Class-Path>
             </manifestEntries>
           </archive>
         </configuration>

@@ -11,10 +11,25 @@
   <artifactId>belay-coordination</artifactId>
   <name>Belay :: engine :: coordination</name>
 
+  <properties>
+    <!-- Most of these tests wait until coordinators have missed or found each other. -->
+    <belay.test.processes>4</belay.test.processes>
+  </properties>
+
   <dependencies>
+    <dependency>
+      <groupId>io.aeron</groupId>
+      <artifactId>aeron-all</artifactId>
+    </dependency>
     <dependency>
       <groupId>io.belay</groupId>
       <artifactId>belay-replication</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.belay</groupId>
+      <artifactId>belay-transport</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
     </dependency>
   </dependencies>
 </project>

@@ -12,14 +12,14 @@
   <name>Belay :: engine :: node</name>
 
   <properties>
-    <!-- Most of these tests wait for other processes. With six the nodes starve each other, and all takes longer. -->
+    <!-- Most of these tests wait for nodes to miss or find each other. -->
     <belay.test.processes>4</belay.test.processes>
   </properties>
 
   <dependencies>
     <dependency>
       <groupId>io.belay</groupId>
-      <artifactId>belay-cluster</artifactId>
+      <artifactId>belay-coordination</artifactId>
     </dependency>
     <dependency>
       <groupId>io.belay</groupId>
@@ -30,7 +30,7 @@
       <artifactId>belay-files</artifactId>
       <exclusions>
         <exclusion>
-          <!-- Not on the class path of a node. The module bench puts it into lib/aws. -->
+          <!-- Not on the class path of a node. The module cli puts it into lib/aws. -->
           <groupId>software.amazon.awssdk</groupId>
           <artifactId>*</artifactId>
         </exclusion>
@@ -38,7 +38,7 @@
     </dependency>
     <dependency>
       <groupId>io.belay</groupId>
-      <artifactId>belay-kv</artifactId>
+      <artifactId>belay-kv-client</artifactId>
     </dependency>
     <dependency>
       <groupId>io.belay</groupId>
@@ -61,28 +61,12 @@
       <artifactId>gson</artifactId>
     </dependency>
     <dependency>
-      <groupId>info.picocli</groupId>
-      <artifactId>picocli</artifactId>
-    </dependency>
-    <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-nop</artifactId>
     </dependency>
     <dependency>
-      <!-- What earlier versions have left is kept small by it. -->
-      <groupId>org.tukaani</groupId>
-      <artifactId>xz</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <groupId>io.belay</groupId>
       <artifactId>belay-transport</artifactId>
-      <type>test-jar</type>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.belay</groupId>
-      <artifactId>belay-files</artifactId>
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
@@ -93,4 +77,26 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- Clusters in one process, for the tests of the commands. -->
+            <goals>
+              <goal>test-jar</goal>
+            </goals>
+            <configuration>
+              <excludes>
+                <exclude>**/*Test*</exclude>
+              </excludes>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
 </project>

@@ -16,4 +16,5 @@ put_program()
     cp "$PRODUCT/belay.jar" "$1/"
     cp "$PRODUCT"/lib/*.jar "$ROOT/scripts/launch.sh" "$1/lib/"
     cp -R "$PRODUCT/lib/aws" "$1/lib/"
+    [ ! -d "$PRODUCT/lib/bench" ] || cp -R "$PRODUCT/lib/bench" "$1/lib/"
 }

@@ -13,7 +13,6 @@ import io.belay.journal.cycle.CycleCatalog;
 import io.belay.journal.cycle.CycleReader;
 import io.belay.journal.cycle.JournalLock;
 import io.belay.journal.cycle.JournalPaths;
-import io.belay.journal.cycle.ListedCycles;
 import io.belay.journal.cycle.MarkFile;
 import io.belay.journal.cycle.Retained;
 import io.belay.journal.cycle.SummaryFile;

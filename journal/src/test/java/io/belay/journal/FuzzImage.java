@@ -3,8 +3,6 @@ package io.belay.journal;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -14,9 +12,7 @@ import java.util.function.Supplier;
 
 import com.sun.management.ThreadMXBean;
 import io.belay.journal.cycle.JournalPaths;
-import io.belay.journal.tools.VerifyCommand;
 import org.agrona.concurrent.SystemEpochClock;
-import picocli.CommandLine;
 
 /**
  * A journal to be damaged, small enough to be copied for each round: settled files of an earlier run, files of the last
@@ -132,9 +128,7 @@ record FuzzImage(Path root, long firstSequence, long syncedSequence, long lastSe
     /** What {@code belay verify} answers to a shell. */
     static int verify(final Path root)
     {
-        final PrintWriter nowhere = new PrintWriter(new StringWriter());
-
-        return new CommandLine(new VerifyCommand()).setOut(nowhere).setErr(nowhere).execute(root.toString());
+        return Verification.of(root).exitCode();
     }
 
     /** Opens a journal, looks how much memory that took, and hands it on. */

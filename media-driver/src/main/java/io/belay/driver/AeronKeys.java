@@ -1,16 +1,5 @@
 package io.belay.driver;
 
-import io.aeron.Aeron;
-import io.aeron.CommonContext;
-import io.aeron.driver.Configuration;
-import io.aeron.driver.PreferredMulticastFlowControl;
-import io.aeron.driver.ext.CubicCongestionControlConfiguration;
-import io.aeron.driver.ext.DebugChannelEndpointConfiguration;
-import io.belay.transport.PropertyLoan;
-import org.agrona.DirectBuffer;
-import org.agrona.concurrent.AtomicBuffer;
-import org.agrona.nio.TransportPoller;
-
 import java.lang.reflect.Field;
 import java.util.Collection;
 import java.util.Collections;
@@ -20,6 +9,18 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+
+import io.aeron.Aeron;
+import io.aeron.CommonContext;
+import io.aeron.driver.Configuration;
+import io.aeron.driver.PreferredMulticastFlowControl;
+import io.aeron.driver.ext.CubicCongestionControlConfiguration;
+import io.aeron.driver.ext.DebugChannelEndpointConfiguration;
+import io.belay.support.text.Spelling;
+import io.belay.transport.PropertyLoan;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.AtomicBuffer;
+import org.agrona.nio.TransportPoller;
 
 /**
  * The configuration keys that this version of Aeron knows, with the defaults that it publishes. Taken from Aeron's own

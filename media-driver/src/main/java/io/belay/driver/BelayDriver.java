@@ -9,13 +9,13 @@ import io.aeron.driver.Configuration;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
 import io.aeron.exceptions.AeronException;
+import io.belay.support.lock.LifeLocks;
+import io.belay.support.thread.Interrupts;
 import io.belay.transport.DriverLife;
 import io.belay.transport.DriverNodes;
 import io.belay.transport.MortalThreads;
 import io.belay.transport.PropertyLoan;
 import io.belay.transport.SteadyEpochClock;
-import io.belay.wire.lock.LifeLocks;
-import io.belay.wire.thread.Interrupts;
 import org.agrona.CloseHelper;
 
 /**
@@ -90,7 +90,7 @@ public final class BelayDriver implements AutoCloseable
      * @param machine       to check the configuration against.
      * @param onTermination called on the driver's own thread: it may signal, but not close.
      */
-    static BelayDriver launch(final DriverConfig config, final Machine machine, final Runnable onTermination)
+    public static BelayDriver launch(final DriverConfig config, final Machine machine, final Runnable onTermination)
     {
         return launch(config, machine, onTermination, Use.ALL);
     }
@@ -175,7 +175,7 @@ public final class BelayDriver implements AutoCloseable
     }
 
     /** Hold a configuration against a machine without starting anything. */
-    static Preflight preflight(final DriverConfig config, final Machine machine)
+    public static Preflight preflight(final DriverConfig config, final Machine machine)
     {
         synchronized (LAUNCHING)
         {
@@ -217,7 +217,7 @@ public final class BelayDriver implements AutoCloseable
     }
 
     /** Why it has ended by itself, null if it has not. */
-    Throwable failure()
+    public Throwable failure()
     {
         return failure;
     }

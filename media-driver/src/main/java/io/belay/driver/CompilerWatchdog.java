@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-import io.belay.wire.thread.UnpinnedThread;
+import io.belay.support.thread.UnpinnedThread;
 import org.agrona.CloseHelper;
 
 /**

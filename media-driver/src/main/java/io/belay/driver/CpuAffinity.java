@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.concurrent.ThreadFactory;
 
-import io.belay.wire.thread.UnpinnedThread;
+import io.belay.support.thread.UnpinnedThread;
 
 /**
  * The CPU that an agent's thread is pinned to, and a factory for that thread.

@@ -10,6 +10,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 import io.aeron.CommonContext;
+import io.belay.support.text.PlainText;
 
 /**
  * What a driver is launched with: a profile, what was laid over it, and a directory. Immutable; each {@code with…}

@@ -19,7 +19,7 @@ public final class DriverScheduling
     /** The agents that can be pinned. */
     public static final List<String> AGENTS = List.of("sender", "receiver", "conductor");
 
-    static final List<String> KEYS =
+    public static final List<String> KEYS =
         Stream.concat(AGENTS.stream().map(PREFIX::concat), Stream.of(CompilerPriority.KEY)).toList();
 
     private final DriverConfig config;
@@ -29,7 +29,7 @@ public final class DriverScheduling
     /**
      * @throws DriverRefusedException if a key or a value is invalid.
      */
-    DriverScheduling(final DriverConfig config)
+    public DriverScheduling(final DriverConfig config)
     {
         this.config = config;
         config.settings().stream().filter((setting) -> isMeantBy(setting.key())).forEach(this::read);
@@ -80,7 +80,7 @@ public final class DriverScheduling
     }
 
     /** Returns the priority that a standalone driver applies in addition: the profile's, unless one was set. */
-    CompilerPriority standaloneCompiler()
+    public CompilerPriority standaloneCompiler()
     {
         return CompilerPriority.AUTO != compiler ? CompilerPriority.NORMAL :
             CompilerPriority.of(config.profile(), !DriverNeeds.spinningThreadsOf(config).isEmpty());

@@ -10,7 +10,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-import io.belay.wire.lock.LifeLocks;
+import io.belay.support.lock.LifeLocks;
 
 /**
  * Lets one process at a time look at a driver directory and start in it, so that of two drivers that find the same dead

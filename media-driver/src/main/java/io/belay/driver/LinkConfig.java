@@ -7,6 +7,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.UnaryOperator;
 
+import io.belay.support.text.PlainText;
+import io.belay.support.text.Spelling;
+
 /**
  * How datagrams between machines are protected.
  *
@@ -25,7 +28,7 @@ public record LinkConfig(Mode mode, Path secretFile, String cluster)
     /** Without a secret. */
     public static final LinkConfig PLAIN = new LinkConfig(Mode.UNSAID, null, "");
 
-    static final List<String> KEYS = List.of(MODE_KEY, FILE_KEY, CLUSTER_KEY);
+    public static final List<String> KEYS = List.of(MODE_KEY, FILE_KEY, CLUSTER_KEY);
 
     /** What an operator says of the links. */
     public enum Mode
@@ -109,7 +112,7 @@ public record LinkConfig(Mode mode, Path secretFile, String cluster)
         }
     }
 
-    static String variableOf(final String key)
+    public static String variableOf(final String key)
     {
         return key.toUpperCase(Locale.ROOT).replace('.', '_');
     }

@@ -7,7 +7,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
-import io.belay.wire.thread.UnpinnedThread;
+import io.belay.support.thread.UnpinnedThread;
 
 /**
  * A thread whose task runs on one CPU only. It has an unpinned helper, which sleeps except to start {@link UnpinnedThread}s.

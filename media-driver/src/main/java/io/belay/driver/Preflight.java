@@ -1,12 +1,13 @@
 package io.belay.driver;
 
-import io.aeron.CommonContext;
-import io.aeron.driver.Configuration;
-import io.aeron.driver.ThreadingMode;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+
+import io.aeron.CommonContext;
+import io.aeron.driver.Configuration;
+import io.aeron.driver.ThreadingMode;
+import io.belay.support.text.Spelling;
 
 /**
  * Holds what a driver needs against what the machine has, before anything is started: a driver whose memory file system
@@ -73,7 +74,7 @@ public final class Preflight
     }
 
     /** Everything found. When the configuration is forced, refusals are warnings. */
-    List<Finding> findings()
+    public List<Finding> findings()
     {
         return checks.stream().filter(Check::isTrouble)
             .map((check) -> new Finding(Check.Result.FAILURE == check.result() && !config.isForced(), check.why(), check.mend()))
@@ -81,7 +82,7 @@ public final class Preflight
     }
 
     /** The configuration with the values of a lenient profile lowered to what the machine allows. */
-    DriverConfig fitted()
+    public DriverConfig fitted()
     {
         return fitted;
     }

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.Properties;
 
 /** Reads properties from a file, or from a bundled resource when no file has that name. */
-final class PropertiesSource
+public final class PropertiesSource
 {
     private PropertiesSource()
     {
@@ -20,7 +20,7 @@ final class PropertiesSource
      *
      * @throws DriverRefusedException if there is neither, or if it cannot be read.
      */
-    static Properties named(final String name)
+    public static Properties named(final String name)
     {
         try
         {

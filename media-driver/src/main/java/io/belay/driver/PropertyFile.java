@@ -15,6 +15,9 @@ import java.util.Properties;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
+import io.belay.support.text.PlainText;
+import io.belay.support.text.StrictProperties;
+
 /**
  * A property file as people save it: in UTF-8 or UTF-16, with or without a byte-order mark, with any line ends, with
  * comments behind values. What would be read as something else than its writer meant is refused, naming the line.

@@ -21,6 +21,7 @@ import java.util.regex.Pattern;
 import io.belay.driver.seal.Keyring;
 import io.belay.driver.seal.Role;
 import io.belay.driver.seal.Secret;
+import io.belay.support.text.PlainText;
 
 /**
  * The file with the secrets of a cluster, one a line: the first line seals, each line opens, and {@code plain} may be a line.

@@ -17,8 +17,8 @@ import java.util.concurrent.ThreadFactory;
 import java.util.stream.IntStream;
 
 import io.aeron.driver.ThreadingMode;
+import io.belay.support.thread.UnpinnedThread;
 import io.belay.transport.Await;
-import io.belay.wire.thread.UnpinnedThread;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

@@ -17,8 +17,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 import io.aeron.CncFileDescriptor;
+import io.belay.support.lock.LifeLocks;
 import io.belay.transport.DriverLife;
-import io.belay.wire.lock.LifeLocks;
 import org.agrona.concurrent.CachedEpochClock;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

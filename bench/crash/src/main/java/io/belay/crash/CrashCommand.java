@@ -9,10 +9,10 @@ import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 
 import io.belay.bench.process.RunException;
-import io.belay.journal.tools.base.Format;
-import io.belay.node.Durations;
+import io.belay.cli.common.SubCommand;
+import io.belay.cli.journal.output.Format;
 import io.belay.node.cli.ExitCodes;
-import io.belay.node.cli.SubCommand;
+import io.belay.node.config.Durations;
 import org.agrona.IoUtil;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;

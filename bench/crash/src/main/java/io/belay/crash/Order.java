@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-import io.belay.node.cli.Belay;
+import io.belay.cli.Belay;
 import io.belay.node.cli.ExitCodes;
 
 /**

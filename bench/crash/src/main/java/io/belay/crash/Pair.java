@@ -20,7 +20,7 @@ import io.belay.bench.audit.Violations;
 import io.belay.bench.audit.Violations.Kind;
 import io.belay.bench.process.ChildProcess;
 import io.belay.bench.process.Until;
-import io.belay.coordination.cluster.GroupMember;
+import io.belay.coordination.server.Coordinator;
 import io.belay.node.NodeStatus;
 import org.agrona.CloseHelper;
 import org.agrona.IoUtil;
@@ -570,7 +570,7 @@ final class Pair implements AutoCloseable
         CloseHelper.closeAll(follower);
         CloseHelper.closeAll(machines);
         IoUtil.delete(shared.toFile(), true);
-        IoUtil.delete(GroupMember.aeronDirectory("c1", files.coordinatorDirectory()).toFile(), true); // It was killed.
+        IoUtil.delete(Coordinator.aeronDirectory("c1", files.coordinatorDirectory()).toFile(), true); // It was killed.
         if (!isEvidence && !bench.settings().isKept())
         {
             IoUtil.delete(folder.toFile(), true);

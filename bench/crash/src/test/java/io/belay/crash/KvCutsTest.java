@@ -14,10 +14,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 
+import io.belay.cli.Belay;
 import io.belay.kv.lmdb.LmdbStore;
 import io.belay.kv.state.Applier;
 import io.belay.kv.state.VersionedStore;
-import io.belay.node.cli.Belay;
 import org.agrona.ExpandableArrayBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;

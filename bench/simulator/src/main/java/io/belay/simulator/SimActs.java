@@ -86,7 +86,7 @@ final class SimActs
         return world.store();
     }
 
-    SimGroup group()
+    SimCoordinators group()
     {
         return world.group();
     }

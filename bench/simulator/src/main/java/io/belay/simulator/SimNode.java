@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 import io.belay.clock.HybridLogicalClock;
-import io.belay.coordination.GroupArbiter;
+import io.belay.coordination.CoordinatorArbiter;
 import io.belay.journal.MarketHistory;
 import io.belay.journal.Watermarks;
 import io.belay.replication.JournalAgent;
@@ -73,7 +73,7 @@ final class SimNode
     private Replication replication;
     private OwnerAgent owner;
     private JournalAgent journal;
-    private GroupArbiter arbiter;
+    private CoordinatorArbiter arbiter;
     private SimSnapshots snapshots;
 
     SimNode(final int nodeId, final SimWorld world, final long nanoOffset)

@@ -53,7 +53,7 @@ final class SimWorld implements AutoCloseable
     private final SimHeld held = new SimHeld(this);
     private final SimArchive archive = new SimArchive(this);
     private final SimFolder folder = new SimFolder();
-    private final SimGroup group;
+    private final SimCoordinators group;
     private final SimStore store;
     private long nowNs = 1;
     private boolean isLossy;
@@ -67,8 +67,8 @@ final class SimWorld implements AutoCloseable
         this.mix = mix;
         this.trace = trace;
         dice = new Dice(seed);
-        group = mix.isArbitrated() ? new SimGroup(this, dice) :
-            mix.storesSnapshots() ? new SimGroup(this, new Dice(~seed)) : null; // So that its worlds stay what they were.
+        group = mix.isArbitrated() ? new SimCoordinators(this, dice) :
+            mix.storesSnapshots() ? new SimCoordinators(this, new Dice(~seed)) : null; // So that its worlds stay what they were.
         network = new SimNetwork(dice, trace, IntStream.rangeClosed(1, mix.nodeCount).toArray());
         addMarkets();
         markets.forEach(ledger::add);
@@ -233,7 +233,7 @@ final class SimWorld implements AutoCloseable
     }
 
     /** Who decides which node goes on alone, and knows who has which snapshots; null where there are neither. */
-    SimGroup group()
+    SimCoordinators group()
     {
         return group;
     }

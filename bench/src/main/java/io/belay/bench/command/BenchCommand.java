@@ -13,7 +13,7 @@ import io.belay.bench.kv.KvCommand;
 import io.belay.bench.report.CheckCommand;
 import io.belay.bench.report.ReportCommand;
 import io.belay.bench.watch.WatchCommand;
-import io.belay.node.cli.SubCommand;
+import io.belay.cli.common.SubCommand;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;

@@ -109,15 +109,8 @@ final class PartsCommand implements Callable<Integer>
         return command;
     }
 
-    /** Beside what this class was loaded from: the product in bench/target/belay, or its classes in bench/target. */
     private static Path jar()
     {
-        Path folder = JavaCommand.product();
-        while (null != folder && !folder.endsWith("target"))
-        {
-            folder = folder.getParent();
-        }
-
-        return (null == folder ? Path.of("") : folder.resolveSibling("")).resolve(JAR);
+        return JavaCommand.benchDirectory().resolve(JAR);
     }
 }

@@ -22,8 +22,8 @@ import io.belay.bench.trade.TraderCommand;
 import io.belay.files.ColdTier;
 import io.belay.files.store.SegmentStore;
 import io.belay.journal.JournalException;
-import io.belay.node.FilesSettings;
 import io.belay.node.cli.ExitCodes;
+import io.belay.node.config.FilesKeys;
 import org.agrona.IoUtil;
 
 /**
@@ -112,8 +112,8 @@ final class ColdDemo extends FilesDemo
     @Override
     List<String> filesSettings(final String machine)
     {
-        return List.of(FilesSettings.COLD + "=" + place, FilesSettings.COLD + ".interval=" + INTERVAL_S + "s",
-            FilesSettings.MARKET + "=");
+        return List.of(FilesKeys.COLD + "=" + place, FilesKeys.COLD + ".interval=" + INTERVAL_S + "s",
+            FilesKeys.MARKET + "=");
     }
 
     @Override

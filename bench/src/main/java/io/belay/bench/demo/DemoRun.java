@@ -23,13 +23,13 @@ import io.belay.bench.process.RunException;
 import io.belay.bench.process.RunProcesses;
 import io.belay.bench.result.BenchJson;
 import io.belay.bench.trade.TraderCommand;
+import io.belay.cli.Belay;
 import io.belay.driver.CompilerPriority;
 import io.belay.driver.DriverProfile;
 import io.belay.journal.JournalException;
 import io.belay.journal.OutputFile;
-import io.belay.journal.tools.base.OutputReader;
-import io.belay.node.cli.Belay;
 import io.belay.node.cli.ExitCodes;
+import io.belay.support.process.OutputReader;
 
 /**
  * The demo of two nodes and their order flow, step by step.
@@ -75,7 +75,7 @@ final class DemoRun implements Demo
         }
 
         // Without a fault there is nothing to decide, and a group would hold up the start for seconds.
-        final DemoGroup group = Fault.NONE == config.fault() ? null : DemoGroup.onFreePorts();
+        final DemoCoordinators group = Fault.NONE == config.fault() ? null : DemoCoordinators.onFreePorts();
         final ChildProcess standby = startNode(nodes, group, NodeFile.STANDBY);
         final ChildProcess owner = startNode(nodes, group, NodeFile.OWNER);
         if (null != group)
@@ -216,7 +216,7 @@ final class DemoRun implements Demo
         return lines;
     }
 
-    private ChildProcess startNode(final NodeFile nodes, final DemoGroup group, final String name)
+    private ChildProcess startNode(final NodeFile nodes, final DemoCoordinators group, final String name)
         throws RunException, IOException
     {
         final List<String> more = settings();
@@ -244,7 +244,7 @@ final class DemoRun implements Demo
             String.format(Locale.ROOT, "node %-9s pid %d  journal=%s%s", name, node.pid(), directories.journal(name), more));
     }
 
-    private void trade(final ChildProcess driver, final DemoGroup group, final History history)
+    private void trade(final ChildProcess driver, final DemoCoordinators group, final History history)
         throws RunException, InterruptedException
     {
         final ChildProcess child = processes.start("trader", traderCommand(), TraderCommand.READY, RunProcesses.IGNORE);
@@ -361,12 +361,12 @@ final class DemoRun implements Demo
     {
         processes.close();
         directories.deleteShared();
-        DemoGroup.deleteShared(directories);
+        DemoCoordinators.deleteShared(directories);
         if (!config.keep() && !isEvidence)
         {
             directories.deleteNode(NodeFile.OWNER);
             directories.deleteNode(NodeFile.STANDBY);
-            directories.deleteNode(DemoGroup.THIRD);
+            directories.deleteNode(DemoCoordinators.THIRD);
         }
     }
 }

@@ -31,7 +31,7 @@ final class KvDemo extends PairDemo
     /** Before each kill, and behind it. */
     private static final int COUNTS_OF_A_STEP = 50;
 
-    private final DemoGroup group = DemoGroup.onFreePorts();
+    private final DemoCoordinators group = DemoCoordinators.onFreePorts();
     private final Counters counters = new Counters();
     private List<CopyStatus> copies = List.of();
 

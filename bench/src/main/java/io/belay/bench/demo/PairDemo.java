@@ -21,9 +21,9 @@ import io.belay.bench.process.Until;
 import io.belay.bench.result.BenchJson;
 import io.belay.driver.DriverProfile;
 import io.belay.journal.OutputFile;
-import io.belay.journal.tools.base.OutputReader;
 import io.belay.node.NodeStatus;
 import io.belay.node.cli.ExitCodes;
+import io.belay.support.process.OutputReader;
 import org.agrona.IoUtil;
 
 /**
@@ -225,10 +225,10 @@ abstract class PairDemo implements Demo
     {
         processes.close();
         directories.deleteShared();
-        DemoGroup.deleteShared(directories);
+        DemoCoordinators.deleteShared(directories);
         if (!config.keep() && !isEvidence)
         {
-            Stream.concat(NODES.stream(), Stream.of(PullDemo.THIRD, DemoGroup.THIRD)).forEach(directories::deleteNode);
+            Stream.concat(NODES.stream(), Stream.of(PullDemo.THIRD, DemoCoordinators.THIRD)).forEach(directories::deleteNode);
             IoUtil.delete(directories.data().toFile(), true);
         }
     }

@@ -16,8 +16,8 @@ import io.belay.bench.process.RunException;
 import io.belay.bench.process.RunProcesses;
 import io.belay.bench.result.BenchJson;
 import io.belay.journal.Sha256;
-import io.belay.node.FilesSettings;
 import io.belay.node.cli.ExitCodes;
+import io.belay.node.config.FilesKeys;
 import io.belay.transport.UdpPorts;
 import org.agrona.IoUtil;
 
@@ -71,7 +71,7 @@ final class PullDemo extends FilesDemo
     @Override
     List<String> filesSettings(final String machine)
     {
-        final List<String> settings = new ArrayList<>(List.of(FilesSettings.MARKET + "=" + MARKET, FilesSettings.COLD + "="));
+        final List<String> settings = new ArrayList<>(List.of(FilesKeys.MARKET + "=" + MARKET, FilesKeys.COLD + "="));
         NODES.forEach((node) -> settings.add("belay.node." + node + ".files=" + addresses.get(node)));
         if (THIRD.equals(machine))
         {

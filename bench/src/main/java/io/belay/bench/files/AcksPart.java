@@ -23,8 +23,8 @@ import io.belay.bench.run.Findings;
 import io.belay.bench.run.Notes;
 import io.belay.bench.run.Part;
 import io.belay.bench.system.BelaySystem;
+import io.belay.cli.common.FilesSettings;
 import io.belay.files.pull.Announcement;
-import io.belay.node.FilesSettings;
 import io.belay.node.Settings;
 import org.agrona.IoUtil;
 

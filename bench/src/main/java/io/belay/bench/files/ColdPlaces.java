@@ -11,8 +11,8 @@ import io.belay.files.ColdTier;
 import io.belay.files.segment.ObjectName;
 import io.belay.files.store.SegmentStore;
 import io.belay.files.store.StoredObject;
-import io.belay.node.FilesSettings;
 import io.belay.node.cli.ExitCodes;
+import io.belay.node.config.FilesKeys;
 import io.belay.wire.MarketId;
 import org.agrona.IoUtil;
 
@@ -83,7 +83,7 @@ final class ColdPlaces
         /** The option of a process that is to write it. */
         String define()
         {
-            return "-D" + FilesSettings.COLD + "=" + name;
+            return "-D" + FilesKeys.COLD + "=" + name;
         }
 
         /** Up to which it has the orders. */

@@ -19,9 +19,9 @@ import io.belay.bench.run.Notes;
 import io.belay.bench.system.BelaySettings;
 import io.belay.bench.system.BelaySystem;
 import io.belay.bench.system.Site;
-import io.belay.node.FilesSettings;
 import io.belay.node.NodeStatus;
 import io.belay.node.cli.ExitCodes;
+import io.belay.node.config.FilesKeys;
 import io.belay.transport.UdpPorts;
 
 /** A pair of nodes on a site, and the commands that are run beside them. All of it ends with the site. */
@@ -41,7 +41,7 @@ final class Machines
     {
         this.site = site;
         this.settings = settings.with(List.of(
-            FilesSettings.MARKET + "=" + BelaySystem.marketName(1),
+            FilesKeys.MARKET + "=" + BelaySystem.marketName(1),
             "belay.node." + NodeFile.OWNER + ".files=127.0.0.1:" + UdpPorts.free(),
             "belay.node." + NodeFile.STANDBY + ".files=127.0.0.1:" + UdpPorts.free()));
         commands = site.processes();

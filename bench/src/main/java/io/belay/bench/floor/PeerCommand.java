@@ -18,7 +18,7 @@ public final class PeerCommand
     /** Property that names the assembled jar, where it is not in its usual place. */
     public static final String JAR_PROPERTY = "belay.peers.jar";
 
-    private static final String JAR_FROM_PRODUCT = "../../peers/target/peers/belay-peers.jar";
+    private static final String JAR = "peers/target/peers/belay-peers.jar";
 
     /** What Aeron's own benchmarks run with, at a size for small machines. */
     private static final List<String> CLUSTER_FLAGS = List.of(
@@ -59,7 +59,7 @@ public final class PeerCommand
     public static Path jar()
     {
         final String named = System.getProperty(JAR_PROPERTY);
-        final Path jar = null == named ? JavaCommand.product().resolveSibling(JAR_FROM_PRODUCT).normalize() : Path.of(named);
+        final Path jar = null == named ? JavaCommand.benchDirectory().resolve(JAR) : Path.of(named);
         if (!Files.exists(jar))
         {
             throw new LoadException("the systems to compare with are not built: " + jar +

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
-import io.belay.journal.tools.base.TerminalText;
+import io.belay.support.text.TerminalText;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**

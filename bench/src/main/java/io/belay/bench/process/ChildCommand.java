@@ -4,8 +4,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
 
-import io.belay.node.cli.Belay;
-import io.belay.node.cli.SubCommand;
+import io.belay.cli.Belay;
+import io.belay.cli.common.SubCommand;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-import io.belay.node.cli.Belay;
+import io.belay.cli.Belay;
 
 /**
  * How to start {@code belay} once more: the same Java, the same flags, the same classes.
@@ -61,12 +61,18 @@ public final class JavaCommand
         return null == archive ? java : java.from(Path.of(archive));
     }
 
-    /** The jar or the folder that the benchmarks were loaded from. */
-    public static Path product()
+    /** The directory {@code bench} of the sources that this was built in, or the working directory if it was installed. */
+    public static Path benchDirectory()
     {
         try
         {
-            return Path.of(JavaCommand.class.getProtectionDomain().getCodeSource().getLocation().toURI());
+            Path path = Path.of(JavaCommand.class.getProtectionDomain().getCodeSource().getLocation().toURI());
+            while (null != path && !path.endsWith(Path.of("bench", "target")))
+            {
+                path = path.getParent();
+            }
+
+            return null == path ? Path.of("") : path.getParent();
         }
         catch (final URISyntaxException ex)
         {

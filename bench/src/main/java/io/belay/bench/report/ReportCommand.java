@@ -10,9 +10,9 @@ import java.util.concurrent.Callable;
 
 import io.belay.bench.result.BenchFile;
 import io.belay.bench.result.BenchJson;
+import io.belay.cli.common.InputPath;
 import io.belay.journal.OutputFile;
 import io.belay.node.cli.ExitCodes;
-import io.belay.node.cli.InputPath;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;

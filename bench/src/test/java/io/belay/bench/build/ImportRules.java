@@ -19,42 +19,45 @@ import java.util.stream.Stream;
  */
 final class ImportRules
 {
-    /** Each room with its folder, and the rooms below it that it may use. */
+    /** Each room with its folder, and the rooms below it that it may use. All may use {@code support}. */
     private static final Map<String, Room> ROOMS = Map.ofEntries(
         entry("wire", new Room("sbe-schemas")),
-        entry("transfer", new Room("engine/transfer")),
+        entry("support", new Room("sbe-schemas/support")),
+        entry("transfer", new Room("journal/transfer")),
         entry("journal", new Room("journal", "wire", "transfer")),
-        entry("wake", new Room("engine/wake")),
+        entry("wake", new Room("media-driver/wake")),
+        entry("transport", new Room("media-driver/transport", "wire", "wake")),
         entry("driver", new Room("media-driver", "wire", "wake", "transport")),
-        entry("transport", new Room("engine/transport", "wire", "wake")),
         entry("clock", new Room("engine/clock", "wire")),
         entry("client", new Room("engine/client", "wire", "driver", "transport", "wake")),
         entry("replication", new Room("engine/replication", "wire", "journal", "transfer", "transport", "clock")),
         entry("fanout", new Room("engine/fanout", "wire", "wake", "journal", "driver", "transport")),
         entry("files", new Room("engine/files", "wire", "wake", "journal", "transfer", "transport", "clock", "fanout")),
         entry("kv", new Room("engine/kv", "wire", "wake", "journal", "driver", "transport", "clock", "client", "fanout")),
-        entry("coordination", new Room(
-            "engine/coordination", "wire", "journal", "transport", "clock", "replication", "fanout", "files", "kv")),
-        entry("coordination.cluster", new Room("engine/cluster", "wire", "transport", "coordination")),
+        entry("coordination", new Room("engine/coordination", "wire", "journal", "transport", "clock", "replication")),
         entry("node", new Room(
             "engine/node", "wire", "wake", "journal", "driver", "transport", "clock", "client", "replication", "fanout",
-            "files", "kv", "coordination", "coordination.cluster")),
+            "files", "kv", "coordination")),
+        entry("cli", new Room(
+            "engine/cli", "wire", "wake", "journal", "driver", "transport", "clock", "client", "replication", "fanout",
+            "files", "kv", "coordination", "node")),
         entry("simulator", new Room(
             "bench/simulator", "wire", "journal", "transfer", "transport", "clock", "client", "replication", "fanout",
             "files", "kv", "coordination")),
         entry("crash", new Room(
-            "bench/crash", "wire", "journal", "transport", "clock", "client", "kv", "coordination.cluster", "node", "bench")),
+            "bench/crash", "wire", "journal", "transport", "clock", "client", "kv", "coordination", "node", "cli", "bench")),
         entry("bench", new Room(
             "bench", "wire", "wake", "journal", "driver", "transport", "clock", "client", "replication", "fanout", "files",
-            "kv", "coordination", "coordination.cluster", "node")));
+            "kv", "coordination", "node", "cli")));
 
     /** Libraries that a few rooms keep to themselves, so that they can be replaced there. */
     private static final Map<String, List<String>> KEEPERS_BY_LIBRARY = Map.of(
         "net.openhft", List.of("io.belay.journal"),
         "io.aeron", List.of(
-            "io.belay.driver", "io.belay.transport", "io.belay.coordination.cluster", "io.belay.node",
+            "io.belay.driver", "io.belay.transport", "io.belay.coordination.server", "io.belay.node", "io.belay.cli",
             "io.belay.bench.floor", "io.belay.bench.peers"),
         "org.lmdbjava", List.of("io.belay.kv.lmdb"),
+        "picocli", List.of("io.belay.cli", "io.belay.bench", "io.belay.crash", "io.belay.simulator"),
         "software.amazon", List.of("io.belay.files.s3"),
         "uk.co.real_logic", List.of());
 
@@ -74,11 +77,30 @@ final class ImportRules
         entry("io.belay.journal.SnapshotFiles", "io.belay.journal.snapshot"),
         entry("io.belay.replication.FrameSink", "io.belay.replication.replica"),
         entry("io.belay.replication.MarketDefinition", "io.belay.replication.log"),
-        entry("io.belay.journal.tools.CommandException", "io.belay.journal.tools.base"),
-        entry("io.belay.journal.tools.ReplayFrame", "io.belay.journal.tools.base"),
-        entry("io.belay.journal.tools.ReplayOrder", "io.belay.journal.tools.replay"),
-        entry("io.belay.journal.tools.ReplayTarget", "io.belay.journal.tools.replay"),
-        entry("io.belay.journal.tools.ReplayTargetProvider", "io.belay.journal.tools.replay"));
+        entry("io.belay.journal.ListedCycles", "io.belay.journal.cycle"),
+        entry("io.belay.node.cli.Belay", "io.belay.cli"),
+        entry("io.belay.node.ConfigException", "io.belay.node.config"),
+        entry("io.belay.node.CoordinatorConfig", "io.belay.node.config"),
+        entry("io.belay.node.NodeConfig", "io.belay.node.config"),
+        entry("io.belay.node.NodeFailure", "io.belay.node.config"),
+        entry("io.belay.node.NodeRefusedException", "io.belay.node.config"),
+        entry("io.belay.node.NodeScheduling", "io.belay.node.config"),
+        entry("io.belay.node.SettingForm", "io.belay.node.config"),
+        entry("io.belay.node.Settings", "io.belay.node.config"),
+        entry("io.belay.node.Figure", "io.belay.node.status"),
+        entry("io.belay.node.MarketBackup", "io.belay.node.status"),
+        entry("io.belay.node.MarketField", "io.belay.node.status"),
+        entry("io.belay.node.MarketTable", "io.belay.node.status"),
+        entry("io.belay.node.MayGoAlone", "io.belay.node.status"),
+        entry("io.belay.node.NodeBackups", "io.belay.node.status"),
+        entry("io.belay.node.NodeCounters", "io.belay.node.status"),
+        entry("io.belay.node.NodeStatus", "io.belay.node.status"),
+        entry("io.belay.node.SeenCoordinators", "io.belay.node.status"),
+        entry("io.belay.node.SeenCounters", "io.belay.node.status"),
+        entry("io.belay.node.SeenReaders", "io.belay.node.status"),
+        entry("io.belay.node.StoredMarkets", "io.belay.node.status"),
+        entry("io.belay.node.Node", "io.belay.node.runtime"),
+        entry("io.belay.node.NodeCoordinator", "io.belay.node.runtime"));
 
     /** Packages that are nobody's business but their neighbours'. */
     private static final Map<String, Neighbours> INNER = Map.of(
@@ -92,7 +114,7 @@ final class ImportRules
         "io.belay.replication.term", new Neighbours("io.belay.replication"),
         "io.belay.replication.replica", new Neighbours("io.belay.replication"));
 
-    private static final Pattern ROOM = Pattern.compile("io\\.belay\\.(coordination\\.cluster|\\w+)");
+    private static final Pattern ROOM = Pattern.compile("io\\.belay\\.(\\w+)");
 
     private final List<String> violations = new ArrayList<>();
     private final Map<String, PackageCircles> circlesByRoom = new TreeMap<>();
@@ -131,7 +153,7 @@ final class ImportRules
 
     private void check(final SourceFile source)
     {
-        final String name = roomOf(source.packageName());
+        final String name = roomOf(HOMES_BY_TYPE.getOrDefault(source.typeName(), source.packageName()));
         final Room room = ROOMS.get(name);
         if (room == null || !source.path().startsWith(room.folder()))
         {
@@ -166,7 +188,7 @@ final class ImportRules
         if (SourceFile.isWithin(named, "io.belay") && !SourceFile.isWithin(named, "io.belay.sbe"))
         {
             final String used = roomOf(named);
-            if (!used.isEmpty() && !used.equals(name) && !room.below().contains(used))
+            if (!used.isEmpty() && !used.equals(name) && !"support".equals(used) && !room.below().contains(used))
             {
                 violations.add(source.path() + " speaks of " + named + ", and " + name + " may not use " + used);
             }

@@ -29,10 +29,19 @@ class ImportRulesTest
     void shouldRefuseAeronOutsideItsRooms() throws IOException
     {
         write("media-driver", "driver", "Fine", "import io.aeron.driver.MediaDriver;");
-        write("engine/transport", "transport", "Fine", "import static io.aeron.Publication.CLOSED;");
+        write("media-driver/transport", "transport", "Fine", "import static io.aeron.Publication.CLOSED;");
         write("bench", "bench", "Sly", "import io.aeron.Aeron;");
 
         assertBreach("bench", "io.aeron");
+    }
+
+    @Test
+    void shouldRefusePicocliInALibrary() throws IOException
+    {
+        write("engine/cli", "cli", "Fine", "import picocli.CommandLine;");
+        write("engine/node", "node", "Sly", "import picocli.CommandLine;");
+
+        assertBreach("engine/node", "picocli");
     }
 
     @Test
@@ -81,9 +90,9 @@ class ImportRulesTest
     void shouldLetFilesUseTheTransferThatKnowsNoJournal() throws IOException
     {
         write("engine/files", "files", "Fine", "import io.belay.transfer.FileSender;");
-        write("engine/transfer", "transfer", "Sly", "import io.belay.journal.Journal;");
+        write("journal/transfer", "transfer", "Sly", "import io.belay.journal.Journal;");
 
-        assertBreach("engine/transfer", "may not use journal");
+        assertBreach("journal/transfer", "may not use journal");
     }
 
     /** Which entries live has one rule, and fanout has it. */

@@ -17,11 +17,11 @@ import java.util.function.BooleanSupplier;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.belay.bench.process.JavaCommand;
+import io.belay.cli.Belay;
 import io.belay.client.BelayClient;
 import io.belay.client.BelayException;
 import io.belay.client.Outcome;
 import io.belay.node.NodeStatus;
-import io.belay.node.cli.Belay;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterAll;

@@ -15,10 +15,10 @@ import java.util.Properties;
 import java.util.stream.Stream;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.belay.cli.Belay;
 import io.belay.node.CoordinatorConfig;
 import io.belay.node.NodeConfig;
 import io.belay.node.Settings;
-import io.belay.node.cli.Belay;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.PodSpec;

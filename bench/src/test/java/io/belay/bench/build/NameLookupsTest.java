@@ -1,5 +1,7 @@
 package io.belay.bench.build;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -9,14 +11,12 @@ import java.util.regex.Pattern;
 
 import org.junit.jupiter.api.Test;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-
 /** A name service that is away takes up to half a minute to say so, and a thread that asks it does nothing meanwhile. */
 class NameLookupsTest
 {
     /** These ask on a thread of their own, or before anything runs. */
     private static final Set<String> MAY_WAIT = Set.of(
-        "DoctorCommand.java", "GroupMember.java", "HostAddress.java", "HostLookup.java", "KnownHost.java", "OwnEndpoint.java",
+        "DoctorCommand.java", "Coordinator.java", "HostAddress.java", "HostLookup.java", "KnownHost.java", "OwnEndpoint.java",
         "PatientNames.java", "WebServer.java",
         // Benchmarks: the first parses an option, and the others pass addresses that are already resolved.
         "HostAndPort.java", "Flood.java", "RemoteStandby.java", "StandbyServer.java");

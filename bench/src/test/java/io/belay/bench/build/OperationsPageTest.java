@@ -14,11 +14,11 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 
+import io.belay.cli.Belay;
+import io.belay.cli.config.KnownKeys;
 import io.belay.driver.DriverConfig;
 import io.belay.driver.DriverProfile;
 import io.belay.driver.DriverSetting;
-import io.belay.node.cli.Belay;
-import io.belay.node.config.KnownKeys;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
@@ -97,7 +97,7 @@ class OperationsPageTest
         // They are left out of the list that 'belay' shows, which fills a screen.
         final Set<String> expected =
             new TreeSet<>(Set.of("crash", "completion", "coordinator", "cluster", "link", "files", "rebuild", "kv", "metrics",
-                "dashboard", "events", "tail", "doctor", "config", "readers", "drill"));
+                "dashboard", "events", "tail", "doctor", "config", "readers", "drill", "classpath"));
         Belay.commandLine().getSubcommands().forEach((name, command) ->
         {
             if (!command.getCommandSpec().usageMessage().hidden())

@@ -100,7 +100,8 @@ class PackageTest
         assertEquals(0, outcome.exitCode(), outcome.out());
         assertTrue(outcome.out().startsWith("DURABLE txid=1 w=2 "), outcome.out());
 
-        final FakeSystem.Outcome ofReadme = run(ReadmeClientTest.process(folder, aeron));
+        final FakeSystem.Outcome ofReadme = run(ReadmeClientTest.process(
+            folder, run(new ProcessBuilder(installed.toString(), "classpath", "client")).out().strip(), aeron));
         assertEquals(0, ofReadme.exitCode(), ofReadme.out());
         assertTrue(ofReadme.out().startsWith("DURABLE market=BTC-USD "), ofReadme.out());
 
@@ -183,6 +184,21 @@ class PackageTest
             assertEquals(6, outcome.exitCode());
             assertTrue(outcome.out().contains("run scripts/belay " + command + " in the sources"), outcome.out());
         }
+    }
+
+    @Test
+    void shouldWorkWithoutDemosAndBenchmarks() throws IOException, InterruptedException
+    {
+        final Path slim = Files.createDirectory(folder.resolve("slim"));
+        final String tar = run(new ProcessBuilder(Repository.root().resolve("scripts/package/build").toString(),
+            Repository.root().resolve("engine/cli/target/belay").toString(), slim.toString())).out().lines().toList().get(0);
+        assertEquals(0, run(new ProcessBuilder("tar", "-xzf", tar, "--strip-components=1", "-C", slim.toString())).exitCode());
+        final String belay = slim.resolve("bin/belay").toString();
+
+        assertEquals(0, run(new ProcessBuilder(belay, "link", "new")).exitCode());
+        final FakeSystem.Outcome demo = run(new ProcessBuilder(belay, "demo"));
+        assertEquals(6, demo.exitCode());
+        assertTrue(demo.out().contains("'belay demo' is not installed"), demo.out());
     }
 
     private static InstalledUnit unit(final String name, final Path program) throws IOException

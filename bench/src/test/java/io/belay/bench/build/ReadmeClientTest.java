@@ -1,8 +1,8 @@
 package io.belay.bench.build;
 
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -14,12 +14,14 @@ import java.util.jar.JarFile;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import javax.tools.JavaCompiler;
 import javax.tools.ToolProvider;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import io.belay.bench.process.JavaCommand;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Does with README's program what README says, against the product. Runs after that was put together, as {@link AssemblyTest}.
@@ -29,7 +31,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 class ReadmeClientTest
 {
     private static final Pattern PROGRAM = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
-    private static final Pattern COMMAND = Pattern.compile("^\\$ java (.* -cp (\\S+) (\\w+)\\.java) \\S+$", Pattern.MULTILINE);
+    private static final Pattern COMMAND = Pattern.compile(
+        "^\\$ java (.*) -cp \"\\$\\(scripts/belay classpath (\\w+)\\)\" (\\w+)\\.java \\S+$", Pattern.MULTILINE);
+    private static final Path PRODUCT = Repository.root().resolve("bench/target/belay");
 
     @TempDir
     private Path folder;
@@ -47,7 +51,7 @@ class ReadmeClientTest
     }
 
     @Test
-    void shouldCompileTheReaderAgainstItsJarAlone() throws IOException
+    void shouldCompileTheReaderAgainstThePrintedClassPath() throws IOException
     {
         final MatchResult program = PROGRAM.matcher(readme()).results().toList().get(1);
         final MatchResult command = COMMAND.matcher(readme()).results().toList().get(1);
@@ -55,7 +59,7 @@ class ReadmeClientTest
 
         // Chronicle's jars name others that are not needed.
         final int code = ToolProvider.getSystemJavaCompiler().run(null, null, null, "-proc:none", "-Xlint:all,-path", "-Werror",
-            "-cp", Repository.root().resolve(command.group(2)).toString(), "-d", folder.toString(), source.toString());
+            "-cp", printedClassPath(command.group(2)), "-d", folder.toString(), source.toString());
 
         assertEquals(0, code);
     }
@@ -63,7 +67,8 @@ class ReadmeClientTest
     @Test
     void shouldReachForADriverWhenTheProgramIsRunAsTold() throws IOException, InterruptedException
     {
-        final Process process = process(folder, folder.resolve("no-driver")).redirectErrorStream(true).start();
+        final Process process = process(folder, printedClassPath("client"), folder.resolve("no-driver"))
+            .redirectErrorStream(true).start();
         final String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
 
         assertEquals(1, process.waitFor(), output);
@@ -86,18 +91,26 @@ class ReadmeClientTest
         assertTrue(jars.stream().anyMatch((jar) -> jar.startsWith("aeron-all-")), () -> "" + jars);
     }
 
+    @Test
+    void shouldPrintNoJarOfTheCommandsOrOfLmdbForAnyLibrary() throws IOException
+    {
+        for (final String library : List.of("client", "reader", "store"))
+        {
+            final String printed = printedClassPath(library);
+
+            assertTrue(printed.contains("aeron-all-") && printed.contains("belay-support-"), printed);
+            assertFalse(printed.matches(".*(picocli|lmdb|belay-node|/aws/).*"), printed);
+        }
+    }
+
     /** The program, as README says how to run it. */
-    static ProcessBuilder process(final Path folder, final Path driver) throws IOException
+    static ProcessBuilder process(final Path folder, final String classPath, final Path driver) throws IOException
     {
         program(folder);
         final List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        for (final String word : command().group(1).split(" ", -1))
-        {
-            command.add(word.equals(command().group(2)) ? clientJar().toString() : word);
-        }
-
-        command.add(driver.toString());
+        command.addAll(List.of(command().group(1).split(" ", -1)));
+        command.addAll(List.of("-cp", classPath, command().group(3) + ".java", driver.toString()));
 
         return new ProcessBuilder(command).directory(folder.toFile());
     }
@@ -112,7 +125,18 @@ class ReadmeClientTest
 
     private static Path clientJar() throws IOException
     {
-        return Repository.root().resolve(command().group(2));
+        try (Stream<Path> jars = Files.list(PRODUCT.resolve("lib")))
+        {
+            return jars.filter((jar) -> jar.getFileName().toString().startsWith("belay-client-")).findAny().orElseThrow();
+        }
+    }
+
+    private static String printedClassPath(final String library) throws IOException
+    {
+        final String jar = PRODUCT.resolve("belay.jar").toString();
+        final Process process = new ProcessBuilder(JavaCommand.JAVA, "-jar", jar, "classpath", library).start();
+
+        return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
     }
 
     private static Matcher command() throws IOException

@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.belay.bench.process.JavaCommand;
-import io.belay.node.cli.Belay;
+import io.belay.cli.Belay;
 
 /** Runs the commands and the readiness probe of one pod as processes on a loopback address. {@link Kubelet} drives it. */
 final class RunningPod

@@ -362,18 +362,39 @@ class ScriptsTest
         assertEquals(7, outcome.exitCode(), outcome.err());
         final List<String> lines = outcome.out().lines().toList();
         assertEquals("5 passed, 2 failed, 1 skipped", lines.get(lines.size() - 1));
-        assertTrue(lastCall().endsWith("--fail-at-end verify -o"), lastCall());
+        assertTrue(lastCall().endsWith(" -DexcludedGroups=slow verify -o"), lastCall());
+        assertTrue(outcome.err().contains("the count lacks the tests of"), outcome.err());
     }
 
     @Test
-    void shouldTestOnlyTheModulesThatAChangeTouches() throws IOException, InterruptedException
+    void shouldRunLaterModulesAfterAFailedTestAndStillFail() throws IOException, InterruptedException
+    {
+        system.with("JAVA_HOME", system.javaHome("jdk", "17.0.15").toString()).program("mvn", """
+            mkdir -p a/target/surefire-reports
+            echo '<testsuite tests="2" errors="0" skipped="0" failures="1"/>' >a/target/surefire-reports/TEST-A.xml""");
+
+        final FakeSystem.Outcome outcome = system.run(system.project().resolve("scripts/test").toString(), "-Dtest=A");
+
+        assertEquals(1, outcome.exitCode(), outcome.err());
+        assertTrue(lastCall().contains(" -Dmaven.test.failure.ignore=true "), lastCall());
+        assertFalse(lastCall().contains("excludedGroups"), lastCall());
+    }
+
+    @Test
+    void shouldTestOnlyTheChangedModulesAndTheirDependents() throws IOException, InterruptedException
     {
         for (final String test : List.of(
-            "a/src/test/java/x/ATest.java", "engine/b/src/test/java/BTest.java", "bench/src/test/java/CTest.java"))
+            "a/src/test/java/x/ATest.java", "engine/b/src/test/java/BTest.java", "bench/src/test/java/CTest.java",
+            "c/src/test/java/DTest.java", "d/src/test/java/ETest.java"))
         {
             Files.createDirectories(system.project().resolve(test).getParent());
             Files.writeString(system.project().resolve(test), "");
         }
+
+        writePom("bench", "bench", "a");
+        writePom("engine/b", "b", "a");
+        writePom("c", "c", "b");
+        writePom("d", "d", "c");
 
         system.with("JAVA_HOME", system.javaHome("jdk", "17.0.15").toString()).program("mvn", "").program("git", """
             case $1 in
@@ -385,14 +406,20 @@ class ScriptsTest
 
         final FakeSystem.Outcome outcome = system.with("CHANGED", "engine/b/src/main/x/Gone.java").run(test, "--changed", "-o");
         assertEquals(0, outcome.exitCode(), outcome.err());
-        assertTrue(outcome.err().contains("tests only these modules, and none that use them: bench engine/b"), outcome.err());
-        assertTrue(lastCall().contains(" verify -pl engine,bench,engine/b -am -Dsurefire.excludesFile="), lastCall());
+        assertTrue(outcome.err().contains("testing these modules: bench c d engine/b"), outcome.err());
+        assertTrue(lastCall().contains(" verify -pl engine,bench,c,d,engine/b -am -Dsurefire.excludesFile="), lastCall());
         assertTrue(lastCall().endsWith(" -o"), lastCall());
         assertEquals("x/ATest.java\n", Files.readString(system.project().resolve("target/tests-left-out")));
 
         system.with("CHANGED", "pom.xml").run(test, "--changed");
-        assertTrue(lastCall().contains(" -pl engine,a,bench,engine/b -am "), lastCall());
+        assertTrue(lastCall().contains(" -pl engine,a,bench,c,d,engine/b -am "), lastCall());
         assertEquals("", Files.readString(system.project().resolve("target/tests-left-out")));
+    }
+
+    private void writePom(final String module, final String artifact, final String dependency) throws IOException
+    {
+        Files.writeString(system.project().resolve(module).resolve("pom.xml"),
+            "  <artifactId>" + artifact + "</artifactId>\n      <artifactId>" + dependency + "</artifactId>\n");
     }
 
     @Test
@@ -418,7 +445,7 @@ class ScriptsTest
             StandardCopyOption.REPLACE_EXISTING);
 
         assertEquals(0, system.run(ci.toString()).exitCode());
-        assertTrue(lastCall().endsWith(" verify -Dtest.benchmarks=true"), lastCall());
+        assertTrue(lastCall().endsWith("=true -Dtest.benchmarks=true verify"), lastCall());
     }
 
     @Test

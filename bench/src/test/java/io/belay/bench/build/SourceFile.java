@@ -19,7 +19,8 @@ record SourceFile(Path path, String packageName, String code)
     private static final Pattern COMMENT_OR_LITERAL = Pattern.compile(
         "/\\*.*?\\*/|//[^\\n]*|\"\"\".*?\"\"\"|\"(?:\\\\.|[^\"\\\\\\n])*\"|'(?:\\\\.|[^'\\\\\\n])+'", Pattern.DOTALL);
     private static final Pattern PACKAGE = Pattern.compile("^\\s*(?:@\\w+\\s+)*package\\s+([\\w.]+)\\s*;", Pattern.MULTILINE);
-    private static final Pattern QUALIFIED = Pattern.compile("(?<![\\w.])(?:io|net|org|uk)\\.[a-z][\\w]*(?:\\.[a-z][\\w]*)*");
+    private static final Pattern QUALIFIED =
+        Pattern.compile("(?<![\\w.])(?:(?:io|net|org|uk|software)\\.[a-z]\\w*|picocli)(?:\\.[a-z][\\w]*)*");
 
     private static final Pattern TYPE = Pattern.compile("(?<![\\w.])((?:[a-z]\\w*\\.)+)?([A-Z]\\w*)");
 

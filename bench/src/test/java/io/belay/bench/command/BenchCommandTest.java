@@ -1,5 +1,9 @@
 package io.belay.bench.command;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
@@ -15,16 +19,12 @@ import io.belay.bench.result.Measurement;
 import io.belay.bench.result.StageFigures;
 import io.belay.bench.system.BelayTarget;
 import io.belay.bench.system.LoopbackStandby;
-import io.belay.node.cli.Belay;
+import io.belay.cli.Belay;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
-
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * The command as a user calls it, with real processes where it measures.

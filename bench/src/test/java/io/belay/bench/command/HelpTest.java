@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.ArrayList;
 import java.util.List;
 
-import io.belay.node.cli.Belay;
+import io.belay.cli.Belay;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 

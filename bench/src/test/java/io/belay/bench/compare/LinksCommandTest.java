@@ -14,7 +14,7 @@ import io.belay.bench.result.BenchFile;
 import io.belay.bench.result.BenchJson;
 import io.belay.bench.result.Goals;
 import io.belay.bench.result.LinkGoals;
-import io.belay.node.cli.Belay;
+import io.belay.cli.Belay;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;

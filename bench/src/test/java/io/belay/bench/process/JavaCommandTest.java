@@ -22,7 +22,7 @@ class JavaCommandTest
             "a.jar:b.jar");
 
         assertEquals(
-            List.of("java", "-Xmx1g", "-Dx=y", "-cp", "a.jar:b.jar", "io.belay.node.cli.Belay", "driver"),
+            List.of("java", "-Xmx1g", "-Dx=y", "-cp", "a.jar:b.jar", "io.belay.cli.Belay", "driver"),
             java.with(List.of("driver")));
     }
 
@@ -67,7 +67,7 @@ class JavaCommandTest
         Files.writeString(directory.resolve("a.jsa.path"), "a.jar:b.jar");
         assertEquals(
             List.of("java", "-XX:SharedArchiveFile=" + archive, "-XX:+UnlockDiagnosticVMOptions",
-                "-XX:-BytecodeVerificationRemote", "-cp", "a.jar:b.jar:classes:c.jar", "io.belay.node.cli.Belay"),
+                "-XX:-BytecodeVerificationRemote", "-cp", "a.jar:b.jar:classes:c.jar", "io.belay.cli.Belay"),
             java.from(archive).with(List.of()));
 
         Files.writeString(directory.resolve("a.jsa.path"), directory.resolve("a.jsa.path").toString());

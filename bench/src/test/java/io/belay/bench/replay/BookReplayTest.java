@@ -13,7 +13,7 @@ import io.belay.bench.book.LimitOrderBook;
 import io.belay.bench.demo.AuditedJournal;
 import io.belay.bench.flow.GeneratedFlow;
 import io.belay.bench.flow.OrderEvent;
-import io.belay.node.cli.Belay;
+import io.belay.cli.Belay;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -2,12 +2,12 @@ package io.belay.client;
 
 import io.belay.sbe.client.HeldDecoder;
 import io.belay.sbe.client.OutcomeDecoder;
+import io.belay.support.thread.CallGuard;
+import io.belay.support.thread.Interrupts;
 import io.belay.transport.AeronStreams;
 import io.belay.transport.DriverNodes;
 import io.belay.transport.Nodes;
 import io.belay.transport.TransportException;
-import io.belay.wire.thread.CallGuard;
-import io.belay.wire.thread.Interrupts;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.NanoClock;

@@ -1,6 +1,6 @@
 package io.belay.client;
 
-import io.belay.wire.thread.CallGuard;
+import io.belay.support.thread.CallGuard;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 

@@ -8,9 +8,9 @@ import java.util.function.LongSupplier;
 
 import io.belay.sbe.client.MessageHeaderDecoder;
 import io.belay.sbe.client.SnapshotPutAnswerDecoder;
+import io.belay.support.thread.Interrupts;
 import io.belay.transport.OutboundStream;
 import io.belay.transport.TransportException;
-import io.belay.wire.thread.Interrupts;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.NanoClock;

@@ -18,10 +18,10 @@ import java.util.List;
 import java.util.Random;
 
 import io.belay.sbe.client.SnapshotCode;
+import io.belay.support.thread.Interrupts;
 import io.belay.transport.InboundStream;
 import io.belay.transport.MemoryStreams;
 import io.belay.transport.OutboundStream;
-import io.belay.wire.thread.Interrupts;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;

@@ -18,7 +18,7 @@ class CurrentReadsTest
     private static final long ASKED_NS = -51;
     private static final long MARKED_NS = -50;
 
-    private final InstantGroup group = new InstantGroup();
+    private final InstantCoordinators group = new InstantCoordinators();
     private final CurrentReads reads = new CurrentReads(1, 600);
 
     private void mark(final long id)

@@ -28,15 +28,15 @@ class FileReportsTest
 {
     private static final long MARKET = 7;
 
-    private final InstantGroup group = new InstantGroup();
+    private final InstantCoordinators group = new InstantCoordinators();
     private final CoordinationState state = group.state;
     private List<StoredSnapshot> held = List.of();
-    private GroupArbiter node = newLife();
+    private CoordinatorArbiter node = newLife();
     private long nowNs;
 
-    private GroupArbiter newLife()
+    private CoordinatorArbiter newLife()
     {
-        return new GroupArbiter(1, group.log(), () -> nowNs, (marketId) -> "market " + marketId, (marketId) -> held);
+        return new CoordinatorArbiter(1, group.log(), () -> nowNs, (marketId) -> "market " + marketId, (marketId) -> held);
     }
 
     private static StoredSnapshot snapshot(final long txid)
@@ -216,7 +216,7 @@ class FileReportsTest
             }
         };
         final List<Long> prepared = new ArrayList<>();
-        final GroupArbiter alone = new GroupArbiter(1, away, () -> nowNs, (marketId) ->
+        final CoordinatorArbiter alone = new CoordinatorArbiter(1, away, () -> nowNs, (marketId) ->
         {
             prepared.add(marketId);
 

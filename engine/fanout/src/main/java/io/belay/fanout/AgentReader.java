@@ -2,8 +2,8 @@ package io.belay.fanout;
 
 import java.util.Objects;
 
+import io.belay.support.thread.CallGuard;
 import io.belay.wake.Sleeper;
-import io.belay.wire.thread.CallGuard;
 
 /**
  * A reader for a thread that waits for more than frames, and so sleeps on a {@link Sleeper} of its own. The owner's node wakes

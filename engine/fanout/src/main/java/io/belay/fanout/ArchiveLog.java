@@ -6,7 +6,7 @@ import java.util.Deque;
 import java.util.Map;
 
 import io.belay.journal.EntryHandler;
-import io.belay.wire.thread.Interrupts;
+import io.belay.support.thread.Interrupts;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 

@@ -6,7 +6,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 
-import io.belay.wire.thread.Interrupts;
+import io.belay.support.thread.Interrupts;
 import org.agrona.CloseHelper;
 
 /**

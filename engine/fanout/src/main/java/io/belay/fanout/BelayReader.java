@@ -16,11 +16,11 @@ import java.util.function.Supplier;
 import io.belay.driver.BelayDriver;
 import io.belay.driver.DriverRefusedException;
 import io.belay.driver.LinkConfig;
+import io.belay.support.thread.CallGuard;
+import io.belay.support.thread.Interrupts;
 import io.belay.wake.Sleeper;
 import io.belay.wire.LibraryVersions;
 import io.belay.wire.MarketId;
-import io.belay.wire.thread.CallGuard;
-import io.belay.wire.thread.Interrupts;
 import org.agrona.CloseHelper;
 
 /**

@@ -1,6 +1,6 @@
 package io.belay.fanout;
 
-import io.belay.wire.thread.CallGuard;
+import io.belay.support.thread.CallGuard;
 
 /** Passes frames to a handler until the reader is closed. Later frames are refused, so the reader's positions exclude them. */
 final class ClosableHandler implements FrameHandler

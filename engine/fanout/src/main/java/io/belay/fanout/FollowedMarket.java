@@ -1,6 +1,6 @@
 package io.belay.fanout;
 
-import io.belay.journal.tools.base.HlcText;
+import io.belay.journal.HlcText;
 import io.belay.sbe.wal.EpochStartDecoder;
 import io.belay.sbe.wal.MessageHeaderDecoder;
 import io.belay.wire.Entry;

@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 
+import io.belay.support.lock.LifeLocks;
 import io.belay.transport.AeronStreams;
 import io.belay.transport.Channels;
 import io.belay.transport.DriverNodes;
@@ -14,7 +15,6 @@ import io.belay.transport.Streams;
 import io.belay.transport.TransportException;
 import io.belay.wake.Sleeper;
 import io.belay.wake.WakeIdleStrategy;
-import io.belay.wire.lock.LifeLocks;
 import org.agrona.BitUtil;
 import org.agrona.CloseHelper;
 import org.agrona.ErrorHandler;

@@ -12,8 +12,8 @@ import io.belay.journal.JournalException;
 import io.belay.journal.JournalFullException;
 import io.belay.journal.MarketHistory;
 import io.belay.journal.Watermarks;
+import io.belay.support.thread.Interrupts;
 import io.belay.wire.MarketId;
-import io.belay.wire.thread.Interrupts;
 import org.agrona.DirectBuffer;
 
 /**

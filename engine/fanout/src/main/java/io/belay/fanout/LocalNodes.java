@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 
 import io.belay.journal.JournalFiles;
 import io.belay.journal.Permission;
-import io.belay.wire.thread.Interrupts;
+import io.belay.support.thread.Interrupts;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**

@@ -13,11 +13,11 @@ import io.belay.journal.ChronicleJournal;
 import io.belay.journal.JournalConfig;
 import io.belay.journal.JournalException;
 import io.belay.journal.JournalFiles;
+import io.belay.journal.KeptNames;
 import io.belay.journal.Permission;
 import io.belay.journal.WriteMode;
-import io.belay.journal.tools.KeptNames;
+import io.belay.support.thread.Interrupts;
 import io.belay.transport.DriverNodes;
-import io.belay.wire.thread.Interrupts;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.SystemEpochClock;
 

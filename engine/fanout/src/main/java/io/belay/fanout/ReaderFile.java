@@ -7,8 +7,8 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.UUID;
 
+import io.belay.support.lock.LifeLocks;
 import io.belay.wake.SharedAccess;
-import io.belay.wire.lock.LifeLocks;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**

@@ -15,9 +15,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
+import io.belay.support.lock.LifeLocks;
 import io.belay.transport.SharedFile;
 import io.belay.wire.MarketId;
-import io.belay.wire.lock.LifeLocks;
 import org.agrona.CloseHelper;
 import org.agrona.IoUtil;
 import org.agrona.concurrent.UnsafeBuffer;

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 
+import io.belay.support.thread.Interrupts;
 import io.belay.transport.AeronStreams;
 import io.belay.transport.Channels;
 import io.belay.transport.DriverNodes;
@@ -17,7 +18,6 @@ import io.belay.transport.Streams;
 import io.belay.transport.TransportException;
 import io.belay.wake.Sleeper;
 import io.belay.wake.WakeIdleStrategy;
-import io.belay.wire.thread.Interrupts;
 import org.agrona.CloseHelper;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.SystemNanoClock;

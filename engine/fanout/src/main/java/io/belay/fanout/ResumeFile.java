@@ -10,9 +10,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 import io.belay.journal.OutputFile;
+import io.belay.support.lock.LifeLocks;
+import io.belay.support.thread.Interrupts;
 import io.belay.wire.MarketId;
-import io.belay.wire.lock.LifeLocks;
-import io.belay.wire.thread.Interrupts;
 import org.agrona.CloseHelper;
 
 /**

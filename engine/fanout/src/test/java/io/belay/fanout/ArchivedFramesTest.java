@@ -15,9 +15,9 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 import io.belay.journal.tools.WalEntries;
+import io.belay.support.thread.Interrupts;
 import io.belay.wire.Entry;
 import io.belay.wire.MarketId;
-import io.belay.wire.thread.Interrupts;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;

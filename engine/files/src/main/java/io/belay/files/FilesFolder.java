@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 
 import io.belay.files.pull.Announcement;
 import io.belay.files.store.Folders;
-import io.belay.wire.lock.LifeLocks;
+import io.belay.support.lock.LifeLocks;
 
 /** What the process for files keeps in its folder for itself, and for commands that speak to it. */
 public final class FilesFolder

@@ -9,7 +9,7 @@ import io.belay.files.pull.AnnouncedBackup;
 import io.belay.files.store.Pace;
 import io.belay.files.store.SegmentStore;
 import io.belay.files.store.StoreUnavailableException;
-import io.belay.wire.lock.LifeLocks;
+import io.belay.support.lock.LifeLocks;
 import org.agrona.CloseHelper;
 
 /** The threads of {@code belay files run}: for the cold tier, for pulling, and for serving. None waits for another. */

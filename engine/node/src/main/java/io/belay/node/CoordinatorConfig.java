@@ -18,7 +18,7 @@ public record CoordinatorConfig(GroupMembers members, String name, Path director
     public static final String MEMBERS = "belay.coordination.members";
 
     private static final String PREFIX = "belay.coordination.";
-    static final String MEMBER = PREFIX + "member";
+    public static final String MEMBER = PREFIX + "member";
     private static final String DIRECTORY = PREFIX + "directory";
     /** Below a node's directory, where that node runs the coordinator and nobody says otherwise. */
     private static final String INSIDE = "coordinator";

@@ -1,7 +1,7 @@
 package io.belay.node;
 
 import io.belay.files.cold.RecoveryPoint;
-import io.belay.journal.tools.base.JsonLine;
+import io.belay.support.text.JsonLine;
 
 /**
  * The backup of one market in the cold tier, as monitoring shows it.

@@ -53,7 +53,7 @@ public enum MarketField
     /** Id of the node that owns the market as the configuration says. */
     CONFIGURED_OWNER_NODE(23);
 
-    final int code;
+    public final int code;
     @SuppressWarnings("ImmutableEnumChecker") // It only looks.
     final Figure<NodeStatus.Market> figure;
 

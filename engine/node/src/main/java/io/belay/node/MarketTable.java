@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 import io.belay.journal.Permission;
+import io.belay.node.status.NewMapping;
 import io.belay.replication.log.OwnerState;
 import io.belay.transport.SharedFile;
 import io.belay.wire.Epoch;
@@ -38,13 +39,13 @@ import org.agrona.concurrent.UnsafeBuffer;
  * Each row is updated atomically. The writer prepares the values in the row's shadow, makes the sequence odd, copies them to the
  * row, and makes it even. A reader takes the shadow if the sequence is odd and the row if it is even, and repeats if it has
  * changed. One of the two is always complete, so no reader waits for a writer that has stopped or died. Releases up to
- * 4599dc31 know the rows only; their offset of shadows is 0, as in a {@link NodeReport}.
+ * 4599dc31 know the rows only; their offset of shadows is 0, as in a {@code NodeReport}.
  * <p>
  * All little-endian. They are no Aeron counters, for a driver has room for 8,192 of those and takes each one by a round
  * trip: a thousand markets filled it, and took twenty seconds to start. Nor is the file in the node's directory: setting
  * a value there could wait for the disk that the journal forces.
  */
-final class MarketTable
+public final class MarketTable
 {
     private static final int VERSION = 1;
     private static final int ROWS_OFFSET = 4;
@@ -54,8 +55,10 @@ final class MarketTable
     private static final int NAMES_OFFSET = 24;
     private static final int SHADOWS_OFFSET = 28;
     private static final int HEADER_LENGTH = 64;
+    /** The state of a standby whose session is open, but does not follow yet. */
+    public static final int STANDBY_OPENED = 1;
     /** Of a figure that follows from others: behind all rows, so that it cannot be set. */
-    static final int NO_PLACE = Integer.MAX_VALUE / Long.BYTES;
+    public static final int NO_PLACE = Integer.MAX_VALUE / Long.BYTES;
     private static final int FIELDS = (int)Stream.of(MarketField.values()).filter((field) -> NO_PLACE != field.code).count();
     private static final int ID_OFFSET = FIELDS * Long.BYTES;
     private static final int NAME_LENGTH_OFFSET = ID_OFFSET + Long.BYTES;
@@ -73,13 +76,13 @@ final class MarketTable
      * @param names     of nodes and coordinators, see {@link #create}.
      * @param sequences of the rows by market, which grow with each update; empty for a table without shadows.
      */
-    record Contents(List<NodeStatus.Market> markets, Map<Integer, String> names, Map<String, Long> sequences)
+    public record Contents(List<NodeStatus.Market> markets, Map<Integer, String> names, Map<String, Long> sequences)
     {
-        static final Contents NOTHING = new Contents(List.of(), Map.of(), Map.of());
+        public static final Contents NOTHING = new Contents(List.of(), Map.of(), Map.of());
     }
 
     /** One market. Only one thread at a time may write it. */
-    final class Row
+    public final class Row
     {
         private final int index;
         private final int shadow;
@@ -91,13 +94,13 @@ final class MarketTable
         }
 
         /** Readers see the value after the next {@link #publish}. */
-        void set(final MarketField field, final long value)
+        public void set(final MarketField field, final long value)
         {
             buffer.putLongRelease(shadow + field.code * Long.BYTES, value);
         }
 
         /** The first call makes the row visible, and must precede the next {@link #add}. */
-        void publish()
+        public void publish()
         {
             final int offset = HEADER_LENGTH + index * rowLength;
             final long sequence = buffer.getLong(shadow + SEQUENCE_OFFSET);
@@ -133,7 +136,7 @@ final class MarketTable
      * @param names of the markets that may be added.
      * @param others names of the nodes by their ids, and of the coordinators by -1, -2 and so on.
      */
-    static MarketTable create(
+    public static MarketTable create(
         final String aeronDirectory,
         final int nodeId,
         final long instance,
@@ -188,7 +191,7 @@ final class MarketTable
     }
 
     /** Before the agents start. */
-    Row add(final long marketId, final String marketName)
+    public Row add(final long marketId, final String marketName)
     {
         final int offset = HEADER_LENGTH + rows * rowLength;
         buffer.putLong(offset + ID_OFFSET, marketId, LITTLE_ENDIAN);
@@ -200,7 +203,7 @@ final class MarketTable
     /**
      * Reads what a run of a node shows. Nothing is seen where there is no file, or one of another run or version.
      */
-    static Contents read(final String aeronDirectory, final int nodeId, final long instance)
+    public static Contents read(final String aeronDirectory, final int nodeId, final long instance)
     {
         final MappedByteBuffer mapping = SharedFile.map(file(aeronDirectory, nodeId).toPath(), HEADER_LENGTH);
         if (null == mapping)
@@ -225,7 +228,7 @@ final class MarketTable
     }
 
     /** Copies a consistent version of each row, without the shadows, and returns the length. Allocates nothing. */
-    int copyTo(final MutableDirectBuffer target, final int offset)
+    public int copyTo(final MutableDirectBuffer target, final int offset)
     {
         final int length = buffer.getInt(SHADOWS_OFFSET, LITTLE_ENDIAN);
         target.putBytes(offset, buffer, 0, length);
@@ -290,7 +293,7 @@ final class MarketTable
     }
 
     /** @throws IllegalArgumentException or IndexOutOfBoundsException when the bytes are no copy of one. */
-    static Contents decode(final byte[] bytes)
+    public static Contents decode(final byte[] bytes)
     {
         final UnsafeBuffer buffer = new UnsafeBuffer(bytes);
         if (VERSION != buffer.getInt(0, LITTLE_ENDIAN) || buffer.getInt(ROW_LENGTH_OFFSET, LITTLE_ENDIAN) < HEADER_LENGTH)
@@ -329,7 +332,7 @@ final class MarketTable
             final NodeStatus.Market market = new NodeStatus.Market(name, buffer.getLong(idOffset, LITTLE_ENDIAN), values, names);
             if (!hasShadows(buffer) && isPremature(market))
             {
-                values.put(MarketField.STATE, (long)(market.isOwner() ? OwnerState.ESTABLISHING.code() : MarketGauges.OPENED));
+                values.put(MarketField.STATE, (long)(market.isOwner() ? OwnerState.ESTABLISHING.code() : STANDBY_OPENED));
             }
 
             markets.add(market);

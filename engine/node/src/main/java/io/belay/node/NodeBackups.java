@@ -10,6 +10,7 @@ import java.util.function.Function;
 
 import io.belay.files.cold.ColdTierStatus;
 import io.belay.files.cold.RecoveryPoint;
+import io.belay.node.status.ColdTierFile;
 
 /**
  * The backups of one node's markets, according to the {@code belay files run} process on its machine.
@@ -36,7 +37,7 @@ public record NodeBackups(boolean hasStatusFile, Map<String, MarketBackup> marke
      * @param isNodeAlive  whether the rows are current.
      * @param nowMs        by the clock of the node's machine.
      */
-    static NodeBackups of(
+    public static NodeBackups of(
         final ColdTierFile file,
         final boolean isConfigured,
         final boolean isNodeAlive,

@@ -18,6 +18,11 @@ import io.belay.journal.JournalFiles;
 import io.belay.journal.SnapshotConfig;
 import io.belay.journal.SnapshotFiles;
 import io.belay.journal.WriteMode;
+import io.belay.node.config.ClusterStatusMode;
+import io.belay.node.config.Endpoint;
+import io.belay.node.config.FilesKeys;
+import io.belay.node.config.KvKeys;
+import io.belay.node.config.LinkSettings;
 import io.belay.node.operators.OperatorGroup;
 import io.belay.replication.MarketDefinition;
 import io.belay.transport.Channels;
@@ -102,16 +107,15 @@ public record NodeConfig(
     /** In place of a standby's name. */
     private static final String NOBODY = "none";
     private static final String CLIENTS = "clients";
-    static final String LOST = "standby.lost";
-    static final String AFTER = "degrade.after";
-    static final String FAILOVER = "failover.after";
-    static final String REPLACE = "replace.after";
-    static final List<String> MARKET_KEYS = List.of("owner", "standby", "w", LOST, AFTER, FAILOVER, REPLACE);
+    public static final String LOST = "standby.lost";
+    public static final String AFTER = "degrade.after";
+    public static final String FAILOVER = "failover.after";
+    public static final String REPLACE = "replace.after";
+    public static final List<String> MARKET_KEYS = List.of("owner", "standby", "w", LOST, AFTER, FAILOVER, REPLACE);
     private static final long MS = 1_000_000L;
     private static final long HOUR_NS = 3_600_000L * MS;
     private static final long REPLACE_NS_MAX = 1_000 * HOUR_NS;
     private static final int MIB = 1 << 20;
-    private static final int PORT_MAX = 65_535;
     private static final int PAGE = 4096;
     /** What an entry holds beside the bytes of a frame; a control entry with a long chain must fit too. */
     private static final int ENTRY_OVERHEAD_BYTES = 64 * 1024;
@@ -191,12 +195,12 @@ public record NodeConfig(
             this(name, id, endpoint, "");
         }
 
-        Endpoint forPeers()
+        public Endpoint forPeers()
         {
             return new Endpoint(key(name, "endpoint"), endpoint);
         }
 
-        Endpoint forClients()
+        public Endpoint forClients()
         {
             return new Endpoint(key(name, CLIENTS), clients);
         }
@@ -276,11 +280,11 @@ public record NodeConfig(
             LinkSettings.from(settings),
             CoordinatorConfig.membersIn(settings),
             CoordinatorConfig.inside(settings, settings.path("belay.dir")),
-            !settings.text(FilesSettings.COLD, "").isEmpty());
+            !settings.text(FilesKeys.COLD, "").isEmpty());
         config.check(settings);
         config.scheduling.check(settings, config.threading);
-        FilesSettings.check(settings);
-        KvSettings.check(settings);
+        FilesKeys.check(settings);
+        KvKeys.check(settings);
         settings.text(EXPECTED_READERS, "");
         ClusterStatusMode.from(settings); // Commands read the same file.
         settings.refuseUnknown();
@@ -288,12 +292,12 @@ public record NodeConfig(
         return config;
     }
 
-    static DriverProfile driverProfile(final Settings settings)
+    public static DriverProfile driverProfile(final Settings settings)
     {
         return settings.choice("belay.driver.profile", DriverProfile.class, DriverProfile.ofMachine());
     }
 
-    static int walMtuBytes(final Settings settings)
+    public static int walMtuBytes(final Settings settings)
     {
         return settings.count("belay.wal.mtu", "8192", 1408, 65504);
     }
@@ -422,7 +426,7 @@ public record NodeConfig(
     }
 
     /** Snapshots leave room for some more files of the journal. */
-    SnapshotConfig snapshots()
+    public SnapshotConfig snapshots()
     {
         return new SnapshotConfig(
             directory.resolve(SnapshotFiles.FOLDER), SnapshotConfig.KEPT_COUNT_DEFAULT,
@@ -451,7 +455,7 @@ public record NodeConfig(
         return JournalFiles.keepForThisProcess(journalIn(directory));
     }
 
-    static Path journalIn(final Path nodeDirectory)
+    public static Path journalIn(final Path nodeDirectory)
     {
         return nodeDirectory.resolve("journal");
     }
@@ -459,7 +463,7 @@ public record NodeConfig(
     /**
      * @return what the journal is opened with.
      */
-    JournalConfig journal()
+    public JournalConfig journal()
     {
         return JournalConfig.of(journalIn(directory))
             .withEntryBytesMax(frameLengthMax + ENTRY_OVERHEAD_BYTES)
@@ -504,9 +508,9 @@ public record NodeConfig(
             final String endpointKey = "belay.node." + name + ".endpoint";
             final int id = settings.count(idKey, null, 1, 65534);
             final String endpoint = settings.text(endpointKey, null);
-            if (!isHostAndPort(endpoint))
+            if (!Endpoint.isHostAndPort(endpoint))
             {
-                throw settings.wrong(endpointKey, endpoint, "is not host:port, with a port of 1 to " + PORT_MAX);
+                throw settings.wrong(endpointKey, endpoint, "is not host:port, with a port of 1 to " + Endpoint.PORT_MAX);
             }
 
             for (final NodeAddress other : nodes.values())
@@ -539,9 +543,9 @@ public record NodeConfig(
     {
         final String key = "belay.node." + name + "." + CLIENTS;
         final String clients = settings.text(key, "");
-        if (!clients.isEmpty() && !isHostAndPort(clients))
+        if (!clients.isEmpty() && !Endpoint.isHostAndPort(clients))
         {
-            throw settings.wrong(key, clients, "is not host:port, with a port of 1 to " + PORT_MAX);
+            throw settings.wrong(key, clients, "is not host:port, with a port of 1 to " + Endpoint.PORT_MAX);
         }
 
         return clients;
@@ -562,18 +566,6 @@ public record NodeConfig(
                 }
             }
         }
-    }
-
-    static boolean isHostAndPort(final String endpoint)
-    {
-        if (!endpoint.matches("[^:\\s]+:\\d{1,5}|\\[[0-9a-fA-F:]+]:\\d{1,5}"))
-        {
-            return false;
-        }
-
-        final int port = Integer.parseInt(endpoint.substring(endpoint.lastIndexOf(':') + 1));
-
-        return port > 0 && port <= PORT_MAX;
     }
 
     private static List<MarketDefinition> markets(final Settings settings, final Map<String, NodeAddress> nodes)

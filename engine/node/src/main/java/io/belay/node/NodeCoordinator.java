@@ -8,12 +8,13 @@ import java.util.function.Consumer;
 
 import io.aeron.CommonContext;
 import io.aeron.exceptions.AeronException;
-import io.belay.coordination.cluster.GroupLog;
-import io.belay.coordination.cluster.GroupMember;
-import io.belay.coordination.cluster.GroupRefusedException;
+import io.belay.coordination.server.Coordinator;
+import io.belay.coordination.server.CoordinatorLog;
+import io.belay.coordination.server.CoordinatorRefusedException;
 import io.belay.driver.DriverLaunch;
 import io.belay.driver.Link;
 import io.belay.driver.LinkConfig;
+import io.belay.node.status.NodeErrors;
 import org.agrona.CloseHelper;
 
 /**
@@ -33,7 +34,7 @@ public final class NodeCoordinator implements AutoCloseable
     private Thread thread;
     private volatile boolean hasEnded;
     private volatile boolean isClosing;
-    private volatile GroupMember present;
+    private volatile Coordinator present;
 
     /**
      * @param config of the node. Where that names no coordinator, this does nothing.
@@ -56,7 +57,7 @@ public final class NodeCoordinator implements AutoCloseable
     }
 
     /** Refuses what can be refused, starts the rest beside the node, and does nothing when it runs already. */
-    void start(final NodeErrors ofTheNode)
+    public void start(final NodeErrors ofTheNode)
     {
         reportTo(ofTheNode);
         if (null == config || null != thread)
@@ -65,12 +66,12 @@ public final class NodeCoordinator implements AutoCloseable
         }
 
         openLink();
-        final GroupMember member;
+        final Coordinator member;
         try
         {
             member = prepare();
         }
-        catch (final GroupRefusedException ex)
+        catch (final CoordinatorRefusedException ex)
         {
             throw new NodeRefusedException(NodeFailure.Kind.NOT_USABLE, ex.getMessage() + "; this node runs that coordinator, " +
                 "as " + CoordinatorConfig.MEMBER + "=" + config.name() + " says: leave that out where another process does", ex);
@@ -98,21 +99,21 @@ public final class NodeCoordinator implements AutoCloseable
         errors = ofTheNode;
     }
 
-    private GroupMember prepare()
+    private Coordinator prepare()
     {
         hasEnded = false;
 
-        return GroupMember.prepare(config.members(), config.name(), config.directory(),
+        return Coordinator.prepare(config.members(), config.name(), config.directory(),
             (context) -> DriverLaunch.of(context, link), this::onOwnError, this::onEnd);
     }
 
-    private void run(final GroupMember first)
+    private void run(final Coordinator first)
     {
-        GroupMember next = first;
+        Coordinator next = first;
         IllegalStateException loss = null;
         do
         {
-            try (GroupMember member = null == next ? prepare() : next)
+            try (Coordinator member = null == next ? prepare() : next)
             {
                 next = null;
                 present = member;
@@ -121,7 +122,7 @@ public final class NodeCoordinator implements AutoCloseable
                     return;
                 }
 
-                member.start(GroupLog.Listener.NONE);
+                member.start(CoordinatorLog.Listener.NONE);
                 if (null != loss)
                 {
                     onBack(loss);

@@ -76,9 +76,9 @@ public final class NodeCounters
         LINK_REKEYS(72, "link-rekeys", "link.rekeys", Unit.TOTAL, "changes of a sending key because of its volume"),
         /** Of the secret that seals; -1 while all is sent plain. */
         LINK_SEALING_ID(33, "link-sealing-id"),
-        /** The code of a {@link SeenLink.Network}. */
+        /** The code of a {@code SeenLink.Network}. */
         LINK_NETWORK(34, "link-network"),
-        /** The code of a {@link BatchStorage}. */
+        /** The code of a {@code BatchStorage}. */
         BATCH_STORAGE(36, "batch-storage"),
         /** 1 if the node's configuration names a cold tier. */
         COLD_TIER(37, "cold-tier"),
@@ -90,7 +90,7 @@ public final class NodeCounters
         COORDINATORS_AWAY(24, "coordinators-away"),
         HELD(25, "appends-held", "held", Unit.TOTAL, "appends told to be held on both machines before they were DURABLE");
 
-        final int code;
+        public final int code;
         final String label;
         @SuppressWarnings("ImmutableEnumChecker") // It only looks.
         final Figure<NodeStatus> figure;
@@ -126,7 +126,7 @@ public final class NodeCounters
         }
     }
 
-    NodeCounters(final Aeron aeron, final int nodeId, final String nodeName, final long instance)
+    public NodeCounters(final Aeron aeron, final int nodeId, final String nodeName, final long instance)
     {
         this.aeron = aeron;
         this.nodeId = nodeId;
@@ -134,24 +134,24 @@ public final class NodeCounters
         this.instance = instance;
     }
 
-    static int nodeId(final DirectBuffer key)
+    public static int nodeId(final DirectBuffer key)
     {
         return key.getInt(0, LITTLE_ENDIAN);
     }
 
-    static int field(final DirectBuffer key)
+    public static int field(final DirectBuffer key)
     {
         return key.getInt(4, LITTLE_ENDIAN);
     }
 
     /** Of the key of a counter of the whole node. */
-    static long instance(final DirectBuffer key)
+    public static long instance(final DirectBuffer key)
     {
         return key.getLong(8, LITTLE_ENDIAN);
     }
 
     /** Of the key of a counter of the whole node; what is no name is told from each name by a character. */
-    static String nodeName(final DirectBuffer key)
+    public static String nodeName(final DirectBuffer key)
     {
         final int length = key.getInt(16, LITTLE_ENDIAN);
         if (length < 0 || length > key.capacity() - 20)
@@ -165,7 +165,7 @@ public final class NodeCounters
         return new String(name, StandardCharsets.UTF_8);
     }
 
-    Counter node(final NodeField field)
+    public Counter node(final NodeField field)
     {
         final byte[] name = nodeName.getBytes(StandardCharsets.UTF_8);
         final UnsafeBuffer key = new UnsafeBuffer(new byte[20 + name.length]);

@@ -9,7 +9,7 @@ public final class NodeRefusedException extends RuntimeException
 
     private final NodeFailure.Kind kind;
 
-    NodeRefusedException(final NodeFailure.Kind kind, final String message, final Throwable cause)
+    public NodeRefusedException(final NodeFailure.Kind kind, final String message, final Throwable cause)
     {
         super(message, cause);
         this.kind = kind;

@@ -19,8 +19,8 @@ import io.belay.driver.DriverScheduling;
  */
 public record NodeScheduling(CompilerPriority compiler, Map<String, CpuAffinity> cpuByKey)
 {
-    static final String OWNER = "belay.cpu.owner";
-    static final String JOURNAL = "belay.cpu.journal";
+    public static final String OWNER = "belay.cpu.owner";
+    public static final String JOURNAL = "belay.cpu.journal";
 
     static NodeScheduling from(final Settings settings)
     {
@@ -87,13 +87,13 @@ public record NodeScheduling(CompilerPriority compiler, Map<String, CpuAffinity>
         });
     }
 
-    CpuAffinity cpuOf(final String key)
+    public CpuAffinity cpuOf(final String key)
     {
         return cpuByKey.getOrDefault(key, CpuAffinity.NONE);
     }
 
     /** Returns the configuration of an embedded driver with its CPUs added. */
-    DriverConfig pin(final DriverConfig driver)
+    public DriverConfig pin(final DriverConfig driver)
     {
         DriverConfig pinned = driver;
         for (final String agent : DriverScheduling.AGENTS)

@@ -15,6 +15,8 @@ import io.aeron.CncFileDescriptor;
 import io.belay.journal.JournalFiles;
 import io.belay.journal.Permission;
 import io.belay.node.NodeCounters.NodeField;
+import io.belay.node.status.ColdTierFile;
+import io.belay.node.status.NodeMarkFile;
 import io.belay.replication.log.Notice;
 import io.belay.replication.log.OwnerState;
 import org.agrona.concurrent.errors.ErrorLogReader;
@@ -72,7 +74,7 @@ public record NodeStatus(
     private static final int NEITHER = 3;
 
     /** Ten times as long as agents take between two beats, and longer than a disk may be busy. */
-    static final long STALLED_MS = 2_000;
+    public static final long STALLED_MS = 2_000;
 
     /**
      * @return whether the process is there, but an agent of it is not run: it was stopped, it hangs, or its disk does.

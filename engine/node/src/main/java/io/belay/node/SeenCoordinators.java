@@ -13,7 +13,7 @@ import java.util.Map;
  */
 public record SeenCoordinators(List<String> names, String leader, boolean isSilent, List<String> away)
 {
-    static final int SILENT = -1;
+    public static final int SILENT = -1;
 
     /**
      * All of them are there.

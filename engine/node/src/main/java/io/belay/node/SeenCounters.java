@@ -8,6 +8,7 @@ import java.util.function.ObjLongConsumer;
 
 import io.aeron.CncFileDescriptor;
 import io.belay.node.NodeCounters.NodeField;
+import io.belay.node.status.NodeMarkFile;
 import io.belay.transport.SharedFile;
 import org.agrona.DirectBuffer;
 import org.agrona.IoUtil;
@@ -20,7 +21,7 @@ import org.agrona.concurrent.status.CountersReader;
  * The driver keeps those of a killed node for some seconds, while a new instance already has its own. Only those of the
  * instance that the mark file names are seen.
  */
-final class SeenCounters
+public final class SeenCounters
 {
     private final Map<NodeField, Long> node = new EnumMap<>(NodeField.class);
 
@@ -48,7 +49,7 @@ final class SeenCounters
     }
 
     /** All of nodes as a whole by their keys, those of dead ones too; none where no driver is, or one that is starting. */
-    static void forEach(final String aeronDirectory, final ObjLongConsumer<DirectBuffer> consumer)
+    public static void forEach(final String aeronDirectory, final ObjLongConsumer<DirectBuffer> consumer)
     {
         final MappedByteBuffer mapping = SharedFile.map(
             Path.of(aeronDirectory, CncFileDescriptor.CNC_FILE), CncFileDescriptor.END_OF_METADATA_OFFSET);

@@ -10,9 +10,10 @@ import java.util.List;
 import java.util.Map;
 
 import io.belay.fanout.SeenReader;
+import io.belay.node.status.KeptForReaders;
 
 /** Sets what the readers of a machine say of themselves against what a node has committed. */
-final class SeenReaders
+public final class SeenReaders
 {
     /** Who takes frames as they are committed lacks some at each look. */
     private static final long BEHIND_NS = 1_000_000_000L;
@@ -51,7 +52,7 @@ final class SeenReaders
         }
     }
 
-    static NodeStatus.Reader reader(
+    public static NodeStatus.Reader reader(
         final SeenReader reader, final Map<Long, Long> committed, final long keptBytes)
     {
         final long lagFrames = reader.markets().stream()

@@ -1,5 +1,6 @@
 package io.belay.node;
 
+import io.belay.node.config.Durations;
 import org.agrona.SystemUtil;
 
 /**

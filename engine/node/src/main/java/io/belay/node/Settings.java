@@ -19,8 +19,10 @@ import java.util.stream.Collectors;
 
 import io.belay.driver.AeronKeys;
 import io.belay.driver.DriverSetting;
-import io.belay.driver.PlainText;
 import io.belay.driver.PropertyFile;
+import io.belay.node.config.Durations;
+import io.belay.node.config.UnknownKeys;
+import io.belay.support.text.PlainText;
 import org.agrona.SystemUtil;
 
 /**
@@ -118,7 +120,7 @@ public final class Settings
     }
 
     /** What was given here and one key more, of which nothing was asked yet. */
-    Settings with(final String key, final String value, final String origin)
+    public Settings with(final String key, final String value, final String origin)
     {
         final Settings settings = new Settings();
         settings.values.putAll(values);
@@ -528,7 +530,7 @@ public final class Settings
      * @param prefix of keys.
      * @throws ConfigException naming the key and the nearest known one.
      */
-    void refuseUnknown(final String prefix)
+    public void refuseUnknown(final String prefix)
     {
         notes.addAll(new UnknownKeys(
             known, values.values().stream().filter((setting) -> setting.key().startsWith(prefix)).toList(), List.of()).refuse());
@@ -546,7 +548,7 @@ public final class Settings
     }
 
     /** Refuses the value of a key unless it is one of the markets, where those are named. */
-    void requireMarket(final String key, final String market)
+    public void requireMarket(final String key, final String market)
     {
         if (has("belay.markets") && !List.of(text("belay.markets", null).strip().split("\\s*,\\s*", -1)).contains(market))
         {

@@ -11,12 +11,12 @@ import java.util.Map;
 import io.belay.journal.EpochChain;
 import io.belay.journal.JournalException;
 import io.belay.journal.JournalFiles;
+import io.belay.journal.KeptNames;
 import io.belay.journal.MarketHistory;
 import io.belay.journal.Markets;
 import io.belay.journal.SnapshotException;
 import io.belay.journal.SnapshotFiles;
 import io.belay.journal.StoredSnapshot;
-import io.belay.journal.tools.KeptNames;
 import io.belay.wire.MarketNames;
 
 /**

@@ -1,5 +1,6 @@
 /**
- * The composition root: configuration, wiring, lifecycle, and what can be seen of a node from outside.
+ * A node as a library. This package has the released types and the classes that build their values; {@code config},
+ * {@code status} and {@code runtime} have the rest.
  * <p>
  * Where to begin: {@link io.belay.node.Node} opens directory, journal, driver and agents in this order;
  * {@link io.belay.node.NodeConfig} has each setting, {@code NodeWiring} the agents and their threads,

@@ -22,9 +22,9 @@ import org.agrona.concurrent.UnsafeBuffer;
  * A trading process that appends without end, each frame once, and writes down what was acknowledged. It connects again
  * as often as its node dies.
  */
-final class Appender
+public final class Appender
 {
-    static final String STOP = "STOP";
+    public static final String STOP = "STOP";
     private static final int IN_FLIGHT_MAX = 48;
     private static final int LENGTH_MAX = 20_000;
     private static final long IDLE_NS = 50_000;
@@ -58,13 +58,13 @@ final class Appender
             .outcomeHandler(this::onOutcome);
     }
 
-    static void start(final String[] args) throws IOException
+    public static void start(final String[] args) throws IOException
     {
         new Appender(args[0], args[1], args[2], Path.of(args[3]), Long.parseLong(args[4])).run();
     }
 
     /** The bytes of a frame: a function of its number, which stands in them. */
-    static byte[] bytes(final long index)
+    public static byte[] bytes(final long index)
     {
         final Random random = new Random(index);
         final int length = 0 == random.nextInt(200) ? random.nextInt(LENGTH_MAX - 8) : random.nextInt(300);

@@ -16,6 +16,7 @@ import io.aeron.Publication;
 import io.belay.client.BelayClient;
 import io.belay.client.Market;
 import io.belay.client.Outcome;
+import io.belay.node.runtime.NodeStreams;
 import io.belay.sbe.client.AppendDecoder;
 import io.belay.sbe.client.OpenMarketDecoder;
 import io.belay.sbe.client.OutcomeDecoder;

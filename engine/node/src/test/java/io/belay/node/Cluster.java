@@ -14,9 +14,9 @@ import java.util.stream.IntStream;
 
 import io.belay.client.BelayClient;
 import io.belay.client.OutcomeHandler;
-import io.belay.coordination.cluster.GroupLog;
-import io.belay.coordination.cluster.GroupMember;
 import io.belay.coordination.cluster.GroupMembers;
+import io.belay.coordination.server.Coordinator;
+import io.belay.coordination.server.CoordinatorLog;
 import io.belay.driver.BelayDriver;
 import io.belay.driver.DriverConfig;
 import io.belay.driver.DriverLaunch;
@@ -26,19 +26,19 @@ import org.agrona.CloseHelper;
 /**
  * The nodes alpha and beta on one media driver, with real journals below a folder, small and on free ports.
  */
-final class Cluster implements AutoCloseable
+public final class Cluster implements AutoCloseable
 {
-    static final String ALPHA = "alpha";
-    static final String BETA = "beta";
-    static final String GAMMA = "gamma";
-    static final int FRAME_LENGTH_MAX = 1 << 20;
+    public static final String ALPHA = "alpha";
+    public static final String BETA = "beta";
+    public static final String GAMMA = "gamma";
+    public static final int FRAME_LENGTH_MAX = 1 << 20;
 
     private final Path directory;
     private final Properties common = new Properties();
     private final Deque<AutoCloseable> closeables = new ArrayDeque<>();
     private BelayDriver driver;
 
-    Cluster(final Path directory)
+    public Cluster(final Path directory)
     {
         this.directory = directory;
         final int[] ports = {UdpPorts.free(), UdpPorts.free()};
@@ -56,7 +56,7 @@ final class Cluster implements AutoCloseable
     }
 
     /** A cluster with a driver. */
-    static Cluster withDriver(final Path directory)
+    public static Cluster withDriver(final Path directory)
     {
         final Cluster cluster = new Cluster(directory);
         cluster.startDriver();
@@ -65,20 +65,20 @@ final class Cluster implements AutoCloseable
     }
 
     /** A third node that may keep markets, too. */
-    Cluster withGamma()
+    public Cluster withGamma()
     {
         return with("belay.node.gamma.id", "3").with("belay.node.gamma.endpoint", "127.0.0.1:" + UdpPorts.free());
     }
 
     /** Coordinators c1 and so on, to be started. */
-    Cluster withCoordinators(final int count)
+    public Cluster withCoordinators(final int count)
     {
         return with("belay.coordination.members", IntStream.rangeClosed(1, count)
             .mapToObj((i) -> "c" + i + "@127.0.0.1:" + UdpPorts.free(GroupMembers.PORT_COUNT))
             .collect(Collectors.joining(",")));
     }
 
-    Cluster with(final String key, final String value)
+    public Cluster with(final String key, final String value)
     {
         common.setProperty(key, value);
 
@@ -86,12 +86,12 @@ final class Cluster implements AutoCloseable
     }
 
     /** As they are, without those that make it a node's. */
-    Properties common()
+    public Properties common()
     {
         return common;
     }
 
-    String get(final String key)
+    public String get(final String key)
     {
         return common.getProperty(key);
     }
@@ -103,7 +103,7 @@ final class Cluster implements AutoCloseable
     }
 
     /** In the same directory. */
-    void restartDriver()
+    public void restartDriver()
     {
         final String name = aeronDirectory();
         stopDriver();
@@ -118,23 +118,23 @@ final class Cluster implements AutoCloseable
             .with("aeron.timer.interval", "50ms", "test"));
     }
 
-    void stopDriver()
+    public void stopDriver()
     {
         CloseHelper.close(driver);
         driver = null;
     }
 
-    String aeronDirectory()
+    public String aeronDirectory()
     {
         return driver.aeronDirectoryName();
     }
 
-    Path directoryOf(final String node)
+    public Path directoryOf(final String node)
     {
         return directory.resolve(node);
     }
 
-    Properties properties(final String node)
+    public Properties properties(final String node)
     {
         final Properties properties = new Properties();
         properties.putAll(common);
@@ -149,7 +149,7 @@ final class Cluster implements AutoCloseable
     }
 
     /** The properties of a node in a file, for its command. */
-    Path file(final String node)
+    public Path file(final String node)
     {
         final Path file = directory.resolve(node + ".properties");
         final StringWriter text = new StringWriter();
@@ -166,7 +166,7 @@ final class Cluster implements AutoCloseable
         }
     }
 
-    RunningNode start(final String node)
+    public RunningNode start(final String node)
     {
         final RunningNode running = RunningNode.launch(NodeConfig.from(Settings.of(properties(node))));
         closeables.push(running);
@@ -175,26 +175,26 @@ final class Cluster implements AutoCloseable
     }
 
     /** In a folder of its own, as on a third machine. */
-    void startCoordinator(final String name)
+    public void startCoordinator(final String name)
     {
         closeables.push(coordinator(GroupMembers.parse(get(CoordinatorConfig.MEMBERS)), name, directory.resolve(name)));
     }
 
-    static GroupMember coordinator(final GroupMembers members, final String name, final Path directory)
+    public static Coordinator coordinator(final GroupMembers members, final String name, final Path directory)
     {
-        final GroupMember member =
-            GroupMember.prepare(members, name, directory, (context) -> DriverLaunch.of(context, null), (error) -> {}, () -> {});
-        member.start(GroupLog.Listener.NONE);
+        final Coordinator member =
+            Coordinator.prepare(members, name, directory, (context) -> DriverLaunch.of(context, null), (error) -> {}, () -> {});
+        member.start(CoordinatorLog.Listener.NONE);
 
         return member;
     }
 
-    BelayClient connect(final String node)
+    public BelayClient connect(final String node)
     {
         return connect(node, (outcome) -> {});
     }
 
-    BelayClient connect(final String node, final OutcomeHandler handler)
+    public BelayClient connect(final String node, final OutcomeHandler handler)
     {
         final BelayClient client = BelayClient.connect(context(node).outcomeHandler(handler));
         closeables.push(client);
@@ -203,7 +203,7 @@ final class Cluster implements AutoCloseable
     }
 
     /** Timeouts that a loaded machine does not reach. */
-    BelayClient.Context context(final String node)
+    public BelayClient.Context context(final String node)
     {
         return new BelayClient.Context()
             .aeronDirectoryName(aeronDirectory())

@@ -5,11 +5,11 @@ import java.util.Properties;
 /**
  * A valid configuration of two nodes and one market, to be spoiled key by key.
  */
-final class ConfigText
+public final class ConfigText
 {
     private final Properties properties = new Properties();
 
-    ConfigText()
+    public ConfigText()
     {
         with("belay.node", "alpha");
         with("belay.dir", "alpha-dir");
@@ -22,7 +22,7 @@ final class ConfigText
         with("belay.market.standby", "beta");
     }
 
-    ConfigText with(final String key, final String value)
+    public ConfigText with(final String key, final String value)
     {
         properties.setProperty(key, value);
 
@@ -36,12 +36,12 @@ final class ConfigText
         return this;
     }
 
-    Settings settings()
+    public Settings settings()
     {
         return Settings.of(properties);
     }
 
-    NodeConfig read()
+    public NodeConfig read()
     {
         return NodeConfig.from(settings());
     }

@@ -19,15 +19,15 @@ import org.agrona.DirectBuffer;
 /**
  * The live history of each market in a journal's files, byte for byte.
  */
-final class JournalContent
+public final class JournalContent
 {
     private final Map<Long, List<Item>> markets = new TreeMap<>();
 
     /** One entry. */
-    record Item(int templateId, long position, long txid, ByteBuffer message)
+    public record Item(int templateId, long position, long txid, ByteBuffer message)
     {
         /** What the client appended. */
-        byte[] bytes()
+        public byte[] bytes()
         {
             final byte[] bytes = new byte[message.remaining() - Entry.FRAME_BYTES_OFFSET];
             message.get(Entry.FRAME_BYTES_OFFSET, bytes);
@@ -39,7 +39,7 @@ final class JournalContent
     /**
      * Reads the journal of a node, running or not. What retention deletes meanwhile is not in it.
      */
-    static JournalContent of(final Path nodeDirectory)
+    public static JournalContent of(final Path nodeDirectory)
     {
         JournalContent content = read(nodeDirectory);
         while (null == content)
@@ -101,13 +101,13 @@ final class JournalContent
         return true;
     }
 
-    List<Item> entries(final String market)
+    public List<Item> entries(final String market)
     {
         return markets.getOrDefault(MarketId.of(market), List.of());
     }
 
     /** Those up to the last frame. One behind it, which raises the clock's ceiling, may be on its way when a node stops. */
-    List<Item> entriesToLastFrame(final String market)
+    public List<Item> entriesToLastFrame(final String market)
     {
         final List<Item> entries = entries(market);
         int count = entries.size();
@@ -119,7 +119,7 @@ final class JournalContent
         return entries.subList(0, count);
     }
 
-    List<Item> frames(final String market)
+    public List<Item> frames(final String market)
     {
         return entries(market).stream().filter((item) -> Entry.WAL_FRAME == item.templateId).toList();
     }

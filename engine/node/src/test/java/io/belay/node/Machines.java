@@ -20,10 +20,10 @@ import java.util.stream.Stream;
 
 import io.aeron.CommonContext;
 import io.belay.client.BelayClient;
-import io.belay.coordination.cluster.GroupInquiry;
-import io.belay.coordination.cluster.GroupLog;
-import io.belay.coordination.cluster.GroupMember;
 import io.belay.coordination.cluster.GroupMembers;
+import io.belay.coordination.server.Coordinator;
+import io.belay.coordination.server.CoordinatorInquiry;
+import io.belay.coordination.server.CoordinatorLog;
 import io.belay.driver.BelayDriver;
 import io.belay.driver.DriverConfig;
 import io.belay.driver.DriverLaunch;
@@ -36,30 +36,30 @@ import io.belay.transport.UdpPorts;
 import org.agrona.CloseHelper;
 
 /** A cluster whose nodes have a media driver each, as on two machines. Each driver has a secret file of its own, or none. */
-final class Machines implements AutoCloseable
+public final class Machines implements AutoCloseable
 {
-    static final String BTC = "BTC-USD";
-    static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(60);
+    public static final String BTC = "BTC-USD";
+    public static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(60);
 
-    final Cluster cluster;
+    public final Cluster cluster;
     private final Path directory;
     private final DriverConfig drivers;
     private final Map<String, String> driverByMachine = new HashMap<>();
     private final Deque<AutoCloseable> closeables = new ArrayDeque<>();
 
-    Machines(final Path directory, final DriverConfig drivers)
+    public Machines(final Path directory, final DriverConfig drivers)
     {
         this.directory = directory;
         this.drivers = drivers;
         cluster = new Cluster(directory);
     }
 
-    Path secretFile(final String machine)
+    public Path secretFile(final String machine)
     {
         return directory.resolve(machine + ".secret");
     }
 
-    void writeSecrets(final String machine, final String... lines)
+    public void writeSecrets(final String machine, final String... lines)
     {
         try
         {
@@ -72,13 +72,13 @@ final class Machines implements AutoCloseable
         }
     }
 
-    LinkConfig link(final String machine)
+    public LinkConfig link(final String machine)
     {
         return Files.exists(secretFile(machine)) ? LinkConfig.of(secretFile(machine)) : LinkConfig.PLAIN;
     }
 
     /** Its directory; it is started when first asked for, unless a node has it inside. */
-    String driver(final String machine)
+    public String driver(final String machine)
     {
         return driverByMachine.computeIfAbsent(machine, (name) ->
         {
@@ -91,7 +91,7 @@ final class Machines implements AutoCloseable
     }
 
     /** @param settings keys and values, in turn. */
-    RunningNode start(final String node, final String... settings)
+    public RunningNode start(final String node, final String... settings)
     {
         final Properties properties = cluster.properties(node);
         Optional.ofNullable(link(node).secretFile()).ifPresent((file) -> properties.put(LinkConfig.FILE_KEY, file.toString()));
@@ -108,14 +108,14 @@ final class Machines implements AutoCloseable
     }
 
     /** In a folder of its own; what it reports that is not routine goes into the list. */
-    GroupMember startCoordinator(final String name, final String machine, final Collection<String> errors)
+    public Coordinator startCoordinator(final String name, final String machine, final Collection<String> errors)
     {
         final Link link = opened(Link.open(link(machine)));
-        final GroupMember member = opened(GroupMember.prepare(
+        final Coordinator member = opened(Coordinator.prepare(
             members(), name, directory.resolve(name), (context) -> DriverLaunch.of(context, link),
             (error) -> Stream.of(error).filter(Predicate.not(NodeCoordinator::isRoutine)).forEach((e) -> errors.add("" + e)),
             () -> errors.add(name + " has ended")));
-        member.start(GroupLog.Listener.NONE);
+        member.start(CoordinatorLog.Listener.NONE);
 
         return member;
     }
@@ -126,13 +126,13 @@ final class Machines implements AutoCloseable
     }
 
     /** Until all coordinators take part, and what the leader knows is so. */
-    void awaitGroup(final String machine, final Predicate<GroupInquiry.Findings> isSo)
+    public void awaitGroup(final String machine, final Predicate<CoordinatorInquiry.Findings> isSo)
     {
         Await.until("all coordinators take part", () ->
         {
-            try (GroupInquiry inquiry = new GroupInquiry(members(), driver(machine)))
+            try (CoordinatorInquiry inquiry = new CoordinatorInquiry(members(), driver(machine)))
             {
-                final GroupInquiry.Findings findings = inquiry.look(TimeUnit.SECONDS.toNanos(3));
+                final CoordinatorInquiry.Findings findings = inquiry.look(TimeUnit.SECONDS.toNanos(3));
 
                 return null != findings.leader() && members().all().stream().allMatch(findings::takesPart) && isSo.test(findings);
             }
@@ -140,14 +140,14 @@ final class Machines implements AutoCloseable
     }
 
     /** With timeouts that a loaded machine does not reach. */
-    BelayClient.Context clientOn(final String machine)
+    public BelayClient.Context clientOn(final String machine)
     {
         return new BelayClient.Context()
             .aeronDirectoryName(driver(machine)).connectTimeoutNs(TIMEOUT_NS).outcomeTimeoutNs(TIMEOUT_NS);
     }
 
     /** Answers the endpoint of a server for readers beside the node of a machine. */
-    String serve(final String machine)
+    public String serve(final String machine)
     {
         final FrameServer server = FrameServer.launch(
             new BelayReader.Context().aeronDirectoryName(driver(machine)), "127.0.0.1:" + UdpPorts.free(), (error) -> {});
@@ -164,7 +164,7 @@ final class Machines implements AutoCloseable
         return server.endpoint();
     }
 
-    <T extends AutoCloseable> T opened(final T part)
+    public <T extends AutoCloseable> T opened(final T part)
     {
         Optional.ofNullable(part).ifPresent(closeables::push);
 

@@ -1,21 +1,19 @@
 package io.belay.node;
 
 import java.io.IOException;
-import java.nio.file.Path;
+import java.util.List;
 
-import io.belay.kv.lmdb.NativeCode;
+import com.kenai.jffi.Invoker;
+import io.belay.support.process.NativeLibraries;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
-/**
- * Stores share a process with nodes in tests only. There Chronicle could be the first to load jffi, which fails for good with the
- * tests' Arabic digits.
- */
+/** Chronicle could be the first to load jffi, which then fails for good with the tests' Arabic digits. */
 public final class NativeCodeFirst implements BeforeAllCallback
 {
     @Override
     public void beforeAll(final ExtensionContext context) throws IOException
     {
-        NativeCode.load(Path.of(System.getProperty("java.io.tmpdir")));
+        NativeLibraries.load("jffi", List.of(NativeLibraries.temporaryDirectory()), Invoker::getInstance);
     }
 }

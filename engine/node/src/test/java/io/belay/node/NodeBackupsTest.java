@@ -17,6 +17,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import io.belay.files.cold.ColdTierStatus;
 import io.belay.files.cold.RecoveryPoint;
 import io.belay.node.MarketBackup.State;
+import io.belay.node.status.ColdTierFile;
+import io.belay.node.status.ColdTierFileCache;
 import io.belay.replication.log.OwnerState;
 import io.belay.transport.Await;
 import org.agrona.concurrent.CachedNanoClock;

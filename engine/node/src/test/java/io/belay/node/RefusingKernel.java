@@ -10,7 +10,7 @@ import java.util.List;
 import io.belay.transport.Await;
 
 /** While it is open, the kernel answers a process's every sync and synchronous write with an I/O error, or not at all. */
-final class RefusingKernel implements AutoCloseable
+public final class RefusingKernel implements AutoCloseable
 {
     private static final String CALLS = "msync,fsync,fdatasync,pwrite64";
 
@@ -21,19 +21,19 @@ final class RefusingKernel implements AutoCloseable
         this.strace = strace;
     }
 
-    static RefusingKernel of(final long pid, final Path directory) throws IOException
+    public static RefusingKernel of(final long pid, final Path directory) throws IOException
     {
         return attach(pid, directory, "error=EIO");
     }
 
     /** As a shared disk that stands still: all goes on when this is closed. */
-    static RefusingKernel holding(final long pid, final Path directory) throws IOException
+    public static RefusingKernel holding(final long pid, final Path directory) throws IOException
     {
         return attach(pid, directory, "delay_enter=1000000000"); // Microseconds.
     }
 
     /** Stalls the syncs of one file only. */
-    static RefusingKernel holdingSyncsOf(final Path file, final long pid, final Path directory) throws IOException
+    public static RefusingKernel holdingSyncsOf(final Path file, final long pid, final Path directory) throws IOException
     {
         return attach(pid, directory, "delay_enter=1000000000", "-P", file.toString());
     }

@@ -12,7 +12,7 @@ import org.agrona.CloseHelper;
 /**
  * A node in this process, with what it has said on standard error and why it failed.
  */
-final class RunningNode implements AutoCloseable
+public final class RunningNode implements AutoCloseable
 {
     private final NodeConfig config;
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
@@ -24,7 +24,7 @@ final class RunningNode implements AutoCloseable
         this.config = config;
     }
 
-    static RunningNode launch(final NodeConfig config)
+    public static RunningNode launch(final NodeConfig config)
     {
         final RunningNode running = new RunningNode(config);
         running.node = Node.launch(
@@ -35,43 +35,43 @@ final class RunningNode implements AutoCloseable
         return running;
     }
 
-    Node node()
+    public Node node()
     {
         return node;
     }
 
-    Path directory()
+    public Path directory()
     {
         return config.directory();
     }
 
-    String err()
+    public String err()
     {
         return err.toString(StandardCharsets.UTF_8);
     }
 
-    NodeFailure failure()
+    public NodeFailure failure()
     {
         return failure.get();
     }
 
-    NodeStatus status()
+    public NodeStatus status()
     {
         return NodeStatus.read(config.directory());
     }
 
-    NodeStatus.Market market(final String name)
+    public NodeStatus.Market market(final String name)
     {
         return status().markets().stream().filter((market) -> market.name().equals(name)).findFirst().orElseThrow();
     }
 
-    void awaitLive(final String market)
+    public void awaitLive(final String market)
     {
         awaitState(market, "LIVE");
     }
 
     /** Until it takes appends of a market, on so many disks. */
-    void awaitOwner(final String market, final int w)
+    public void awaitOwner(final String market, final int w)
     {
         Await.until(
             config.self().name() + " takes appends with W=" + w,
@@ -79,7 +79,7 @@ final class RunningNode implements AutoCloseable
             () -> status().markets() + err());
     }
 
-    void awaitState(final String market, final String state)
+    public void awaitState(final String market, final String state)
     {
         Await.until(
             config.self().name() + " has " + market + " " + state,
@@ -88,14 +88,14 @@ final class RunningNode implements AutoCloseable
     }
 
     /** Closes it once the other nodes go on without it, on a busy machine too. */
-    void leave()
+    public void leave()
     {
         node.leave(60_000_000_000L);
         close();
     }
 
     /** For the other nodes it dies. */
-    void crash()
+    public void crash()
     {
         node.end();
     }

@@ -12,9 +12,9 @@ import java.nio.file.StandardOpenOption;
  *
  * @param lock that Java forgets when nobody refers to it.
  */
-record WriterLock(FileLock lock) implements AutoCloseable
+public record WriterLock(FileLock lock) implements AutoCloseable
 {
-    static WriterLock hold(final Path nodeDirectory)
+    public static WriterLock hold(final Path nodeDirectory)
     {
         try
         {

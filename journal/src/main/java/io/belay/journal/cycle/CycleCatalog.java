@@ -116,7 +116,7 @@ public final class CycleCatalog
     }
 
     /** The cycle in which a sequence stands or will stand, null when it is older than all. */
-    Cycle containing(final long sequence)
+    public Cycle containing(final long sequence)
     {
         final Cycle[] now = cycles;
         for (int i = now.length - 1; i >= 0; i--)
@@ -131,7 +131,7 @@ public final class CycleCatalog
     }
 
     /** The next cycle, null when there is none. */
-    Cycle after(final int cycle)
+    public Cycle after(final int cycle)
     {
         for (final Cycle candidate : cycles)
         {

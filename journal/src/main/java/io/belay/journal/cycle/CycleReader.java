@@ -12,7 +12,6 @@ import io.belay.journal.CycleDefect;
 import io.belay.journal.CycleFile;
 import io.belay.journal.EntryHandler;
 import io.belay.journal.EntryRetiredException;
-import io.belay.journal.JournalFiles;
 import io.belay.journal.JournalReader;
 import io.belay.wire.FrameBatch;
 
@@ -23,7 +22,7 @@ import io.belay.wire.FrameBatch;
 public final class CycleReader implements JournalReader
 {
     /** Where the files are and how far they may be read. */
-    interface Source
+    public interface Source
     {
         /** Last sequence that may be handed over; anything behind it is not there for a reader. */
         long readableSequence();
@@ -37,7 +36,7 @@ public final class CycleReader implements JournalReader
         /** The cycle that follows, null when there is none yet. */
         Cycle after(int cycle);
 
-        /** Looks again where the last file looks damaged, see {@link JournalFiles#lookAgain}. */
+        /** Looks again where the last file looks damaged, see {@code JournalFiles.lookAgain}. */
         CycleCursor.Step lookAgain(CycleCursor cursor);
 
         /** First sequence that is still there, as of now. */

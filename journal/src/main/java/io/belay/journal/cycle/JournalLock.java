@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 
 import io.belay.journal.JournalInUseException;
 import io.belay.journal.disk.RegularFile;
-import io.belay.wire.lock.LifeLocks;
+import io.belay.support.lock.LifeLocks;
 import org.agrona.CloseHelper;
 
 /**

@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 import io.belay.journal.Sha256;
-import io.belay.wire.thread.Interrupts;
+import io.belay.support.thread.Interrupts;
 import org.agrona.CloseHelper;
 import org.agrona.IoUtil;
 import org.agrona.concurrent.AtomicBuffer;

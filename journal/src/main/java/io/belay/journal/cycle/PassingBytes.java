@@ -13,7 +13,7 @@ import io.belay.journal.Sha256;
 import io.belay.journal.disk.BackgroundThread;
 import io.belay.journal.disk.Pace;
 import io.belay.journal.disk.RegularFile;
-import io.belay.wire.thread.Interrupts;
+import io.belay.support.thread.Interrupts;
 import org.agrona.BufferUtil;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.AtomicBuffer;

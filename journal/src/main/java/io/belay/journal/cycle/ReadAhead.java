@@ -5,7 +5,7 @@ import java.util.concurrent.locks.LockSupport;
 import io.belay.journal.EntryHandler;
 import io.belay.journal.JournalReader;
 import io.belay.journal.disk.BackgroundThread;
-import io.belay.wire.thread.UnpinnedThread;
+import io.belay.support.thread.UnpinnedThread;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableDirectByteBuffer;
 import org.agrona.concurrent.OneToOneConcurrentArrayQueue;

@@ -9,7 +9,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
-import io.belay.wire.thread.Interrupts;
+import io.belay.support.thread.Interrupts;
 
 /**
  * The disk of this machine, by way of its kernel.

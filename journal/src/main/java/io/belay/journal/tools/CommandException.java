@@ -30,7 +30,7 @@ public final class CommandException extends Exception
         this.exitCode = exitCode;
     }
 
-    int exitCode()
+    public int exitCode()
     {
         return exitCode;
     }

@@ -1,14 +1,10 @@
 package io.belay.journal.powercut;
 
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 import io.belay.journal.ChronicleJournal;
 import io.belay.journal.CorruptJournalException;
@@ -16,11 +12,10 @@ import io.belay.journal.JournalFiles;
 import io.belay.journal.JournalListener;
 import io.belay.journal.JournalReader;
 import io.belay.journal.RiggedDisk;
+import io.belay.journal.Verification;
 import io.belay.journal.powercut.Verdict.Outcome;
-import io.belay.journal.tools.VerifyCommand;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.SystemEpochClock;
-import picocli.CommandLine;
 
 /**
  * A process that looks at what a cut has left, recovers it, compares every entry, goes on writing, closes, and looks
@@ -119,11 +114,9 @@ public final class CutRecovery implements JournalListener
     /** Damage there is none, but behind the end there may be rests of what nobody was promised. */
     private void verifyAsIs()
     {
-        final StringWriter out = new StringWriter();
-        verifyExitCode = new CommandLine(new VerifyCommand())
-            .setOut(new PrintWriter(out)).execute(arguments.journal().toString());
-        final Matcher tail = Pattern.compile("tail: (\\d+) bytes").matcher(out.toString());
-        junkBytes = tail.find() ? Long.parseLong(tail.group(1)) : 0;
+        final Verification verification = Verification.of(arguments.journal());
+        verifyExitCode = verification.exitCode();
+        junkBytes = verification.tailBytes();
     }
 
     private ChronicleJournal open()

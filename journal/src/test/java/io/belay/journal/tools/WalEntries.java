@@ -26,8 +26,8 @@ public final class WalEntries
 {
     /** 2026-11-21T09:30:00.000Z. */
     public static final long START_MS = 1_795_253_400_000L;
-    static final long OWNER_JOURNAL_ID = 0x1111_2222_3333_4444L;
-    static final long STANDBY_JOURNAL_ID = 0x5555_6666_7777_8888L;
+    public static final long OWNER_JOURNAL_ID = 0x1111_2222_3333_4444L;
+    public static final long STANDBY_JOURNAL_ID = 0x5555_6666_7777_8888L;
 
     private final MutableDirectBuffer buffer = new ExpandableArrayBuffer();
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();

@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.Collection;
 
 import io.belay.journal.OutputFile;
-import io.belay.journal.tools.base.StandardOutput;
+import io.belay.support.process.StandardOutput;
 import org.openjdk.jmh.results.RunResult;
 import org.openjdk.jmh.results.format.ResultFormatFactory;
 import org.openjdk.jmh.results.format.ResultFormatType;

@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-import io.belay.journal.tools.base.HlcText;
+import io.belay.journal.HlcText;
 import io.belay.sbe.wal.EpochStartDecoder;
 import io.belay.wire.Entry;
 import org.agrona.DirectBuffer;

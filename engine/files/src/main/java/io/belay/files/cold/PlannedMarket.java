@@ -13,7 +13,7 @@ import io.belay.files.segment.DamagedObjectException;
 import io.belay.files.segment.ObjectName;
 import io.belay.files.segment.SegmentHead;
 import io.belay.files.store.SegmentStore;
-import io.belay.journal.tools.base.HlcText;
+import io.belay.journal.HlcText;
 import io.belay.wire.Epoch;
 import io.belay.wire.MarketId;
 

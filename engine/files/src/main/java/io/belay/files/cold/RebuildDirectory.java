@@ -10,8 +10,8 @@ import java.util.stream.Stream;
 
 import io.belay.files.store.Folders;
 import io.belay.journal.JournalFiles;
+import io.belay.journal.KeptNames;
 import io.belay.journal.SnapshotFiles;
-import io.belay.journal.tools.KeptNames;
 import org.agrona.IoUtil;
 
 /** The directory of a rebuilt node. A rebuild works in a hidden subdirectory, and moves the journal out of it last. */

@@ -7,8 +7,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 import io.belay.files.peer.Wanted;
+import io.belay.journal.HlcText;
 import io.belay.journal.Sha256;
-import io.belay.journal.tools.base.HlcText;
 import io.belay.sbe.files.BooleanType;
 import io.belay.sbe.files.FileAnnouncementDecoder;
 import io.belay.sbe.files.FileAnnouncementEncoder;

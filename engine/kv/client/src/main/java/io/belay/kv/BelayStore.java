@@ -20,9 +20,9 @@ import io.belay.driver.LinkConfig;
 import io.belay.kv.wire.StoreStreams;
 import io.belay.sbe.kv.OpKind;
 import io.belay.sbe.kv.ReadMode;
+import io.belay.support.thread.Interrupts;
 import io.belay.transport.HostAddress;
 import io.belay.wire.LibraryVersions;
-import io.belay.wire.thread.Interrupts;
 import org.agrona.ErrorHandler;
 
 /**

@@ -15,8 +15,8 @@ import io.belay.client.BelayClient;
 import io.belay.kv.wire.ClientLog;
 import io.belay.kv.wire.NodeAddresses;
 import io.belay.sbe.kv.KvAnswerDecoder;
+import io.belay.support.thread.Interrupts;
 import io.belay.transport.TransportException;
-import io.belay.wire.thread.Interrupts;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 

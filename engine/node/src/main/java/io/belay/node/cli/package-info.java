@@ -1,2 +1,2 @@
-/** The {@code belay} command: one vocabulary, one table of exit codes. */
+/** The exit statuses of the {@code belay} command, which is in the module belay-cli. */
 package io.belay.node.cli;

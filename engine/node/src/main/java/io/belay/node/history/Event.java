@@ -9,8 +9,8 @@ import java.util.Locale;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import io.belay.journal.tools.base.JsonLine;
 import io.belay.replication.log.Caller;
+import io.belay.support.text.JsonLine;
 
 /**
  * One line of a node's history.

@@ -3,6 +3,7 @@ package io.belay.node.operators;
 import java.io.IOException;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -13,8 +14,8 @@ import com.kenai.jffi.HeapInvocationBuffer;
 import com.kenai.jffi.Invoker;
 import com.kenai.jffi.Library;
 import com.kenai.jffi.Type;
-import io.belay.kv.lmdb.NativeCode;
 import io.belay.replication.log.Caller;
+import io.belay.support.process.NativeLibraries;
 import jdk.net.ExtendedSocketOptions;
 import jdk.net.UnixDomainPrincipal;
 
@@ -81,7 +82,7 @@ final class PeerCredentials
     {
         if (null == getsockopt)
         {
-            NativeCode.loadJffi(nodeDirectory);
+            NativeLibraries.load("jffi", List.of(NativeLibraries.temporaryDirectory(), nodeDirectory), Invoker::getInstance);
             final long address = Library.getDefault().getSymbolAddress("getsockopt");
             if (0 == address)
             {

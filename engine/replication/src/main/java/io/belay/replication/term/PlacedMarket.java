@@ -18,7 +18,7 @@ import io.belay.wire.Epoch;
  * Who keeps a market, as far as this node knows, and how far it is with its own term. While another node owns the market, that is
  * what the own journal holds, which may not know the newest term yet.
  */
-abstract class PlacedMarket implements ServedMarket
+public abstract class PlacedMarket implements ServedMarket
 {
     final MarketDefinition definition;
     final EpochNumbers epochs;

@@ -1,7 +1,6 @@
 package io.belay.journal.tools.read;
 
 import io.belay.journal.JournalFiles;
-import io.belay.journal.tools.base.Bound;
 import org.agrona.collections.LongHashSet;
 
 /**

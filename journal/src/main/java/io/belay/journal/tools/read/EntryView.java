@@ -2,8 +2,8 @@ package io.belay.journal.tools.read;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
+import io.belay.journal.HlcText;
 import io.belay.journal.tools.ReplayFrame;
-import io.belay.journal.tools.base.HlcText;
 import io.belay.sbe.journal.SnapshotHeadDecoder;
 import io.belay.sbe.wal.EpochStartDecoder;
 import io.belay.wire.Entry;

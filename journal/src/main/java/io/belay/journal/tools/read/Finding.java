@@ -3,7 +3,7 @@ package io.belay.journal.tools.read;
 import java.nio.file.Path;
 
 import io.belay.journal.cycle.Advice;
-import io.belay.journal.tools.base.Line;
+import io.belay.support.text.Line;
 
 /**
  * The place where a journal cannot be read on.

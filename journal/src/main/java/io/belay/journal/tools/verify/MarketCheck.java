@@ -1,6 +1,6 @@
 package io.belay.journal.tools.verify;
 
-import io.belay.journal.tools.base.HlcText;
+import io.belay.journal.HlcText;
 import io.belay.journal.tools.read.EntryView;
 import io.belay.wire.Epoch;
 

@@ -17,9 +17,9 @@ import io.belay.kv.state.DamagedStoreException;
 import io.belay.kv.state.StoreStream;
 import io.belay.kv.state.UnfitLogException;
 import io.belay.kv.state.VersionedStore;
+import io.belay.support.lock.LifeLocks;
 import io.belay.transport.TransportException;
 import io.belay.wire.MarketId;
-import io.belay.wire.lock.LifeLocks;
 import org.agrona.CloseHelper;
 
 /** The thread of one store. It waits for its driver and its node, and makes its copy anew where that cannot go on. */

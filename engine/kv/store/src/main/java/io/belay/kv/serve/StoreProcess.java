@@ -12,7 +12,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-import io.belay.wire.lock.LifeLocks;
+import io.belay.support.lock.LifeLocks;
 
 /** The threads of {@code belay kv serve}: one for each store, and others for what waits for a disk or a node. */
 public final class StoreProcess implements AutoCloseable

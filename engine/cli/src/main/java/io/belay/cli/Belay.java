@@ -1,0 +1,436 @@
+package io.belay.cli;
+
+import java.io.IOException;
+import java.io.PrintStream;
+import java.io.PrintWriter;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileSystemException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.ServiceLoader;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+import io.belay.cli.append.AppendCommand;
+import io.belay.cli.append.SnapshotCommand;
+import io.belay.cli.change.AssignCommand;
+import io.belay.cli.change.DrillCommand;
+import io.belay.cli.change.HandoverCommand;
+import io.belay.cli.change.PromoteCommand;
+import io.belay.cli.change.RebalanceCommand;
+import io.belay.cli.cluster.ClusterCommand;
+import io.belay.cli.common.InputPath;
+import io.belay.cli.common.SavedDefaults;
+import io.belay.cli.common.SubCommand;
+import io.belay.cli.common.UnreachableException;
+import io.belay.cli.config.ConfigCommand;
+import io.belay.cli.doctor.DoctorCommand;
+import io.belay.cli.files.FilesCommand;
+import io.belay.cli.files.RebuildCommand;
+import io.belay.cli.journal.DiffCommand;
+import io.belay.cli.journal.DumpCommand;
+import io.belay.cli.journal.ExportCommand;
+import io.belay.cli.journal.ReplayCommand;
+import io.belay.cli.journal.RestoreCommand;
+import io.belay.cli.journal.TailCommand;
+import io.belay.cli.journal.VerifyCommand;
+import io.belay.cli.journal.output.Progress;
+import io.belay.cli.kv.KvCommand;
+import io.belay.cli.readers.ReadCommand;
+import io.belay.cli.readers.ReadersCommand;
+import io.belay.cli.readers.ServeCommand;
+import io.belay.cli.service.CoordinatorCommand;
+import io.belay.cli.service.DriverCommand;
+import io.belay.cli.service.LinkCommand;
+import io.belay.cli.service.NodeCommand;
+import io.belay.cli.status.EventsCommand;
+import io.belay.cli.status.StatusCommand;
+import io.belay.cli.web.DashboardCommand;
+import io.belay.cli.web.MetricsCommand;
+import io.belay.client.BelayException;
+import io.belay.coordination.server.CoordinatorRefusedException;
+import io.belay.driver.DriverRefusedException;
+import io.belay.driver.SecretFile;
+import io.belay.fanout.ReaderException;
+import io.belay.files.segment.DamagedObjectException;
+import io.belay.journal.CorruptJournalException;
+import io.belay.journal.JournalException;
+import io.belay.journal.OutputFile;
+import io.belay.journal.SnapshotException;
+import io.belay.kv.StoreException;
+import io.belay.node.ConfigException;
+import io.belay.node.NodeRefusedException;
+import io.belay.node.cli.ExitCodes;
+import io.belay.node.status.ProductVersion;
+import io.belay.support.process.ExitCode;
+import io.belay.support.process.OutputReader;
+import io.belay.support.process.StandardOutput;
+import io.belay.support.process.StopSignal;
+import io.belay.support.text.TerminalText;
+import org.agrona.concurrent.SystemEpochClock;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Model.UsageMessageSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+import picocli.CommandLine.TypeConversionException;
+import picocli.CommandLine.UnmatchedArgumentException;
+
+/**
+ * The main class of {@code belay}.
+ */
+@Command(
+    name = "belay",
+    description = "A replicated write-ahead journal: an append is acknowledged on two disks.",
+    commandListHeading = "", // The list fills a screen.
+    mixinStandardHelpOptions = true,
+    version = "belay " + ProductVersion.TEXT,
+    footer = {
+        "To watch: cluster, dashboard, metrics, events, readers, doctor, config, drill.",
+        "Also: tail, coordinator, link, files, rebuild, kv, crash; 'help exit-codes'."})
+public final class Belay implements Callable<Integer>
+{
+    private static final List<Class<?>> COMMANDS = List.of(
+        NodeCommand.class,
+        AppendCommand.class,
+        ReadCommand.class,
+        ReadersCommand.class,
+        ServeCommand.class,
+        StatusCommand.class,
+        PromoteCommand.class,
+        HandoverCommand.class,
+        AssignCommand.class,
+        RebalanceCommand.class,
+        DrillCommand.class,
+        SnapshotCommand.class,
+        RestoreCommand.class,
+        DriverCommand.class,
+        CoordinatorCommand.class,
+        ClusterCommand.class,
+        LinkCommand.class,
+        FilesCommand.class,
+        RebuildCommand.class,
+        KvCommand.class,
+        MetricsCommand.class,
+        DashboardCommand.class,
+        EventsCommand.class,
+        DoctorCommand.class,
+        ConfigCommand.class,
+        DumpCommand.class,
+        TailCommand.class,
+        ReplayCommand.class,
+        DiffCommand.class,
+        ExportCommand.class,
+        VerifyCommand.class,
+        ClassPathCommand.class,
+        CompletionCommand.class,
+        CommandLine.HelpCommand.class);
+
+    /** What these do is what they write: without a reader they end. The others go on, for they change something. */
+    private static final Set<String> STREAMS = Set.of(
+        "append", "read", "status", "dump", "tail", "replay", "diff", "export", "verify", "demo", "bench", "crash",
+        "events");
+
+    /** What these say is read later, and maybe in a file. */
+    private static final Set<String> SERVICES = Set.of("node", "driver", "coordinator", "serve", "metrics", "dashboard");
+    /** Set by systemd for whoever writes to its journal, which keeps the time of each line. */
+    private static final String SYSTEMD_JOURNAL = "JOURNAL_STREAM";
+
+    private static final String HELP = "help";
+
+    @Spec
+    private CommandSpec spec;
+
+    /** Lists how commands end. */
+    @Command(name = "exit-codes", hidden = true)
+    static final class ExitCodesCommand implements Callable<Integer>
+    {
+        @Spec
+        private CommandSpec spec;
+
+        @Override
+        public Integer call()
+        {
+            spec.commandLine().getOut().print(ExitCodes.HELP);
+            spec.commandLine().getOut().flush();
+
+            return ExitCodes.OK;
+        }
+    }
+
+    @Override
+    public Integer call()
+    {
+        spec.commandLine().usage(spec.commandLine().getErr());
+
+        return ExitCodes.USAGE;
+    }
+
+    /**
+     * @return the command line, with the commands of the rooms above.
+     */
+    public static CommandLine commandLine()
+    {
+        return commandLine((name) -> true);
+    }
+
+    /**
+     * The command line for one call. What is not asked for is not loaded: all commands take half a second, and a node
+     * should be back soon.
+     *
+     * @param args of the call.
+     * @return the command line with the command that they begin with, or with all when they name none.
+     */
+    public static CommandLine commandLineFor(final String... args)
+    {
+        final CommandLine one = commandLine((name) -> args.length > 0 && name.equals(args[0]) && !HELP.equals(name));
+
+        // A value or the name of a file may begin with an @.
+        one.setExpandAtFiles(!one.getSubcommands().containsKey("kv") && !String.join(" ", args).startsWith("files rm "));
+
+        return one.getSubcommands().size() > 1 ? one : commandLine(); // One lists exit codes, always.
+    }
+
+    private static CommandLine commandLine(final Predicate<String> isWanted)
+    {
+        final CommandLine commandLine = new CommandLine(new Belay());
+        COMMANDS.stream().filter((type) -> isWanted.test(nameOf(type))).forEach(commandLine::addSubcommand);
+        ServiceLoader.load(SubCommand.class).stream()
+            .filter((provider) -> isWanted.test(nameOf(provider.type())))
+            .forEach((provider) -> commandLine.addSubcommand(provider.get()));
+
+        final CommandLine exitCodes = new CommandLine(new ExitCodesCommand());
+        // What `help exit-codes` shows is a usage, so the table is one, and nothing else is in it.
+        exitCodes.getCommandSpec().addOption(OptionSpec.builder("-h", "--help").usageHelp(true).hidden(true).build());
+        exitCodes.getCommandSpec().usageMessage().synopsisHeading("").customSynopsis(ExitCodes.HELP.split("\n"));
+        commandLine.addSubcommand(exitCodes);
+        SavedDefaults.of(System.getenv()).serve(commandLine);
+        showShortly(commandLine);
+        commandLine.setExecutionExceptionHandler((ex, failed, result) -> explain(ex, failed.getErr()));
+        commandLine.setParameterExceptionHandler((ex, args) -> refuse(ex));
+        commandLine.setCaseInsensitiveEnumValuesAllowed(true);
+        commandLine.getCommandSpec().preprocessor((args, command, arg, info) -> refuseSecrets(args, command));
+        commandLine.registerConverter(Path.class, InputPath::nonEmpty);
+        readNumbers(commandLine, List.of(int.class, Integer.class), Integer::valueOf, "whole number");
+        readNumbers(commandLine, List.of(long.class, Long.class), Long::valueOf, "whole number");
+        readNumbers(commandLine, List.of(double.class, Double.class), Double::valueOf, "number");
+
+        return commandLine;
+    }
+
+    /** Before any message can quote one. */
+    private static boolean refuseSecrets(final List<String> args, final CommandSpec command)
+    {
+        if (args.stream().anyMatch(SecretFile::holdsSecret))
+        {
+            throw new ParameterException(command.commandLine(), "an argument is a secret itself: name the file that holds it");
+        }
+
+        return false;
+    }
+
+    /** For people, who know no types of Java. */
+    private static <T extends Number> void readNumbers(
+        final CommandLine commandLine, final List<Class<T>> types, final Function<String, T> reader, final String words)
+    {
+        types.forEach((type) -> commandLine.registerConverter(type, (text) ->
+        {
+            try
+            {
+                return reader.apply(text);
+            }
+            catch (final NumberFormatException ex)
+            {
+                throw new TypeConversionException("'" + text + "' is no " + words);
+            }
+        }));
+    }
+
+    /** All commands fit on one screen. Their headers are for this list alone. */
+    private static void showShortly(final CommandLine commandLine)
+    {
+        final List<String> sections = new ArrayList<>(commandLine.getHelpSectionKeys());
+        sections.removeAll(List.of(UsageMessageSpec.SECTION_KEY_HEADER_HEADING, UsageMessageSpec.SECTION_KEY_HEADER));
+        commandLine.setHelpSectionKeys(sections);
+        sections.remove(UsageMessageSpec.SECTION_KEY_OPTION_LIST);
+        commandLine.getCommandSpec().usageMessage().sectionKeys(sections);
+        final CommandLine help = commandLine.getSubcommands().get(HELP);
+        if (null != help)
+        {
+            help.getCommandSpec().usageMessage().hidden(true);
+        }
+    }
+
+    private static String nameOf(final Class<?> type)
+    {
+        return type.getAnnotation(Command.class).name();
+    }
+
+    /** Says what is wrong, and how the command is used in a line or two: all of its help would hide it. */
+    private static int refuse(final ParameterException ex)
+    {
+        final CommandLine refused = ex.getCommandLine();
+        final PrintWriter err = refused.getErr();
+        final boolean isNoCommand = null == refused.getParent() && ex instanceof UnmatchedArgumentException;
+        err.println("belay: " + (isNoCommand ?
+            "there is no command '" + ((UnmatchedArgumentException)ex).getUnmatched().get(0) + "'" : ex.getMessage()));
+        UnmatchedArgumentException.printSuggestions(ex, err);
+        err.print(refused.getHelp().fullSynopsis());
+        err.println("More: " + refused.getCommandSpec().qualifiedName() + " --help");
+        err.flush();
+
+        return ExitCodes.USAGE;
+    }
+
+    private static int explain(final Exception ex, final PrintWriter err)
+    {
+        if (ex instanceof OutputFile.WriteException failure && failure.isOfStandardOutput())
+        {
+            return ExitCodes.OUTPUT_CLOSED;
+        }
+
+        final int code = codeOf(ex);
+        if (ExitCodes.INTERNAL == code && !(ex instanceof NodeRefusedException))
+        {
+            ex.printStackTrace(err);
+        }
+
+        err.println("belay: " + TerminalText.of(textOf(ex)));
+        err.flush();
+
+        return code;
+    }
+
+    private static int codeOf(final Exception ex)
+    {
+        if (ex instanceof NodeRefusedException refusal)
+        {
+            return refusal.kind().exitCode();
+        }
+
+        if (isBeforeAnyLook(ex))
+        {
+            return ExitCodes.PRECONDITION;
+        }
+
+        if (ex instanceof BelayException failure)
+        {
+            return switch (failure.code())
+            {
+                case NO_DRIVER, DRIVER_LOST, NO_NODE, NODE_LOST, TIMEOUT, CLOSED -> ExitCodes.UNREACHABLE;
+                case SEVERAL_NODES -> ExitCodes.USAGE;
+                case REFUSED, UNKNOWN_MARKET, NOT_OWNER, REPLACED -> ExitCodes.PRECONDITION;
+                case INTERRUPTED -> ExitCode.INTERRUPTED;
+            };
+        }
+
+        if (ex instanceof ReaderException failure)
+        {
+            return switch (failure.code())
+            {
+                case NO_NODE -> ExitCodes.UNREACHABLE;
+                case UNKNOWN_MARKET, RETIRED, ANOTHER_HISTORY, NO_POSITIONS, NO_JOURNAL, REPLACED, REFUSED ->
+                    ExitCodes.PRECONDITION;
+                case DAMAGED -> ExitCodes.CORRUPTION;
+                case INTERRUPTED -> ExitCode.INTERRUPTED;
+            };
+        }
+
+        if (ex instanceof StoreException failure)
+        {
+            return switch (failure.result())
+            {
+                case NO_DRIVER, NO_STORE, NO_OWNER -> ExitCodes.UNREACHABLE;
+                case UNKNOWN -> ExitCodes.NOT_DURABLE;
+                default -> ExitCodes.PRECONDITION;
+            };
+        }
+
+        if (ex instanceof UnreachableException)
+        {
+            return ExitCodes.UNREACHABLE;
+        }
+
+        if (ex instanceof ConfigException)
+        {
+            return ExitCodes.USAGE;
+        }
+
+        if (ex instanceof CorruptJournalException || ex instanceof DamagedObjectException)
+        {
+            return ExitCodes.CORRUPTION;
+        }
+
+        return ex instanceof JournalException || ex instanceof SnapshotException || ex instanceof CoordinatorRefusedException ||
+            ex instanceof IOException || ex instanceof UncheckedIOException ?
+            ExitCodes.PRECONDITION : ExitCodes.INTERNAL;
+    }
+
+    /** Who may not look, or has no driver to ask by, does not know whether somebody is there. */
+    private static boolean isBeforeAnyLook(final Throwable ex)
+    {
+        return null != ex && (ex instanceof AccessDeniedException || ex instanceof DriverRefusedException ||
+            isBeforeAnyLook(ex.getCause()));
+    }
+
+    /** The file system's own exceptions hold little more than a path. */
+    private static String textOf(final Exception ex)
+    {
+        if (ex instanceof NoSuchFileException)
+        {
+            return "there is no " + ex.getMessage();
+        }
+
+        return null == ex.getMessage() || ex instanceof FileSystemException ? ex.toString() : ex.getMessage();
+    }
+
+    /**
+     * A replay that sends its frames elsewhere is for those who take them there. {@code cluster status --watch} writes to a pipe
+     * only after a change, so it would outlive its reader.
+     */
+    static boolean isStream(final String... args)
+    {
+        return args.length > 0 && (STREAMS.contains(args[0]) || List.of(args).contains("--watch")) &&
+            Stream.of(args).noneMatch((argument) -> argument.startsWith("--target"));
+    }
+
+    private static boolean isTimed(final String... args)
+    {
+        final boolean isService =
+            args.length > 0 && (SERVICES.contains(args[0]) || String.join(" ", args).matches("(files run|kv serve).*"));
+
+        return isService && null == System.getenv(SYSTEMD_JOURNAL) && !Progress.isTerminal();
+    }
+
+    /**
+     * Runs one command.
+     *
+     * @param args of the command line.
+     */
+    public static void main(final String[] args)
+    {
+        StandardOutput.watch();
+        System.setErr(new PrintStream(isTimed(args) ? new TimedLines(System.err, SystemEpochClock.INSTANCE) : System.err,
+            true, StandardCharsets.UTF_8));
+        if (isStream(args))
+        {
+            OutputReader.endProcessWithIt();
+        }
+
+        final CommandLine commandLine = commandLineFor(args)
+            .setOut(new PrintWriter(System.out, true, StandardCharsets.UTF_8))
+            .setErr(new PrintWriter(System.err, true, StandardCharsets.UTF_8));
+        final int code = commandLine.execute(args);
+        commandLine.getOut().flush();
+        System.exit(StopSignal.unlessSignalled(StandardOutput.conclude(code, System.err)));
+    }
+}

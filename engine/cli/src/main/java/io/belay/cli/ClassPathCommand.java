@@ -1,0 +1,90 @@
+package io.belay.cli;
+
+import java.io.File;
+import java.io.IOException;
+import java.net.URISyntaxException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.jar.Attributes;
+import java.util.jar.JarFile;
+import java.util.stream.Collectors;
+
+import io.belay.client.BelayClient;
+import io.belay.files.ColdTier;
+import io.belay.kv.BelayStore;
+import io.belay.node.cli.ExitCodes;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** Prints the jars that a program needs, as they are installed with this command. */
+@Command(
+    name = "classpath",
+    hidden = true,
+    mixinStandardHelpOptions = true,
+    description = {
+        "Prints the class path of a program that uses Belay's libraries:",
+        "  java --add-opens java.base/jdk.internal.misc=ALL-UNNAMED \\",
+        "      -cp \"$(belay classpath client)\" MyProgram.java"},
+    exitCodeListHeading = "%nExit codes:%n",
+    exitCodeList = {"0:the class path was printed", "2:the command line is wrong", "6:a jar cannot be read"})
+final class ClassPathCommand implements Callable<Integer>
+{
+    @Parameters(arity = "1..*", paramLabel = "LIBRARY",
+        description = "client to append, reader to read markets and cold tiers, store for the key-value store.")
+    private List<Library> libraries;
+
+    @Spec
+    private CommandSpec spec;
+
+    /** In lower case, as they are typed and shown in errors. */
+    enum Library
+    {
+        client, reader, store
+    }
+
+    @Override
+    public Integer call() throws IOException, URISyntaxException
+    {
+        final Set<Path> jars = new LinkedHashSet<>();
+        for (final Library library : libraries)
+        {
+            final Class<?> type = switch (library)
+            {
+                case client -> BelayClient.class;
+                case reader -> ColdTier.class;
+                case store -> BelayStore.class;
+            };
+            addWithDependencies(Path.of(type.getProtectionDomain().getCodeSource().getLocation().toURI()), jars);
+        }
+
+        spec.commandLine().getOut().println(jars.stream().map(Path::toString).collect(Collectors.joining(File.pathSeparator)));
+        spec.commandLine().getOut().flush();
+
+        return ExitCodes.OK;
+    }
+
+    /** A manifest also names jars that an installation has inside aeron-all, or loads by itself from lib/aws. */
+    private static void addWithDependencies(final Path jar, final Set<Path> jars) throws IOException
+    {
+        if (!Files.exists(jar) || !jars.add(jar))
+        {
+            return;
+        }
+
+        try (JarFile file = new JarFile(jar.toFile()))
+        {
+            final String names =
+                null == file.getManifest() ? null : file.getManifest().getMainAttributes().getValue(Attributes.Name.CLASS_PATH);
+            for (final String name : null == names ? new String[0] : names.strip().split(" +", -1))
+            {
+                addWithDependencies(jar.resolveSibling(name), jars);
+            }
+        }
+    }
+}

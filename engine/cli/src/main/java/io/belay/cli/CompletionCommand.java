@@ -1,0 +1,37 @@
+package io.belay.cli;
+
+import java.io.PrintWriter;
+import java.util.concurrent.Callable;
+
+import io.belay.node.cli.ExitCodes;
+import picocli.AutoComplete;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
+
+/**
+ * Prints the script by which a shell completes commands and options.
+ */
+@Command(
+    name = "completion",
+    hidden = true,
+    mixinStandardHelpOptions = true,
+    description = "Prints a script for bash and zsh that completes commands and options: eval \"$(belay completion)\"")
+final class CompletionCommand implements Callable<Integer>
+{
+    @Spec
+    private CommandSpec spec;
+
+    @Override
+    public Integer call()
+    {
+        final CommandLine all = Belay.commandLine();
+        all.getSubcommands().values().forEach((command) -> command.getCommandSpec().usageMessage().hidden(false));
+        final PrintWriter out = spec.commandLine().getOut();
+        out.print(AutoComplete.bash("belay", all));
+        out.flush();
+
+        return ExitCodes.OK;
+    }
+}

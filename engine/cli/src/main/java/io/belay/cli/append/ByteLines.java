@@ -1,0 +1,124 @@
+package io.belay.cli.append;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.Arrays;
+
+/**
+ * The lines of a stream as the bytes that they are. Cut off are only the end of a line, LF or CR LF, and a UTF-8
+ * byte-order mark before the first one; any other CR is a byte of its line. No more than one line is held in memory.
+ */
+final class ByteLines
+{
+    private static final int BLOCK_LENGTH = 64 * 1024;
+    private static final byte[] UTF_8_MARK = {(byte)0xEF, (byte)0xBB, (byte)0xBF};
+    private static final byte[] UTF_16_MARK = {(byte)0xFF, (byte)0xFE};
+    private static final byte[] UTF_16_BIG_ENDIAN_MARK = {(byte)0xFE, (byte)0xFF};
+
+    private final InputStream in;
+    private final int lengthMax;
+    private final int keptMax;
+    private final byte[] block = new byte[BLOCK_LENGTH];
+    private final ByteArrayOutputStream line = new ByteArrayOutputStream();
+    private int blockOffset;
+    private int blockLength;
+    private boolean isBegun;
+    private boolean isTooLong;
+
+    /**
+     * @param in        to read from.
+     * @param lengthMax of a line in bytes.
+     */
+    ByteLines(final InputStream in, final int lengthMax)
+    {
+        this.in = in;
+        this.lengthMax = lengthMax;
+        this.keptMax = lengthMax + UTF_8_MARK.length + 1; // What may be cut off comes in addition.
+    }
+
+    /**
+     * Reads the next line, and waits for nothing behind its end.
+     *
+     * @return the line, or null when there is none left; of one that {@link #isTooLong()}, only how it begins.
+     * @throws IOException when the stream cannot be read, or begins as UTF-16 does.
+     */
+    byte[] next() throws IOException
+    {
+        line.reset();
+        isTooLong = false;
+        final boolean hasEnd = readToEnd();
+        final byte[] bytes = line.toByteArray();
+        final int start = isBegun ? 0 : markLength(bytes);
+        isBegun = true;
+        if (!hasEnd && start == bytes.length)
+        {
+            return null;
+        }
+
+        final boolean hasCarriageReturn = hasEnd && bytes.length > start && '\r' == bytes[bytes.length - 1];
+        final int end = hasCarriageReturn ? bytes.length - 1 : bytes.length;
+        isTooLong |= end - start > lengthMax;
+
+        return Arrays.copyOfRange(bytes, start, end);
+    }
+
+    /** Whether the last line was longer than it may be. */
+    boolean isTooLong()
+    {
+        return isTooLong;
+    }
+
+    /** Answers whether the line ends with a line feed, and not with the stream. */
+    private boolean readToEnd() throws IOException
+    {
+        while (blockOffset < blockLength || fill())
+        {
+            final int start = blockOffset;
+            while (blockOffset < blockLength)
+            {
+                if ('\n' == block[blockOffset++])
+                {
+                    keep(start, blockOffset - 1);
+
+                    return true;
+                }
+            }
+
+            keep(start, blockOffset);
+        }
+
+        return false;
+    }
+
+    private boolean fill() throws IOException
+    {
+        blockOffset = 0;
+        blockLength = Math.max(0, in.read(block)); // As much as is there: who types a line sees it go.
+
+        return blockLength > 0;
+    }
+
+    private void keep(final int start, final int end)
+    {
+        final int length = Math.min(end - start, keptMax - line.size());
+        line.write(block, start, length);
+        isTooLong |= length < end - start;
+    }
+
+    private static int markLength(final byte[] bytes) throws IOException
+    {
+        if (begins(bytes, UTF_16_MARK) || begins(bytes, UTF_16_BIG_ENDIAN_MARK))
+        {
+            throw new IOException("the input is UTF-16, where a line is no sequence of bytes that others could read. " +
+                "Turn it into UTF-8 first: iconv -f UTF-16 -t UTF-8 FILE | belay append ...");
+        }
+
+        return begins(bytes, UTF_8_MARK) ? UTF_8_MARK.length : 0;
+    }
+
+    private static boolean begins(final byte[] bytes, final byte[] mark)
+    {
+        return bytes.length >= mark.length && Arrays.equals(bytes, 0, mark.length, mark, 0, mark.length);
+    }
+}

@@ -1,0 +1,99 @@
+package io.belay.cli.append;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Locale;
+import java.util.concurrent.Callable;
+
+import io.belay.cli.common.ChangeOptions;
+import io.belay.cli.common.InputPath;
+import io.belay.client.BelayClient;
+import io.belay.client.SnapshotOutcome;
+import io.belay.client.SnapshotProgress;
+import io.belay.node.cli.ExitCodes;
+import io.belay.support.text.JsonText;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/**
+ * Stores an application's state at the node that owns the market.
+ */
+@Command(
+    name = "snapshot",
+    header = "Stores what an application knows after a txid.",
+    description = "Stores the state that an application has after a txid: a restart then needs only this and the " +
+        "frames behind it, and so does a node whose disk was lost. 'belay restore' gives it back.",
+    footerHeading = "%nExit codes:%n",
+    footer = {
+        "  0 stored, 1 refused or failed, 2 wrong command line, 4 no media driver or",
+        "  node there, 6 the file is empty or cannot be read, 70 a defect."
+    },
+    mixinStandardHelpOptions = true)
+public final class SnapshotCommand implements Callable<Integer>
+{
+    @Option(names = "--market", required = true, paramLabel = "NAME", description = "Market whose state it is.")
+    private String market;
+
+    @Option(names = "--txid", required = true, paramLabel = "TXID",
+        description = "Last txid whose effect is in it; acknowledged.")
+    private long txid;
+
+    @Parameters(paramLabel = "FILE", converter = InputPath.class, description = "File that holds it, of any length but 0.")
+    private Path file;
+
+    @Mixin
+    private ChangeOptions options;
+
+    @Spec
+    private CommandSpec spec;
+
+    @Override
+    public Integer call() throws IOException
+    {
+        final long timeoutNs = options.timeoutNs();
+        options.checkMarketName(market);
+        checkFile();
+        try (BelayClient client = options.connect())
+        {
+            final SnapshotOutcome outcome = client.snapshot(market, txid, file, timeoutNs, SnapshotProgress.NONE);
+            final PrintWriter out = spec.commandLine().getOut();
+            out.println(options.isJson() ? json(outcome) : text(outcome));
+            out.flush();
+
+            return outcome.isStored() ? ExitCodes.OK : ExitCodes.NEGATIVE;
+        }
+    }
+
+    /** Once a snapshot is stored, frames that it covers may be retired: an export that failed must not be the cause. */
+    private void checkFile() throws IOException
+    {
+        if (Files.isRegularFile(file) && 0 == Files.size(file))
+        {
+            throw new FileSystemException(file.toString(), null,
+                "is empty, and frames may be deleted once a snapshot covers them; an application without a state has " +
+                    "BelayClient.snapshot for it");
+        }
+    }
+
+    private String text(final SnapshotOutcome outcome)
+    {
+        return "snapshot of " + market + " as of txid " + txid + ": " + outcome.result() + ", " +
+            String.format(Locale.ROOT, "%,d bytes", outcome.bytesLength()) +
+            (outcome.sha256().isEmpty() ? "" : ", sha256 " + outcome.sha256()) +
+            (outcome.text().isEmpty() ? "" : "; " + outcome.text());
+    }
+
+    private String json(final SnapshotOutcome outcome)
+    {
+        return "{\"market\":" + JsonText.quote(market) + ",\"txid\":" + txid + ",\"result\":\"" + outcome.result() +
+            "\",\"bytes\":" + outcome.bytesLength() + ",\"sha256\":\"" + outcome.sha256() + "\",\"text\":" +
+            JsonText.quote(outcome.text()) + "}";
+    }
+}

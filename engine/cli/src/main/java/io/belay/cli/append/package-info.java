@@ -1,0 +1,2 @@
+/** The commands that send data to a node: append and snapshot. */
+package io.belay.cli.append;

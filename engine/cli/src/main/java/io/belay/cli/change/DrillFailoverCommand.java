@@ -1,0 +1,223 @@
+package io.belay.cli.change;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.Callable;
+import java.util.concurrent.locks.LockSupport;
+
+import io.belay.cli.common.ChangeOptions;
+import io.belay.cli.common.FilesAction;
+import io.belay.cli.common.MarketPair;
+import io.belay.cli.journal.output.Stop;
+import io.belay.client.BelayClient;
+import io.belay.client.Change;
+import io.belay.node.NodeStatus;
+import io.belay.node.cli.ExitCodes;
+import io.belay.node.status.ShownMarkets;
+import io.belay.support.text.JsonText;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** Lets a market's standby own it for a while. */
+@Command(
+    name = "failover",
+    header = "Hands a market to its standby, waits, and hands it back.",
+    description = {
+        "Hands a market that is live on two disks to its standby, waits, hands it back, and reports the pause of each step as " +
+            "the node has measured it. Ctrl-C ends the wait, and hands back. It can be told to either node, loses nothing and " +
+            "appends nothing.",
+        "Clients meet what they would meet after a failover: one that cannot go to the other node is refused (NOT_OWNER) until " +
+            "the market is back. A real death costs belay.market.failover.after on top."},
+    footerHeading = "%nExit codes:%n",
+    footer = {
+        "  0 there and back, 1 not live on two disks, or a step went wrong, 2 wrong",
+        "  command line, 4 no media driver or node there, 6 no such market,",
+        "  130 interrupted."},
+    mixinStandardHelpOptions = true)
+final class DrillFailoverCommand implements Callable<Integer>
+{
+    private static final long LOOK_NS = 5_000_000;
+
+    @Option(names = "--market", required = true, paramLabel = "NAME", description = "Market to rehearse with.")
+    private String market;
+
+    @Option(names = "--hold", paramLabel = "DURATION", defaultValue = "5s",
+        description = "How long the standby owns it, with its unit (default: ${DEFAULT-VALUE}).")
+    private String hold;
+
+    @Mixin
+    private ChangeOptions options;
+
+    @Spec
+    private CommandSpec spec;
+    private String self;
+    private long timeoutNs;
+    private Change there;
+    private Change back;
+    private long heldNs;
+
+    @Override
+    public Integer call() throws IOException
+    {
+        final long holdNs = ChangeOptions.durationNs(spec, "--hold", hold);
+        timeoutNs = options.timeoutNs();
+        options.checkMarketName(market);
+        try (Stop stop = new Stop(); BelayClient client = options.connect())
+        {
+            self = client.nodeName();
+            final NodeStatus.Market shown = find(ShownMarkets.settled(options.aeronDirectory(), self));
+            if (null == shown)
+            {
+                throw new IOException("node " + self + " does not keep market " + market + ": 'belay status' lists its markets");
+            }
+
+            final MarketPair home = MarketPair.of(shown);
+            if (!MarketPair.isLive(shown) || !(self.equals(home.owner()) || self.equals(home.standby())))
+            {
+                warn("market " + market + " is not live on two disks at node " + self + " (" + shown.state() + ", W=" +
+                    shown.w() + "), so nothing was done: tell it to the owner or the standby, once 'belay status' is well");
+
+                return ExitCodes.NEGATIVE;
+            }
+
+            return stop.isAsked() ? ExitCodes.NEGATIVE : drill(client, home, holdNs, stop);
+        }
+    }
+
+    private int drill(final BelayClient client, final MarketPair home, final long holdNs, final Stop stop)
+    {
+        boolean isHome = false;
+        try
+        {
+            there = swap(client, home, "over");
+            if (there.isDone())
+            {
+                hold(home, holdNs, stop);
+                isHome = handBack(client, home);
+            }
+            else
+            {
+                isHome = home.owner().equals(there.owner());
+            }
+        }
+        finally
+        {
+            if (!isHome)
+            {
+                warn("market " + market + " may not be back. " + wayBack(home));
+            }
+        }
+
+        final boolean isPassed = isHome && isOnTwoDisks(there) && isOnTwoDisks(back);
+        report(isPassed, isHome, home);
+
+        return isPassed ? ExitCodes.OK : ExitCodes.NEGATIVE;
+    }
+
+    private Change swap(final BelayClient client, final MarketPair pair, final String way)
+    {
+        final Change change = pair.swap(self, client.operator(), timeoutNs);
+        options.tell("hand " + market + " " + way + " to " + pair.standby(), change);
+
+        return change;
+    }
+
+    private void hold(final MarketPair home, final long holdNs, final Stop stop)
+    {
+        warn(home.standby() + " owns " + market + " for " + hold + "; Ctrl-C hands it back at once");
+        final long startNs = System.nanoTime();
+        while (heldNs < holdNs && !stop.isAsked())
+        {
+            LockSupport.parkNanos(holdNs - heldNs);
+            heldNs = System.nanoTime() - startNs;
+        }
+
+        if (stop.isAsked())
+        {
+            warn("interrupted: handing back. Should no line say DONE for that: " + wayBack(home));
+            Thread.interrupted(); // It has ended the wait, and must not end the way back.
+        }
+    }
+
+    /** Only from two disks: to be promoted beside a silent owner is no rehearsal. */
+    private boolean handBack(final BelayClient client, final MarketPair home)
+    {
+        if (awaitLive(home.swapped()))
+        {
+            back = swap(client, home.swapped(), "back");
+        }
+
+        return (null != back && back.isDone()) ? awaitLive(home) : isLive(home);
+    }
+
+    private boolean awaitLive(final MarketPair pair)
+    {
+        final long startNs = System.nanoTime();
+        while (!isLive(pair))
+        {
+            if (System.nanoTime() - startNs >= timeoutNs)
+            {
+                return false;
+            }
+
+            LockSupport.parkNanos(LOOK_NS);
+        }
+
+        return true;
+    }
+
+    private boolean isLive(final MarketPair pair)
+    {
+        final NodeStatus.Market shown = find(ShownMarkets.of(options.aeronDirectory(), self));
+
+        return null != shown && MarketPair.isLive(shown) && pair.equals(MarketPair.of(shown));
+    }
+
+    private NodeStatus.Market find(final List<NodeStatus.Market> markets)
+    {
+        return markets.stream().filter((each) -> market.equals(each.name())).findAny().orElse(null);
+    }
+
+    private String wayBack(final MarketPair home)
+    {
+        return "See 'belay status'; 'belay promote --node " + home.owner() + " --market " + market + "' on the machine of " +
+            home.owner() + " makes that node the owner again";
+    }
+
+    /** A standby that is promoted goes on alone when the owner does not answer in time. */
+    private static boolean isOnTwoDisks(final Change change)
+    {
+        return null != change && change.isDone() && 2 == change.w();
+    }
+
+    private void report(final boolean isPassed, final boolean isHome, final MarketPair home)
+    {
+        final PrintWriter out = spec.commandLine().getOut();
+        out.println(options.isJson() ?
+            "{\"drill\":\"failover\",\"market\":" + JsonText.quote(market) + ",\"passed\":" + isPassed + ",\"back\":" + isHome +
+                ",\"pauseOverNs\":" + pauseNs(there) + ",\"pauseBackNs\":" + pauseNs(back) + ",\"heldNs\":" + heldNs + "}" :
+            (isPassed ? "passed" : "NOT PASSED") + ": pause " + pause(there) + " over, " + pause(back) + " back; " +
+                (isHome ? home.owner() + " owns " + market : market + " is not back on two disks"));
+        out.flush();
+    }
+
+    private static Long pauseNs(final Change change)
+    {
+        return null != change && change.isDone() ? change.durationNs() : null;
+    }
+
+    private static String pause(final Change change)
+    {
+        return null == pauseNs(change) ? "-" : String.format(Locale.ROOT, "%.1f ms", change.durationNs() / 1e6);
+    }
+
+    private void warn(final String words)
+    {
+        FilesAction.warn(spec.commandLine().getErr(), words);
+    }
+}

@@ -1,0 +1,172 @@
+package io.belay.cli.change;
+
+import java.io.PrintWriter;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+
+import io.belay.cli.common.ChangeOptions;
+import io.belay.cli.common.FilesAction;
+import io.belay.cli.common.MarketPair;
+import io.belay.client.BelayClient;
+import io.belay.client.Change;
+import io.belay.client.Operator;
+import io.belay.node.NodeStatus;
+import io.belay.node.cli.ExitCodes;
+import io.belay.node.status.ShownMarkets;
+import io.belay.support.text.JsonText;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/**
+ * Hands markets over until nodes own about equally many.
+ */
+@Command(
+    name = "rebalance",
+    header = "Hands markets over until nodes own equally many.",
+    description = "After a failover one node owns all markets. This hands them over to their standbys, one after the other, " +
+        "until no node owns two more than the other one; first those that the configuration gives to the other node. Each is " +
+        "a planned hand-over: nothing is lost, and appends wait for some milliseconds. It can be told to either node, and " +
+        "concerns the markets that this one owns or stands by for. A market that is not live on two disks stays where it is.",
+    footerHeading = "%nExit codes:%n",
+    footer = {
+        "  0 balanced, 1 a market was refused or could not be moved, 2 wrong command",
+        "  line, 4 no media driver or node there, 6 the node keeps no market,",
+        "  70 a defect."
+    },
+    mixinStandardHelpOptions = true)
+public final class RebalanceCommand implements Callable<Integer>
+{
+    private static final int NAMED_MAX = 8;
+
+    @Option(names = "--dry-run", description = "Says what it would do, and changes nothing.")
+    private boolean isDryRun;
+
+    @Mixin
+    private ChangeOptions options;
+
+    @Spec
+    private CommandSpec spec;
+
+    private int movedCount;
+    private boolean isRefused;
+
+    @Override
+    public Integer call()
+    {
+        final long timeoutNs = options.timeoutNs();
+        try (BelayClient client = options.connect())
+        {
+            final String self = client.nodeName();
+            final List<RebalancePlan.Place> places = ShownMarkets.settled(options.aeronDirectory(), self).stream()
+                .filter((market) -> ShownMarkets.isChangingRole(market) ||
+                    (!market.isSpare() && (self.equals(market.owner()) || self.equals(market.standby()))))
+                .map((market) -> place(market, self))
+                .toList();
+            if (places.isEmpty())
+            {
+                spec.commandLine().getErr().println(
+                    "belay: node " + self + " neither owns a market now nor stands by for one: tell it to a node that does");
+
+                return ExitCodes.PRECONDITION;
+            }
+
+            final RebalancePlan plan = new RebalancePlan(places);
+            RebalancePlan.Place next = plan.next();
+            while (null != next && move(plan, next, self, client.operator(), timeoutNs))
+            {
+                next = plan.next();
+            }
+
+            print(options.isJson() ? json(plan) : text(plan));
+            if (isDryRun && movedCount > 0)
+            {
+                FilesAction.warn(spec.commandLine().getErr(), "nothing was changed. Nothing would be lost, and each market " +
+                    "would pause for some milliseconds. Only node " + self + " was looked at: a market that stops being live " +
+                    "on two disks meanwhile is refused, or goes on with W=1");
+            }
+
+            return plan.isBalanced() && !isRefused ? ExitCodes.OK : ExitCodes.NEGATIVE;
+        }
+    }
+
+    /** A market whose role is still changing counts for its owner, but cannot be moved. */
+    private static RebalancePlan.Place place(final NodeStatus.Market market, final String self)
+    {
+        final String standby = market.isOwner() ? market.standby() : self;
+
+        return new RebalancePlan.Place(
+            market.name(), market.owner(), standby, market.configuredOwner(), MarketPair.isLive(market));
+    }
+
+    /** Whether to go on: not when a node did not do what it had begun, for appends would wait again with each market. */
+    private boolean move(
+        final RebalancePlan plan,
+        final RebalancePlan.Place place,
+        final String self,
+        final Operator operator,
+        final long timeoutNs)
+    {
+        final String what = "hand " + place.market() + " over to " + place.standby();
+        if (isDryRun)
+        {
+            print(options.isJson() ? "{\"change\":" + JsonText.quote(what) + ",\"ending\":\"PLANNED\"}" : "would " + what);
+            moved(plan, place);
+
+            return true;
+        }
+
+        final Change change = new MarketPair(place.market(), place.owner(), place.standby()).swap(self, operator, timeoutNs);
+        options.tell(what, change);
+        if (change.isDone())
+        {
+            moved(plan, place);
+        }
+        else
+        {
+            plan.refused(place);
+        }
+
+        final boolean isAlone = change.isDone() && 1 == change.w(); // The owner did not answer in time.
+        isRefused |= isAlone || !change.isDone();
+
+        return !isAlone && Change.Ending.FAILED != change.ending();
+    }
+
+    private void moved(final RebalancePlan plan, final RebalancePlan.Place place)
+    {
+        plan.moved(place);
+        movedCount++;
+    }
+
+    private void print(final String line)
+    {
+        final PrintWriter out = spec.commandLine().getOut();
+        out.println(line);
+        out.flush();
+    }
+
+    private String text(final RebalancePlan plan)
+    {
+        final String counts = plan.counts().entrySet().stream()
+            .map((node) -> node.getKey() + " " + node.getValue()).collect(Collectors.joining(", "));
+        final List<String> stuck = plan.stuck();
+        final String named = stuck.stream().limit(NAMED_MAX).collect(Collectors.joining(", ")) +
+            (stuck.size() > NAMED_MAX ? " and " + (stuck.size() - NAMED_MAX) + " more" : "");
+
+        return (plan.isBalanced() ? "balanced" : "NOT BALANCED") + (isDryRun ? " then" : "") + ": " + movedCount +
+            " moved; markets owned: " + counts +
+            (stuck.isEmpty() ? "" : "; refused, or not live on two disks: " + named + " (see 'belay status')");
+    }
+
+    private String json(final RebalancePlan plan)
+    {
+        return "{\"balanced\":" + plan.isBalanced() + ",\"moved\":" + movedCount + ",\"owned\":{" +
+            plan.counts().entrySet().stream()
+                .map((node) -> JsonText.quote(node.getKey()) + ":" + node.getValue()).collect(Collectors.joining(",")) +
+            "},\"stuck\":[" + plan.stuck().stream().map(JsonText::quote).collect(Collectors.joining(",")) + "]}";
+    }
+}

@@ -1,0 +1,185 @@
+package io.belay.cli.cluster;
+
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.time.temporal.ChronoUnit;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+import io.belay.cli.common.ShortFigure;
+import io.belay.cli.common.Terminal;
+import io.belay.cli.status.BackupTable;
+import io.belay.cli.watch.ClusterLook;
+import io.belay.cli.watch.ClusterView;
+import io.belay.cli.watch.MarketView;
+import io.belay.cli.watch.NodeView;
+import io.belay.coordination.Right;
+import io.belay.node.NodeCounters.NodeField;
+import io.belay.support.text.Paragraph;
+import io.belay.support.text.TerminalText;
+import io.belay.support.text.TextTable;
+
+/** A cluster for people, in 80 columns: the verdict and its reasons, then nodes, coordinators and markets. */
+final class ClusterText
+{
+    private static final int ROWS_MAX = 12;
+    private static final int NODE_LENGTH_MAX = 10;
+    /** What the other columns leave, before three of them take the name of a node. */
+    private static final int MARKET_LENGTH_MAX = 44;
+    private static final int ENDPOINT_LENGTH_MAX = 22;
+
+    private final ClusterView view;
+    private final ClusterLook look;
+    private final Map<Integer, String> nodeNames;
+    private final boolean isAll;
+    private final StringWriter text = new StringWriter();
+    private final PrintWriter out = new PrintWriter(text);
+
+    ClusterText(final ClusterView view, final ClusterLook look, final Map<Integer, String> nodeNames, final boolean isAll)
+    {
+        this.view = view;
+        this.look = look;
+        this.nodeNames = nodeNames;
+        this.isAll = isAll;
+    }
+
+    List<String> lines()
+    {
+        if (!view.nodes().isEmpty())
+        {
+            out.println(view.verdict().words() + " at " + view.time().truncatedTo(ChronoUnit.SECONDS));
+            view.reasons().forEach((reason) -> out.println("- " + TerminalText.of(reason)));
+            out.println();
+            nodes();
+        }
+
+        if (null != look.members())
+        {
+            out.print(view.nodes().isEmpty() ? "" : System.lineSeparator());
+            CoordinatorTable.print(
+                look.members(), look.findings(), view.nodes().isEmpty() ? Terminal.NONE.columns() : Paragraph.COLUMNS, out);
+        }
+
+        markets();
+        backups();
+        keepers();
+        secrets();
+
+        // A script of before may read the coordinators' lines, which stand alone where no node is configured.
+        return text.toString().lines()
+            .flatMap((line) -> view.nodes().isEmpty() ? Stream.of(line) : Paragraph.fold(line, Paragraph.COLUMNS).stream())
+            .toList();
+    }
+
+    /** Its end stays: names differ there. */
+    private static String cut(final String name, final int lengthMax)
+    {
+        final String shown = name.isEmpty() ? "-" : TerminalText.of(name);
+
+        return shown.length() <= lengthMax ? shown : "~" + shown.substring(shown.length() - lengthMax + 1);
+    }
+
+    static String cutHost(final String endpoint)
+    {
+        return cutHost(endpoint, ENDPOINT_LENGTH_MAX);
+    }
+
+    /** Host names differ at their start. */
+    static String cutHost(final String endpoint, final int lengthMax)
+    {
+        final String port = endpoint.substring(Math.max(0, endpoint.lastIndexOf(':')));
+
+        return cut(endpoint.length() <= lengthMax ? endpoint :
+            endpoint.substring(0, Math.max(0, lengthMax - port.length() - 1)) + '~' + port, lengthMax);
+    }
+
+    private void nodes()
+    {
+        final TextTable<NodeView> table = new TextTable<>(view.nodes());
+        final BiConsumer<String, Function<NodeView, String>> figure =
+            (heading, cell) -> table.right(heading, (node) -> null == node.report() ? "-" : cell.apply(node));
+        table.left("NODE", (node) -> cut(node.name(), NODE_LENGTH_MAX));
+        table.left("ENDPOINT", (node) -> cutHost(node.endpoint()));
+        table.left("STATE", NodeView::state);
+        figure.accept("FOR", (node) ->
+            ShortFigure.time(TimeUnit.MILLISECONDS.toNanos(view.time().toEpochMilli() - node.report().startMs())));
+        figure.accept("OWNS", (node) -> ShortFigure.count(node.ownedCount()));
+        figure.accept("ACK-P99", (node) -> ShortFigure.time(node.report().value(NodeField.ACK_P99_NS)));
+        figure.accept("ERRORS", (node) -> ShortFigure.count(node.report().value(NodeField.ERRORS)));
+        table.print(out);
+    }
+
+    private void markets()
+    {
+        final boolean isFolded = !isAll && view.markets().size() > ROWS_MAX;
+        final List<List<MarketView>> rows = view.markets().stream()
+            .collect(Collectors.groupingBy((MarketView market) -> !isFolded ? List.of(market.name()) :
+                List.of(market.owner(), market.standby(), market.state(), wOf(market), market.loss()),
+                LinkedHashMap::new, Collectors.toList()))
+            .values().stream().sorted(Comparator.comparing((List<MarketView> like) -> like.get(0).verdict()).reversed()).toList();
+        final int nodeLength = Math.min(NODE_LENGTH_MAX, Math.max("STANDBY".length(),
+            view.nodes().stream().mapToInt((node) -> node.name().length()).max().orElse(0)));
+        final TextTable<List<MarketView>> table = new TextTable<>(rows);
+        table.left("MARKET", (like) -> like.size() > 1 ? like.size() + " markets" :
+            cut(like.get(0).name(), MARKET_LENGTH_MAX - 3 * nodeLength));
+        table.left("OWNER", (like) -> cut(like.get(0).owner(), nodeLength));
+        table.left("STANDBY", (like) -> cut(like.get(0).standby(), nodeLength));
+        table.left("W", (like) -> wOf(like.get(0)));
+        table.left("STATE", (like) -> like.get(0).state());
+        table.right("LAG", (like) -> null == like.get(0).row() || !like.get(0).row().isLagKnown() ? "-" :
+            ShortFigure.count(like.stream().mapToLong((market) -> market.row().standbyLag()).max().orElse(0)));
+        table.left("ONE MORE LOSS", (like) -> like.get(0).loss().startsWith("stops if ") ?
+            "stops if " + cut(like.get(0).loss().substring("stops if ".length()), nodeLength) :
+            like.get(0).loss().isEmpty() ? "-" : like.get(0).loss());
+        out.print(rows.isEmpty() ? "" : System.lineSeparator());
+        table.print(out);
+    }
+
+    private void backups()
+    {
+        if (!view.backups().isEmpty())
+        {
+            out.println();
+            BackupTable.print(view.backups(), !isAll && view.backups().size() > ROWS_MAX,
+                (name) -> cut(name, BackupTable.MARKET_LENGTH_MAX), Terminal.NONE.columns(), out);
+        }
+    }
+
+    private void secrets()
+    {
+        final List<String> lines = look.secrets().lines();
+        out.print(lines.isEmpty() ? "" : System.lineSeparator());
+        lines.forEach((line) -> Paragraph.print(out, "", TerminalText.of(line)));
+    }
+
+    private static String wOf(final MarketView market)
+    {
+        return null == market.row() ? "-" : Integer.toString(market.row().w());
+    }
+
+    /** What the coordinators know, of markets whose owner does not say that it takes appends. */
+    private void keepers()
+    {
+        if (null == look.findings() || null == look.findings().state())
+        {
+            return;
+        }
+
+        final Map<String, Right> rights = new TreeMap<>(look.findings().state().rights());
+        view.markets().stream().filter((market) -> !market.loss().isEmpty()).forEach((market) -> rights.remove(market.name()));
+        if (!rights.isEmpty() && (isAll || view.nodes().isEmpty() || rights.size() <= ROWS_MAX))
+        {
+            out.println(view.nodes().isEmpty() ? "" : System.lineSeparator() + "as the coordinators know it:");
+            KeeperTable.print(rights, nodeNames, out);
+            ClusterCommand.printSource(look.findings(), out);
+        }
+    }
+}

@@ -1,0 +1,72 @@
+package io.belay.cli.cluster;
+
+import java.io.PrintWriter;
+import java.util.List;
+
+import io.belay.cli.common.CoordinatorQuery;
+import io.belay.coordination.cluster.GroupMembers;
+import io.belay.coordination.server.CoordinatorInquiry;
+import io.belay.node.CoordinatorConfig;
+import io.belay.node.Settings;
+import io.belay.node.config.ClusterStatusMode;
+import io.belay.node.config.LinkSettings;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.ParameterException;
+
+/**
+ * Runs {@code belay cluster status} in the mode {@link ClusterStatusMode#COORDINATORS}. Its output and exit statuses must stay
+ * those of 77afd287, so nothing may be added to them.
+ */
+final class CoordinatorStatus
+{
+    private static final List<String> LATER_OPTIONS = List.of("--format", "--all", "--watch", "--interval", "--count");
+
+    private CoordinatorStatus()
+    {
+    }
+
+    static int run(final CommandSpec spec, final Settings settings)
+    {
+        requireReleasedOptions(spec);
+        final GroupMembers members = CoordinatorConfig.requireMembersIn(settings);
+        final CoordinatorInquiry.Findings findings =
+            CoordinatorQuery.ask(members, LinkSettings.from(settings), (inquiry) -> inquiry.look(CoordinatorQuery.TIMEOUT_NS));
+        CoordinatorQuery.requireLeaderNamed(findings, spec);
+
+        final PrintWriter out = spec.commandLine().getOut();
+        CoordinatorTable.printAsReleased(members, findings, out);
+        if (null != findings.state() && !findings.state().rights().isEmpty())
+        {
+            out.println();
+            KeeperTable.printAsReleased(findings.state().rights(), CoordinatorQuery.nodeNames(settings), out);
+            ClusterCommand.printSource(findings, out);
+        }
+
+        out.flush();
+
+        return ClusterCommand.exitCodeOf(members.all(), findings);
+    }
+
+    private static void requireReleasedOptions(final CommandSpec spec)
+    {
+        final List<String> given =
+            spec.commandLine().getParseResult().matchedOptions().stream().map(OptionSpec::longestName).toList();
+        final List<String> later = LATER_OPTIONS.stream().filter(given::contains).toList();
+        if (!later.isEmpty())
+        {
+            throw refusal(spec, "does not accept " + String.join(", ", later));
+        }
+
+        if (1 != given.stream().filter(List.of("--config", "--members")::contains).count())
+        {
+            throw refusal(spec, "needs either --config or --members, once");
+        }
+    }
+
+    private static ParameterException refusal(final CommandSpec spec, final String problem)
+    {
+        return new ParameterException(spec.commandLine(), "with " + ClusterStatusMode.KEY + "=coordinators this command " +
+            problem + ". To see the whole cluster, add -D" + ClusterStatusMode.KEY + "=all");
+    }
+}

@@ -1,0 +1,88 @@
+package io.belay.cli.cluster;
+
+import java.io.PrintWriter;
+import java.util.function.Function;
+
+import io.belay.cli.common.Terminal;
+import io.belay.cli.status.SpareCoordinators;
+import io.belay.coordination.cluster.GroupMembers;
+import io.belay.coordination.server.CoordinatorInquiry;
+import io.belay.support.text.TextTable;
+
+/** Shows the coordinators: who leads, and who is away. */
+final class CoordinatorTable
+{
+    private static final int NAME_WIDTH = 12;
+    private static final int ADDRESS_WIDTH = 28;
+
+    private CoordinatorTable()
+    {
+    }
+
+    static void print(final GroupMembers members, final CoordinatorInquiry.Findings findings, final PrintWriter out)
+    {
+        print(members, findings, Terminal.NONE.columns(), out);
+    }
+
+    /** @param width within which the state's first word must end; longer host names are shortened. */
+    static void print(
+        final GroupMembers members, final CoordinatorInquiry.Findings findings, final int width, final PrintWriter out)
+    {
+        final int nameWidth = TextTable.widthOf(members.all().stream().map(GroupMembers.Member::name), NAME_WIDTH);
+        final int addressMax = Math.max(ADDRESS_WIDTH, width - nameWidth - "  BEHIND:".length());
+        final Function<GroupMembers.Member, String> address = (member) -> ClusterText.cutHost(addressOf(member), addressMax);
+        final int addressWidth = TextTable.widthOf(members.all().stream().map(address), ADDRESS_WIDTH);
+        printRows(members, findings, formatOf(nameWidth, addressWidth), address, out);
+        if (null == findings.leader() && findings.reached().isEmpty())
+        {
+            out.println("coordinators that seal their links answer only who has their secret (--secret-file)");
+        }
+        else if (null != findings.leader() && !members.all().stream().allMatch(findings::takesPart))
+        {
+            out.println("the others decide" + SpareCoordinators.afterLossOf(members.all().stream()
+                .filter((member) -> !findings.takesPart(member)).map(GroupMembers.Member::name).toList(),
+                members.all().size()));
+        }
+    }
+
+    /** Prints exactly what 77afd287 printed: fixed widths, and no advice that was added later. */
+    static void printAsReleased(final GroupMembers members, final CoordinatorInquiry.Findings findings, final PrintWriter out)
+    {
+        printRows(members, findings, formatOf(NAME_WIDTH, ADDRESS_WIDTH), CoordinatorTable::addressOf, out);
+    }
+
+    private static String addressOf(final GroupMembers.Member member)
+    {
+        return member.host() + ":" + member.port();
+    }
+
+    private static String formatOf(final int nameWidth, final int addressWidth)
+    {
+        return "%-" + nameWidth + "s %-" + addressWidth + "s %s%n";
+    }
+
+    private static void printRows(
+        final GroupMembers members,
+        final CoordinatorInquiry.Findings findings,
+        final String format,
+        final Function<GroupMembers.Member, String> address,
+        final PrintWriter out)
+    {
+        out.printf(format, "MEMBER", "ADDRESS", "STATE");
+        for (final GroupMembers.Member member : members.all())
+        {
+            out.printf(format, member.name(), address.apply(member),
+                !findings.reached().contains(member.name()) ? "AWAY" : !findings.takesPart(member) ? "BEHIND: it runs, " +
+                    "and does not follow the others. It still catches up, or their files have another address for it; " +
+                    "start it again when it stays so" :
+                member.equals(findings.leader()) ? "LEADS" : "THERE");
+        }
+
+        if (null == findings.leader())
+        {
+            out.println(2 * findings.reached().size() > members.all().size() ?
+                "no leader answers: they are about to choose one, so look again in some seconds" :
+                "no leader answers: nothing is decided until more than half of the members are there");
+        }
+    }
+}

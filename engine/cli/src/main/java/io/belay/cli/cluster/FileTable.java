@@ -1,0 +1,80 @@
+package io.belay.cli.cluster;
+
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+import io.belay.cli.status.StatusText;
+import io.belay.coordination.FileManifest;
+import io.belay.coordination.KnownFile;
+import io.belay.coordination.NodeFiles;
+import io.belay.journal.Sha256;
+import io.belay.sbe.group.FileFate;
+import io.belay.support.text.TerminalText;
+import io.belay.support.text.TextTable;
+
+/** Shows files, and by which nodes they are held. */
+final class FileTable
+{
+    /** Digits of a digest that tell two files apart for people. */
+    private static final int DIGITS = 16;
+
+    /** The same bytes under the same name, wherever they are. */
+    private record File(String market, long txid, Sha256 sha256, long bytesLength)
+    {
+        static final Comparator<File> ORDER = Comparator.comparing(File::market)
+            .thenComparing(File::txid, Comparator.reverseOrder())
+            .thenComparing((file) -> file.sha256().hex());
+    }
+
+    private FileTable()
+    {
+    }
+
+    static void print(final FileManifest manifest, final Map<Integer, String> nodeNames, final PrintWriter out)
+    {
+        final Map<File, List<String>> held = new TreeMap<>(File.ORDER);
+        final Map<File, List<String>> gone = new TreeMap<>(File.ORDER);
+        for (final NodeFiles node : manifest.all())
+        {
+            final String name = nodeNames.getOrDefault(node.nodeId(), "id " + node.nodeId());
+            for (final KnownFile known : node.files())
+            {
+                final File file = new File(node.marketName(), known.txid(), known.sha256(), known.bytesLength());
+                final boolean isHeld = FileFate.HELD == known.fate();
+                held.computeIfAbsent(file, (key) -> new ArrayList<>()).addAll(isHeld ? List.of(name) : List.of());
+                gone.computeIfAbsent(file, (key) -> new ArrayList<>()).addAll(
+                    isHeld ? List.of() : List.of(name + " (" + why(known.fate()) + ")"));
+            }
+        }
+
+        if (held.isEmpty())
+        {
+            out.println("no node has told of a snapshot: 'belay snapshot' stores one");
+
+            return;
+        }
+
+        final String format = "%-" + TextTable.widthOf(held.keySet().stream().map(File::market), 20) + "s %14s %14s  %-16s  %-" +
+            TextTable.widthOf(held.values().stream().map((nodes) -> String.join(", ", nodes)), 16) + "s %s%n";
+        out.printf(format, "SNAPSHOT OF", "TXID", "BYTES", "SHA-256", "HELD BY", "GONE FROM");
+        held.forEach((file, nodes) -> out.printf(format,
+            TerminalText.of(file.market()), StatusText.number(file.txid()), StatusText.number(file.bytesLength()),
+            file.sha256().hex().substring(0, DIGITS),
+            nodes.isEmpty() ? "nobody" : String.join(", ", nodes), String.join(", ", gone.get(file))));
+        out.println("as each node has told last: one that is away may have lost its disk since");
+    }
+
+    private static String why(final FileFate fate)
+    {
+        return switch (fate)
+        {
+            case REPLACED -> "newer ones came";
+            case GIVEN_UP -> "of a history that was given up";
+            default -> "was not there any more at a start";
+        };
+    }
+}

@@ -1,0 +1,72 @@
+package io.belay.cli.cluster;
+
+import java.io.PrintWriter;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Map;
+
+import io.belay.coordination.HeldBy;
+import io.belay.coordination.Right;
+import io.belay.support.text.TerminalText;
+import io.belay.support.text.TextTable;
+
+/** Shows which nodes keep the markets, as the group knows it. */
+final class KeeperTable
+{
+    private static final int MARKET_WIDTH = 20;
+    private static final int OWNER_WIDTH = 12;
+
+    private KeeperTable()
+    {
+    }
+
+    static void print(final Map<String, Right> rights, final Map<Integer, String> nodeNames, final PrintWriter out)
+    {
+        print(rights, nodeNames, TextTable.widthOf(rights.keySet().stream(), MARKET_WIDTH),
+            TextTable.widthOf(nodeNames.values().stream(), OWNER_WIDTH), out);
+    }
+
+    /** Prints with the fixed widths of 77afd287. */
+    static void printAsReleased(final Map<String, Right> rights, final Map<Integer, String> nodeNames, final PrintWriter out)
+    {
+        print(rights, nodeNames, MARKET_WIDTH, OWNER_WIDTH, out);
+    }
+
+    private static void print(
+        final Map<String, Right> rights,
+        final Map<Integer, String> nodeNames,
+        final int marketWidth,
+        final int ownerWidth,
+        final PrintWriter out)
+    {
+        final String format = "%-" + marketWidth + "s %-20s %-" + ownerWidth + "s %s%n";
+        out.printf(format, "MARKET", "SINCE", "OWNER", "STANDBY");
+        rights.forEach((market, right) ->
+        {
+            final HeldBy heldBy = right.heldBy();
+            final boolean isAlone = right.isHeld();
+            final int ownerId = isAlone ? right.nodeId() : heldBy.owner().nodeId();
+            final int otherId = ownerId == heldBy.owner().nodeId() ? heldBy.standby().nodeId() : heldBy.owner().nodeId();
+            final String other = name(otherId, nodeNames);
+            final Instant since = Instant.ofEpochMilli(right.sinceMs()).truncatedTo(ChronoUnit.SECONDS);
+            out.printf(format, TerminalText.of(market), since, name(ownerId, nodeNames), 0 == otherId ? other :
+                isAlone ? "none: " + other + " is away" : other + silence(heldBy, nodeNames));
+        });
+    }
+
+    /** So it is for a moment after the first start, and when one of the two asks other coordinators. */
+    private static String silence(final HeldBy heldBy, final Map<Integer, String> nodeNames)
+    {
+        final boolean isOwnerSilent = !heldBy.owner().hasTold();
+        final HeldBy.Disk silent = isOwnerSilent ? heldBy.owner() : heldBy.standby();
+        final HeldBy.Disk other = isOwnerSilent ? heldBy.standby() : heldBy.owner();
+
+        return silent.hasTold() ? "" : "; " + name(other.nodeId(), nodeNames) + " may not go on alone, for " +
+            name(silent.nodeId(), nodeNames) + " has not told the coordinators of the market yet";
+    }
+
+    private static String name(final int nodeId, final Map<Integer, String> nodeNames)
+    {
+        return 0 == nodeId ? "none" : nodeNames.getOrDefault(nodeId, "id " + nodeId);
+    }
+}

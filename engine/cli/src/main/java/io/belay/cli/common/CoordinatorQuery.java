@@ -1,0 +1,147 @@
+package io.belay.cli.common;
+
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+import io.belay.coordination.cluster.GroupMembers;
+import io.belay.coordination.server.CoordinatorInquiry;
+import io.belay.driver.BelayDriver;
+import io.belay.driver.DriverConfig;
+import io.belay.driver.LinkConfig;
+import io.belay.node.CoordinatorConfig;
+import io.belay.node.Settings;
+import io.belay.node.config.LinkSettings;
+import io.belay.wire.Epoch;
+import picocli.CommandLine.ArgGroup;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** What the commands share that ask the group of coordinators something. */
+public abstract class CoordinatorQuery implements Callable<Integer>
+{
+    /** How long to wait for those that do not answer. */
+    public static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(3);
+
+
+    @ArgGroup(multiplicity = "1")
+    private Place place;
+
+    @Mixin
+    private LinkOptions linkOptions;
+
+    @Spec
+    private CommandSpec spec;
+
+    private Settings settings;
+    private GroupMembers members;
+    private LinkConfig link;
+
+    /** Where the group is, by one of two options. */
+    private static final class Place
+    {
+        @Option(names = "--config", paramLabel = "FILE", converter = InputPath.class,
+            description = "Property file of a coordinator or node.")
+        private Path file;
+
+        @Option(names = "--members", paramLabel = "MEMBERS", description = "As in belay.coordination.members: " +
+            "c1@HOST:PORT,c2@HOST:PORT,c3@HOST:PORT.")
+        private String text;
+    }
+
+    @Override
+    public final Integer call()
+    {
+        final Map<String, String> defines = linkOptions.defines(null == place.file);
+        if (null != place.text)
+        {
+            defines.put(CoordinatorConfig.MEMBERS, place.text);
+        }
+
+        settings = Settings.load(
+            null == place.file ? List.of() : List.of(place.file), System.getenv(), System.getProperties(), defines);
+        members = CoordinatorConfig.requireMembersIn(settings);
+        link = LinkSettings.from(settings);
+        final PrintWriter out = spec.commandLine().getOut();
+        final int code = run(out);
+        out.flush();
+
+        return code;
+    }
+
+    /** Does it, and answers the exit code. */
+    protected abstract int run(PrintWriter out);
+
+    public GroupMembers members()
+    {
+        return members;
+    }
+
+    /** The coordinator that the configuration or the environment names as the local one. */
+    public GroupMembers.Member localMember()
+    {
+        return CoordinatorConfig.requireMemberIn(settings, members);
+    }
+
+    public ParameterException usageError(final String text)
+    {
+        return new ParameterException(spec.commandLine(), text);
+    }
+
+    /** By their ids, as far as they are configured there. */
+    public Map<Integer, String> nodeNames()
+    {
+        return nodeNames(settings);
+    }
+
+    public static Map<Integer, String> nodeNames(final Settings settings)
+    {
+        final Map<Integer, String> names = new TreeMap<>();
+        for (final String name : settings.between("belay.node.", ".id"))
+        {
+            names.put(settings.count("belay.node." + name + ".id", null, 1, Epoch.NODE_ID_MAX), name);
+        }
+
+        return names;
+    }
+
+    public CoordinatorInquiry.Findings look()
+    {
+        final CoordinatorInquiry.Findings findings = ask((inquiry) -> inquiry.look(TIMEOUT_NS));
+        requireLeaderNamed(findings, spec);
+
+        return findings;
+    }
+
+    public static void requireLeaderNamed(final CoordinatorInquiry.Findings findings, final CommandSpec spec)
+    {
+        if (null != findings.missing())
+        {
+            throw new ParameterException(spec.commandLine(), "coordinator " + findings.missing() + " leads, and is not among " +
+                "the members named: name all of them, as their own files do");
+        }
+    }
+
+    public <T> T ask(final Function<CoordinatorInquiry, T> question)
+    {
+        return ask(members, link, question);
+    }
+
+    /** By a media driver that lives as long as the question. */
+    public static <T> T ask(final GroupMembers members, final LinkConfig link, final Function<CoordinatorInquiry, T> question)
+    {
+        try (BelayDriver driver = BelayDriver.launch(DriverConfig.embedded().withLink(link));
+            CoordinatorInquiry inquiry = new CoordinatorInquiry(members, driver.aeronDirectoryName()))
+        {
+            return question.apply(inquiry);
+        }
+    }
+}

@@ -1,0 +1,31 @@
+package io.belay.cli.common;
+
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+import io.belay.node.Settings;
+import picocli.CommandLine.Option;
+
+/**
+ * The keys that a command line sets by itself.
+ */
+public final class Defines
+{
+    @Option(names = "-D", paramLabel = "KEY=VALUE", mapFallbackValue = "",
+        description = "Sets one key of the configuration; wins over files and environment.")
+    private final Map<String, String> values = new LinkedHashMap<>();
+
+    public Map<String, String> values()
+    {
+        return values;
+    }
+
+    /** Over the environment, and that over these files; for null over the saved configuration. */
+    public Settings over(final List<Path> files)
+    {
+        return Settings.load(
+            null == files ? SavedDefaults.of(System.getenv()).file() : files, System.getenv(), System.getProperties(), values);
+    }
+}

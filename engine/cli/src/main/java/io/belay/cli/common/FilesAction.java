@@ -1,0 +1,125 @@
+package io.belay.cli.common;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+
+import io.belay.cli.journal.output.Format;
+import io.belay.files.FilesConfig;
+import io.belay.files.FilesFolder;
+import io.belay.files.pull.Announcement;
+import io.belay.files.pull.AnnouncementLog;
+import io.belay.files.pull.FileMode;
+import io.belay.files.pull.FolderShelf;
+import io.belay.files.pull.Manifest;
+import io.belay.files.store.Pace;
+import io.belay.node.ConfigException;
+import io.belay.node.config.FilesKeys;
+import io.belay.support.text.Line;
+import io.belay.support.text.TerminalText;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** A command about the announced files of this machine. */
+public abstract class FilesAction implements Callable<Integer>
+{
+    @Spec
+    public CommandSpec spec;
+    public FilesSettings settings;
+    public FilesConfig config;
+    public FilesFolder folder;
+    public FolderShelf shelf;
+    public Line line;
+
+    @Mixin
+    private ConfigOptions options;
+
+    @Option(names = "--format", defaultValue = "text", description = "text or json (default: ${DEFAULT-VALUE}).")
+    private Format format;
+
+    /** Answers the exit code. */
+    protected abstract int run() throws IOException;
+
+    @Override
+    public final Integer call() throws IOException
+    {
+        settings = new FilesSettings(options.settings());
+        config = settings.withoutColdTier();
+        if (config.market().isEmpty())
+        {
+            throw new ConfigException("'" + FilesKeys.MARKET + "' is not set: name a market whose frames announce files");
+        }
+
+        folder = new FilesFolder(config.folder());
+        shelf = new FolderShelf(config.folder(), new Pace(config.bytesPerSecond()));
+        line = format.newLine();
+
+        return run();
+    }
+
+    public static void warn(final PrintWriter err, final String words)
+    {
+        err.println("belay: " + TerminalText.of(String.valueOf(words)));
+        err.flush();
+    }
+
+    public final Manifest manifest() throws IOException
+    {
+        return AnnouncementLog.manifestIn(config.folder());
+    }
+
+    public final void print(final String state, final Announcement file)
+    {
+        line.lead("kind", state);
+        line.text("name", file.name());
+        if (!file.isRemoved())
+        {
+            line.number("bytes", file.length());
+            line.word("sha256", file.sha256().hex());
+            line.text("origin", file.origin());
+            if (FileMode.DEFAULT != file.mode())
+            {
+                line.word("mode", Integer.toOctalString(file.mode()));
+            }
+        }
+
+        if (0 != file.timeMs())
+        {
+            line.word("time", Instant.ofEpochMilli(file.timeMs()).toString());
+        }
+
+        printLine();
+    }
+
+    public final void printState(final Collection<Announcement> files) throws IOException
+    {
+        final boolean isRunning = folder.isTaken();
+        final Map<String, Long> state = isRunning ? folder.state() : new HashMap<>();
+        line.lead("kind", "summary");
+        line.number("files", files.size());
+        line.number("missing", files.stream().filter((file) -> !shelf.has(file)).count());
+        line.flag("running", isRunning);
+        for (final String key : List.of(FilesFolder.CAUGHT_UP, FilesFolder.COMPLETE))
+        {
+            line.flag(key, Objects.equals(1L, state.remove(key)));
+        }
+
+        state.remove(FilesFolder.ANSWERED);
+        state.values().removeIf((count) -> 0 == count && Format.TEXT == format);
+        state.forEach(line::number);
+        printLine();
+    }
+
+    public final void printLine()
+    {
+        spec.commandLine().getOut().println(line.take());
+    }
+}

@@ -1,0 +1,248 @@
+package io.belay.cli.common;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+import io.belay.client.BelayClient;
+import io.belay.client.BelayException;
+import io.belay.driver.BelayDriver;
+import io.belay.driver.LinkConfig;
+import io.belay.files.ColdTier;
+import io.belay.files.FilesConfig;
+import io.belay.files.NodeHere;
+import io.belay.node.ConfigException;
+import io.belay.node.NodeConfig;
+import io.belay.node.NodeStatus;
+import io.belay.node.Settings;
+import io.belay.node.config.FilesKeys;
+import io.belay.node.config.LinkSettings;
+import io.belay.node.config.PullSettings;
+import io.belay.node.config.S3Settings;
+import io.belay.node.runtime.NodeDriver;
+import io.belay.wire.MarketId;
+
+/** Turns the settings of a machine into what {@code belay files} and {@code belay rebuild} work with. */
+public final class FilesSettings
+{
+    private final Settings settings;
+    private final FilesKeys keys;
+    private NodeConfig ownNode;
+
+    /**
+     * Reads all keys, but opens nothing that they name.
+     *
+     * @param settings of a node, or of a machine without one.
+     * @throws ConfigException naming what is wrong.
+     */
+    public FilesSettings(final Settings settings)
+    {
+        this.settings = settings;
+        keys = new FilesKeys(settings);
+    }
+
+    /** Null on a machine that has no node. Read when it is first needed. */
+    private NodeConfig node()
+    {
+        if (null == ownNode && settings.has("belay.node." + keys.name() + ".id"))
+        {
+            ownNode = NodeConfig.from(settings);
+        }
+
+        return ownNode;
+    }
+
+    /**
+     * @return all but the cold tier, for which keys may be needed.
+     * @throws ConfigException when something is missing, or a key is not known.
+     */
+    public FilesConfig withoutColdTier()
+    {
+        return config(null);
+    }
+
+    /**
+     * @return all.
+     * @throws ConfigException when something is missing, or a key is not known.
+     */
+    public FilesConfig config()
+    {
+        if (keys.market().isEmpty() && keys.place().isEmpty())
+        {
+            settings.refuseUnknown(FilesKeys.PREFIX);
+            throw new ConfigException("there is nothing to do: set " + FilesKeys.COLD + ", " + FilesKeys.MARKET + ", or both");
+        }
+
+        final FilesConfig config = config(keys.place().isEmpty() ? null : coldTier(keys.place()));
+        if (null == node() && !keys.place().isEmpty() && keys.market().isEmpty() && null == config.address())
+        {
+            throw settings.wrong(FilesKeys.COLD, keys.place(), "is written beside a node, and none is named: set belay.node");
+        }
+
+        return config;
+    }
+
+    private FilesConfig config(final ColdTier coldTier)
+    {
+        settings.refuseUnknown(FilesKeys.PREFIX);
+        final boolean isBesideNode = null != node();
+        if (!isBesideNode && !keys.market().isEmpty() && keys.from().isEmpty())
+        {
+            throw new ConfigException("announcements are read at a node: name that of this machine in belay.node, or a " +
+                "'belay serve' of another one in " + FilesKeys.FROM);
+        }
+
+        final Path folder = settings.has(FilesKeys.DIRECTORY) || !settings.has("belay.dir") ?
+            settings.path(FilesKeys.DIRECTORY) : settings.path("belay.dir").resolve("files");
+
+        return new FilesConfig(keys.name(), folder, keys.market(), isBesideNode ? "" : keys.from(), keys.addresses(),
+            coldTier, keys.cold(), keys.bytesPerSecond(), NodeConfig.walMtuBytes(settings), keys.pull(), coldTier);
+    }
+
+    /**
+     * @param where a folder, or a bucket with the keys and server that are set.
+     * @return the cold tier.
+     * @throws ConfigException when it cannot be one.
+     */
+    public ColdTier coldTier(final String where)
+    {
+        try
+        {
+            return ColdTier.of(where, S3Settings.read(settings), System.getenv());
+        }
+        catch (final IllegalArgumentException ex)
+        {
+            throw new ConfigException(ex.getMessage());
+        }
+    }
+
+    /**
+     * @return the names in {@code belay.markets}; empty if it is not set.
+     */
+    public List<String> configuredMarkets()
+    {
+        final String text = settings.text("belay.markets", "");
+        final List<String> names = Stream.of(text.split(",", -1)).map(String::strip).filter((each) -> !each.isEmpty()).toList();
+        try
+        {
+            names.forEach(MarketId::of);
+
+            return names;
+        }
+        catch (final IllegalArgumentException ex)
+        {
+            throw settings.wrong("belay.markets", text, "cannot be: " + ex.getMessage());
+        }
+    }
+
+    /**
+     * @return the node of this machine; null when there is none.
+     */
+    public NodeHere nodeHere()
+    {
+        final NodeConfig node = node();
+
+        if (null == node)
+        {
+            return null;
+        }
+
+        final Supplier<Stream<NodeStatus.Market>> rows = () -> NodeStatus.read(node.directory()).markets().stream();
+
+        return new NodeHere(node.directory(),
+            () -> rows.get().filter(NodeStatus.Market::isOwner).map(NodeStatus.Market::name).collect(Collectors.toSet()),
+            () -> rows.get().collect(
+                Collectors.toMap(NodeStatus.Market::name, (row) -> new NodeHere.MarketStatus(row.epoch(), row.committedTxid()))));
+    }
+
+    /**
+     * @return the directory of the media driver that is to be used; null where the process is to have its own.
+     */
+    public String driverDirectory()
+    {
+        final NodeConfig node = node();
+
+        return null == node ? runningDriver() : NodeDriver.directoryOf(node);
+    }
+
+    /**
+     * @return the directory of the media driver that is named, if that runs; else null.
+     */
+    public String runningDriver()
+    {
+        final String named = settings.aeron().get("aeron.dir");
+
+        return null != named && BelayDriver.isAliveIn(named) ? named : null;
+    }
+
+    /**
+     * @return the most that a process packs and moves; 0 for no limit.
+     */
+    public long bytesPerSecond()
+    {
+        return keys.bytesPerSecond();
+    }
+
+    /**
+     * @return how links are sealed.
+     */
+    public LinkConfig link()
+    {
+        return LinkSettings.from(settings);
+    }
+
+    public boolean hasRetention()
+    {
+        return null != node() && (node().retentionBytes() > 0 || node().retentionAgeMs() > 0);
+    }
+
+    /**
+     * @return a warning if this machine serves files to other machines without encryption; otherwise null.
+     */
+    public String plaintextWarning()
+    {
+        return PullSettings.plaintextWarning(keys.addresses().get(keys.name()), link());
+    }
+
+    /**
+     * Connects to the owner of the market of files: by the addresses for clients, or where there are none by shared memory.
+     *
+     * @param context of the client.
+     * @return the client.
+     * @throws BelayException when it is not reached.
+     */
+    public BelayClient connect(final BelayClient.Context context)
+    {
+        final NodeConfig node = node();
+        context.link(link()).aeronDirectoryName(driverDirectory());
+        if (keys.clientAddresses().findAny().isPresent())
+        {
+            keys.clientAddresses().filter((each) -> null == node)
+                .forEach((each) -> context.remoteNode(each.getKey(), each.getValue()));
+
+            return BelayClient.connect(context.remote(true).node(null == node ? null : keys.name()));
+        }
+
+        final String owner = null == node ? "" : NodeStatus.read(node.directory()).markets().stream()
+            .filter((each) -> each.name().equals(keys.market())).map(NodeStatus.Market::owner).findFirst().orElse(keys.name());
+        try
+        {
+            if (!owner.isEmpty())
+            {
+                return BelayClient.connect(context.node(owner));
+            }
+        }
+        catch (final BelayException ex)
+        {
+            if (BelayException.Code.NO_NODE != ex.code() || owner.equals(keys.name()))
+            {
+                throw ex;
+            }
+        }
+
+        throw new ConfigException("the owner of market '" + keys.market() + "' is not on this machine: run this beside it" +
+            (owner.isEmpty() ? "" : " (node " + owner + ")") + ", or set belay.node.NAME.clients for all nodes");
+    }
+}

@@ -1,0 +1,57 @@
+package io.belay.cli.common;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+import io.belay.cli.watch.MachineNodes;
+import io.belay.node.Settings;
+import io.belay.transport.DriverNodes;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** Which nodes of this machine a command looks at. */
+public final class MachineOptions
+{
+    @Parameters(paramLabel = "NODE-DIR",
+        description = "Directories of nodes (default: belay.dir, else all nodes that use the media driver).")
+    private List<Path> directories = List.of();
+
+    @Option(names = SavedDefaults.DRIVER_OPTION, paramLabel = "DIR",
+        description = "Directory of that driver (default: as the configuration says).")
+    private String aeronDirectory;
+
+    @Mixin
+    private ConfigOptions options;
+
+    @Spec(Spec.Target.MIXEE)
+    private CommandSpec spec;
+
+    public Settings settings()
+    {
+        return options.settings();
+    }
+
+    public MachineNodes nodes(final Settings settings)
+    {
+        for (final Path directory : directories)
+        {
+            if (Files.isRegularFile(directory))
+            {
+                throw new ParameterException(
+                    spec.commandLine(), directory + " is a file: name a node's directory, or say --config");
+            }
+        }
+
+        final boolean isDriverNamed = SavedDefaults.isGiven(spec, SavedDefaults.DRIVER_OPTION);
+
+        return new MachineNodes(
+            directories.isEmpty() && !isDriverNamed && settings.has("belay.dir") ?
+                List.of(settings.path("belay.dir")) : directories,
+            Path.of(DriverNodes.driverDirectory(isDriverNamed ? aeronDirectory : settings.aeron().get("aeron.dir"))));
+    }
+}

@@ -1,0 +1,189 @@
+package io.belay.cli.common;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Properties;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+import io.belay.driver.DriverSetting;
+import io.belay.driver.LinkConfig;
+import io.belay.node.ConfigException;
+import io.belay.node.Settings;
+import picocli.CommandLine;
+import picocli.CommandLine.Help;
+import picocli.CommandLine.IDefaultValueProvider;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Model.UsageMessageSpec;
+import picocli.CommandLine.ParameterException;
+
+/**
+ * Which driver, node, directory and secret a command means when it is not told: as the environment says, else the user's own
+ * file, else the configuration of the node that is installed here.
+ */
+public final class SavedDefaults implements IDefaultValueProvider
+{
+    public static final String DRIVER_OPTION = "--aeron-dir";
+
+    private static final Path INSTALLED = Path.of("/etc/belay/belay.properties");
+    private static final String DRIVER_KEY = "aeron.dir";
+    private static final Map<String, String> KEY_BY_OPTION = Map.of(
+        DRIVER_OPTION, DRIVER_KEY, "--default-dir", DRIVER_KEY, "--node", "belay.node",
+        LinkOptions.FILE_OPTION, LinkConfig.FILE_KEY, LinkOptions.CLUSTER_OPTION, LinkConfig.CLUSTER_KEY);
+    /** Of key and variable together, that leave their line within 80 columns. */
+    private static final int SHORT_NAMES_MAX = 32;
+    private static final String SECTION = "savedDefaults";
+
+    private final Settings environment;
+    private final List<Path> files;
+
+    /**
+     * @param environment of the process.
+     * @param files       to look into, the first wins.
+     */
+    SavedDefaults(final Map<String, String> environment, final List<Path> files)
+    {
+        this.environment = Settings.load(List.of(), environment, new Properties());
+        this.files = files;
+    }
+
+    public static SavedDefaults of(final Map<String, String> environment)
+    {
+        final String home = environment.getOrDefault("HOME", System.getProperty("user.home"));
+        final String folder = environment.getOrDefault("XDG_CONFIG_HOME", "");
+
+        return new SavedDefaults(environment, List.of(
+            (folder.isEmpty() ? Path.of(home, ".config") : Path.of(folder)).resolve("belay/belay.properties"), INSTALLED));
+    }
+
+    /** The first file that is there; none when there is none. */
+    List<Path> file()
+    {
+        return files.stream().filter(Files::exists).limit(1).toList();
+    }
+
+    /** Returns the nearest settings that have a key which is independent of the driver; without any, empty settings. */
+    public Settings nearestWith(final String key)
+    {
+        return Stream.concat(Stream.of(environment),
+            files.stream().filter(Files::isReadable).map((file) -> Settings.load(List.of(file), Map.of(), new Properties())))
+            .filter((settings) -> null != settings.find(key)).findFirst().orElseGet(Settings::new);
+    }
+
+    /** Gives all commands their defaults, and tells of them in their help. */
+    public void serve(final CommandLine commandLine)
+    {
+        commandLine.setDefaultValueProvider(this);
+        final List<String> sections = new ArrayList<>(commandLine.getHelpSectionKeys());
+        sections.add(sections.indexOf(UsageMessageSpec.SECTION_KEY_OPTION_LIST) + 1, SECTION);
+        commandLine.setHelpSectionKeys(sections);
+        commandLine.getHelpSectionMap().put(SECTION, this::help);
+        commandLine.getSubcommands().values().forEach((command) ->
+            command.getHelpSectionMap().put(SECTION, this::help));
+    }
+
+    @Override
+    public String defaultValue(final ArgSpec arg)
+    {
+        try
+        {
+            final DriverSetting setting = find(arg);
+
+            return null == setting ? null : setting.value();
+        }
+        catch (final ConfigException ex)
+        {
+            if (isGiven(arg.command(), "--help"))
+            {
+                return null; // The help says it too.
+            }
+
+            throw new ParameterException(arg.command().commandLine(), ex.getMessage(), ex);
+        }
+    }
+
+    private static String keyOf(final ArgSpec arg)
+    {
+        if (arg instanceof OptionSpec option)
+        {
+            return KEY_BY_OPTION.get(option.longestName());
+        }
+
+        return arg.paramLabel().startsWith("DIR") && 1 == arg.command().positionalParameters().size() ?
+            "belay.dir" : null;
+    }
+
+    /** A node belongs to its driver: where that is named, what stands further away speaks of another one. */
+    private DriverSetting find(final ArgSpec arg)
+    {
+        final String key = keyOf(arg);
+        if (null == key)
+        {
+            return null;
+        }
+
+        DriverSetting found = environment.find(key);
+        boolean isDriverNamed = null != environment.find(DRIVER_KEY) || isGiven(arg.command(), DRIVER_OPTION);
+        for (int i = 0; null == found && !isDriverNamed && i < files.size(); i++)
+        {
+            final Path file = files.get(i);
+            if (Files.isReadable(file))
+            {
+                final Settings settings = Settings.load(List.of(file), Map.of(), new Properties());
+                found = settings.find(key);
+                isDriverNamed = null != settings.find(DRIVER_KEY);
+            }
+            else if (!Files.notExists(file) && DRIVER_KEY.equals(key))
+            {
+                arg.command().commandLine().getErr().println("belay: WARNING this user may not read " + file +
+                    ", so the media driver that it names is not known; " + DRIVER_OPTION + " says it");
+            }
+        }
+
+        return found;
+    }
+
+    public static boolean isGiven(final CommandSpec command, final String name)
+    {
+        final OptionSpec option = command.findOption(name);
+
+        return null != option && !option.stringValues().isEmpty();
+    }
+
+    private String help(final Help help)
+    {
+        final CommandSpec command = help.commandSpec();
+        final String lines = Stream.concat(command.positionalParameters().stream(), command.options().stream())
+            .filter((arg) -> null != keyOf(arg) && !arg.hidden())
+            .map((arg) -> String.format("  %-14s %s%n",
+                arg instanceof OptionSpec option ? option.longestName() : arg.paramLabel(), words(arg)))
+            .collect(Collectors.joining());
+
+        return lines.isEmpty() ? "" : String.format("%nWhen not given, saved in %s%nor %s:%n%s",
+            files.get(0), files.get(files.size() - 1), lines);
+    }
+
+    private String words(final ArgSpec arg)
+    {
+        final String key = keyOf(arg);
+        final String variable = "BELAY_" + key.replace("belay.", "").replace('.', '_').toUpperCase(Locale.ROOT);
+        try
+        {
+            final DriverSetting setting = find(arg);
+            final String gap = key.length() + variable.length() > SHORT_NAMES_MAX ? String.format("%n%17s", "") : " ";
+
+            return null == setting ? "nothing yet: " + key + "," + gap + "or the variable " + variable :
+                setting.value() + String.format("%n%17sfrom %s", "", setting.origin());
+        }
+        catch (final ConfigException ex)
+        {
+            return ex.getMessage();
+        }
+    }
+}

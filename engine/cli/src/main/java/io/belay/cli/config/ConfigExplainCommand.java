@@ -1,0 +1,171 @@
+package io.belay.cli.config;
+
+import java.io.PrintWriter;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+
+import io.belay.cli.common.ConfigOptions;
+import io.belay.driver.AeronKeys;
+import io.belay.driver.DriverConfig;
+import io.belay.driver.DriverRefusedException;
+import io.belay.driver.DriverSetting;
+import io.belay.driver.SecretFile;
+import io.belay.node.ConfigException;
+import io.belay.node.Settings;
+import io.belay.node.cli.ExitCodes;
+import io.belay.node.runtime.ConfiguredNode;
+import io.belay.support.text.Paragraph;
+import io.belay.support.text.TerminalText;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** Says all that is known of one key. */
+@Command(
+    name = "explain",
+    description = "Says what a key means, what it takes, its default, and the value in effect with where that comes from.",
+    footer = "Exit codes: 0 explained, 2 wrong command line, or no such key.",
+    mixinStandardHelpOptions = true)
+final class ConfigExplainCommand implements Callable<Integer>
+{
+    private static final int NAMES_MAX = 5;
+
+    @Parameters(paramLabel = "KEY", description = "As belay.disk.timeout, belay.node.alpha.endpoint or aeron.mtu.length.")
+    private String key;
+
+    @Mixin
+    private ConfigOptions options;
+
+    @Spec
+    private CommandSpec spec;
+
+    @Override
+    public Integer call()
+    {
+        final KnownKeys keys = new KnownKeys();
+        final KnownKey known = keys.find(key).orElse(null);
+        if (null == known && !AeronKeys.isKnown(key))
+        {
+            final List<String> meant = keys.meantBy(key);
+            throw new ConfigException("unknown key '" + key + "'; " +
+                (meant.isEmpty() ? "'belay config docs' lists all" : "did you mean '" + String.join("' or '", meant) + "'?"));
+        }
+
+        final Map<String, Map<String, DriverSetting>> valuesByNode = valuesByNode(options.settings());
+        final PrintWriter out = spec.commandLine().getOut();
+        out.println(TerminalText.of(key));
+        if (null == known)
+        {
+            describeAerons();
+        }
+        else
+        {
+            describe(known);
+        }
+
+        showInEffect(known, valuesByNode);
+        out.flush();
+
+        return ExitCodes.OK;
+    }
+
+    private void describe(final KnownKey known)
+    {
+        say("means", known.plainMeaning());
+        say("takes", known.form().inWords());
+        say("default", known.defaults().isEmpty() ? "-" : known.defaults());
+        if (!known.named().equals(known.key()))
+        {
+            say("holds for", "all markets as " + known.key() + ", for one as " + known.named());
+        }
+
+        say("machines", switch (known.scope())
+        {
+            case OWN -> "each has its own";
+            case ANY -> "may differ in it";
+            case SAME -> "must agree on it";
+        });
+    }
+
+    private void describeAerons()
+    {
+        say("means", "aeron.dir".equals(key) ? "the folder in memory where driver, nodes and trading processes meet" :
+            AeronKeys.all().contains(key) ? "a key of Aeron, which its own manual explains; Belay passes it on" :
+            "nothing to a driver or node: it is for Java itself, or for other parts of Aeron");
+        say("default", AeronKeys.defaultOf(key).isEmpty() ? "Aeron publishes none" : AeronKeys.defaultOf(key) + " in Aeron");
+    }
+
+    /** Who is refused a start asks here too, so then it is what was given. */
+    private Map<String, Map<String, DriverSetting>> valuesByNode(final Settings settings)
+    {
+        final Map<String, Map<String, DriverSetting>> values = new LinkedHashMap<>();
+        try
+        {
+            if (ConfiguredNode.isAnyIn(settings))
+            {
+                ConfiguredNode.allOf(settings).forEach((node) -> values.put(node.name(), ValuesInEffect.of(node)));
+
+                return values;
+            }
+
+            final DriverConfig driver = ConfiguredNode.driverOf(settings);
+
+            return Map.of("", ValuesInEffect.withDriver(settings.inEffect(), driver));
+        }
+        catch (final ConfigException | DriverRefusedException ex)
+        {
+            spec.commandLine().getErr().println("belay: WARNING no node would start: " + TerminalText.of(ex.getMessage()));
+
+            return Map.of("", settings.inEffect());
+        }
+    }
+
+    /** A key that names nobody stands for all whom it could name. Those with one value share a line. */
+    private void showInEffect(final KnownKey known, final Map<String, Map<String, DriverSetting>> valuesByNode)
+    {
+        final boolean isForAll = null != known && (key.equals(known.key()) || key.equals(known.named()));
+        final Map<String, Set<String>> namesByValue = new LinkedHashMap<>();
+        valuesByNode.forEach((node, values) -> values.values().forEach((setting) ->
+        {
+            final String name = isForAll ? known.nameIn(setting.key()) : null;
+            if (null != name || key.equals(setting.key()))
+            {
+                namesByValue.computeIfAbsent(inWords(setting), (value) -> new LinkedHashSet<>()).add(null == name ? node : name);
+            }
+        }));
+
+        if (namesByValue.isEmpty())
+        {
+            final boolean hasDefault = null == known || !known.defaults().isEmpty();
+            say("in effect", null != known && !isForAll && !valuesByNode.containsKey("") ?
+                "nothing: '" + known.nameIn(key) + "' is not in the configuration" : hasDefault ? "the default" : "not set");
+        }
+
+        namesByValue.forEach((value, names) -> say("in effect", value + (1 == namesByValue.size() ? "" : inWords(names))));
+    }
+
+    private static String inWords(final DriverSetting setting)
+    {
+        final String value = SecretFile.holdsSecret(setting.value()) ? "a secret, which is not shown" : setting.value();
+
+        return (value.isEmpty() ? "nothing" : value) + " (" + setting.origin() + ")";
+    }
+
+    private static String inWords(final Set<String> names)
+    {
+        return names.contains("") ? "" : " for " + names.stream().limit(NAMES_MAX).collect(Collectors.joining(", ")) +
+            (names.size() > NAMES_MAX ? " and " + (names.size() - NAMES_MAX) + " more" : "");
+    }
+
+    private void say(final String label, final String text)
+    {
+        Paragraph.print(spec.commandLine().getOut(), String.format("  %-11s", label), text);
+    }
+}

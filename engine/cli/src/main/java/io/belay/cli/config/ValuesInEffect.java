@@ -1,0 +1,73 @@
+package io.belay.cli.config;
+
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+import io.belay.driver.DriverConfig;
+import io.belay.driver.DriverSetting;
+import io.belay.driver.LinkConfig;
+import io.belay.node.CoordinatorConfig;
+import io.belay.node.runtime.ConfiguredNode;
+import io.belay.replication.MarketDefinition;
+
+/** What a configuration comes to: defaults filled in, one spelling for each value, and each market with keys of its own. */
+public final class ValuesInEffect
+{
+    static final String MARKET_NAMES = "belay.markets";
+
+    private ValuesInEffect()
+    {
+    }
+
+    /**
+     * @param node as it would start.
+     * @return by key; an empty value is none.
+     */
+    public static Map<String, DriverSetting> of(final ConfiguredNode node)
+    {
+        final Map<String, DriverSetting> given = node.settings().inEffect();
+        final Map<String, DriverSetting> values = withDriver(given, node.driver());
+        values.keySet().removeIf(KnownKey::isOfMarkets);
+        for (final MarketDefinition market : node.config().markets())
+        {
+            node.valuesOf(market).forEach((suffix, value) ->
+            {
+                final String key = KnownKey.MARKETS + market.name() + "." + suffix;
+                final DriverSetting source = given.getOrDefault(key, given.get(KnownKey.MARKETS + suffix));
+                values.put(key, new DriverSetting(key, value, null == source ? "default" : source.origin()));
+            });
+        }
+
+        respell(values, MARKET_NAMES,
+            node.config().markets().stream().map(MarketDefinition::name).sorted().collect(Collectors.joining(",")));
+        respell(values, LinkConfig.MODE_KEY, values.get(LinkConfig.MODE_KEY).value().toLowerCase(Locale.ROOT));
+        if (null != node.config().group())
+        {
+            respell(values, CoordinatorConfig.MEMBERS,
+                node.config().group().all().stream().map(Object::toString).collect(Collectors.joining(",")));
+        }
+
+        return values;
+    }
+
+    /**
+     * @param given  values by key.
+     * @param driver that was made of them.
+     * @return those, and what the driver's profile adds.
+     */
+    public static Map<String, DriverSetting> withDriver(final Map<String, DriverSetting> given, final DriverConfig driver)
+    {
+        final Map<String, DriverSetting> values = new TreeMap<>(given);
+        values.putIfAbsent("aeron.dir", new DriverSetting("aeron.dir", driver.directory(), "default"));
+        driver.settings().forEach((setting) -> values.putIfAbsent(setting.key(), setting));
+
+        return values;
+    }
+
+    private static void respell(final Map<String, DriverSetting> values, final String key, final String value)
+    {
+        values.put(key, new DriverSetting(key, value, values.get(key).origin()));
+    }
+}

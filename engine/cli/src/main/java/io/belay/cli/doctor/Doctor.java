@@ -1,0 +1,195 @@
+package io.belay.cli.doctor;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+import io.belay.cli.config.KnownKeys;
+import io.belay.coordination.cluster.GroupMembers;
+import io.belay.driver.Check;
+import io.belay.driver.DriverConfig;
+import io.belay.driver.DriverProfile;
+import io.belay.driver.DriverRefusedException;
+import io.belay.driver.Machine;
+import io.belay.driver.Preflight;
+import io.belay.journal.JournalFiles;
+import io.belay.node.ConfigException;
+import io.belay.node.CoordinatorConfig;
+import io.belay.node.Settings;
+import io.belay.node.config.Endpoint;
+import io.belay.node.runtime.ConfiguredNode;
+
+/** Holds this machine against a configuration. */
+public final class Doctor
+{
+    private static final String NODE = "node";
+
+    private final SystemFiles files;
+    private final Network network;
+    private final Hosts hosts;
+    private final List<ConfiguredNode> named;
+    private final List<ConfiguredNode> here;
+    private final DriverConfig driver;
+    private final GroupMembers members;
+    private final List<Check> checks = new ArrayList<>();
+
+    private Doctor(final Settings settings, final Path root, final Network network)
+    {
+        this.network = network;
+        files = new SystemFiles(root);
+        hosts = new Hosts(network);
+        named = ConfiguredNode.isAnyIn(settings) ? ConfiguredNode.allOf(settings) : List.of();
+        here = named.stream().filter((node) ->
+            settings.has("belay.node") || hosts.isOfThisMachine(node.address(node.name(), "endpoint").orElseThrow().host()))
+            .toList();
+        driver = here.isEmpty() ? ConfiguredNode.driverOf(settings) : here.get(0).driver();
+        members = CoordinatorConfig.membersIn(settings);
+    }
+
+    /**
+     * Runs all checks.
+     *
+     * @param settings of this machine, which need name no node. Where they leave the choice to the service, each node with an
+     *                 address of this machine is checked.
+     * @param root     above {@code proc} and {@code sys}.
+     * @param network  to other machines.
+     * @param probeNs  for which syncs are timed on each disk; with 0 nothing is written.
+     * @param progress is told what takes time.
+     * @return the rows, in the order in which they are shown.
+     * @throws ConfigException when no node would start with the settings.
+     */
+    public static List<Check> examine(
+        final Settings settings, final Path root, final Network network, final long probeNs, final Consumer<String> progress)
+    {
+        final Check opens = JavaChecks.opens();
+        if (opens.isTrouble())
+        {
+            return List.of(JavaChecks.version(), opens);
+        }
+
+        final Doctor doctor = new Doctor(settings, root, network);
+        doctor.checks.addAll(List.of(JavaChecks.version(), opens));
+        doctor.checkMachine();
+        doctor.checkDisks(settings, new SyncChecks(doctor.driver.profile(), probeNs, progress));
+        doctor.checkNetwork();
+
+        return List.copyOf(doctor.checks);
+    }
+
+    private void checkMachine()
+    {
+        final Machine machine = Machine.probe(Path.of(driver.directory()));
+        checks.add(profile(driver.profile(), machine.cores()));
+        try
+        {
+            checks.addAll(Preflight.checks(driver, machine));
+        }
+        catch (final DriverRefusedException ex)
+        {
+            throw new ConfigException(ex.getMessage());
+        }
+
+        checks.addAll(new KernelChecks(files, driver.profile()).all());
+        checks.addAll(new ProcessChecks(files, driver.profile(), here.stream().mapToLong(Doctor::pidOf).max().orElse(-1)).all());
+    }
+
+    static Check profile(final DriverProfile profile, final int cores)
+    {
+        final boolean hasFew = DriverProfile.FRUGAL == DriverProfile.of(cores);
+        final Check check = Check.of("profile", profile.profileName(), hasFew ? "frugal" : "any");
+
+        return !hasFew || DriverProfile.FRUGAL == profile ? check : check.warning(
+            "on " + cores + " cores, threads that poll keep the others from running", "belay.driver.profile=frugal");
+    }
+
+    private void checkDisks(final Settings settings, final SyncChecks syncs)
+    {
+        final DiskChecks disks = new DiskChecks(files, syncs);
+        here.forEach((node) -> add(node, disks.of(node)));
+        if (named.isEmpty() && settings.has("belay.dir"))
+        {
+            checks.addAll(disks.of(KnownKeys.sampleWith("belay.dir=" + settings.path("belay.dir"))));
+        }
+        else if (named.isEmpty())
+        {
+            checks.add(Check.unknown(NODE, "any", "none is configured: name its file, or try a disk alone with -Dbelay.dir=DIR"));
+        }
+        else if (here.isEmpty())
+        {
+            checks.add(Check.unknown(NODE, "any", "no node has an address of this machine, so no disk and no port was checked; " +
+                "-Dbelay.node=NAME chooses one"));
+        }
+    }
+
+    private void checkNetwork()
+    {
+        final Check secret = LinkChecks.secret(driver.link(), named.stream().anyMatch(ConfiguredNode::needsSeal));
+        final List<String> hostNames = hostNames();
+        checks.add(secret);
+        if (!hostNames.isEmpty())
+        {
+            checks.add(hosts.check(hostNames));
+        }
+
+        final Map<String, Boolean> answers = named.isEmpty() ? Map.of() : answers();
+        boolean isAnyRunning = false;
+        for (final ConfiguredNode node : here)
+        {
+            final boolean isRunning =
+                pidOf(node) >= 0 || answers.getOrDefault(node.name(), false);
+            add(node, new PortChecks(hosts, node, isRunning).all());
+            isAnyRunning |= isRunning;
+        }
+
+        named.stream().limit(1).flatMap((node) -> node.config().nodes().values().stream())
+            .filter((peer) -> here.stream().noneMatch((node) -> node.name().equals(peer.name())))
+            .forEach((peer) -> checks.add(LinkChecks.peer(peer, answers.get(peer.name()))));
+        if (null != members)
+        {
+            checks.add(LinkChecks.coordinators(network, members, driver.link(), isAnyRunning));
+        }
+    }
+
+    private List<String> hostNames()
+    {
+        return Stream.concat(
+            named.stream().limit(1).flatMap((any) -> any.config().nodes().keySet().stream().flatMap((node) ->
+                Stream.of("endpoint", "clients", "files", "kv").flatMap((use) -> any.address(node, use).stream())))
+                .map(Endpoint::host),
+            Stream.ofNullable(members).flatMap((group) -> group.all().stream()).map(GroupMembers.Member::host)).toList();
+    }
+
+    private Map<String, Boolean> answers()
+    {
+        try
+        {
+            return network.answers((here.isEmpty() ? named : here).get(0).config());
+        }
+        catch (final DriverRefusedException ex)
+        {
+            return Map.of(); // The rows of the driver or of the secret say why.
+        }
+    }
+
+    private void add(final ConfiguredNode node, final List<Check> rows)
+    {
+        rows.forEach((check) -> checks.add(check.about(node.name())));
+    }
+
+    /** As {@link JournalFiles#writerPid}; -1 also where that cannot be seen. */
+    private static long pidOf(final ConfiguredNode node)
+    {
+        try
+        {
+            return JournalFiles.writerPid(node.journal().directory());
+        }
+        catch (final IOException ex)
+        {
+            return -1;
+        }
+    }
+}

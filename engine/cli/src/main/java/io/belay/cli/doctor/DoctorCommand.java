@@ -1,0 +1,181 @@
+package io.belay.cli.doctor;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+import io.belay.cli.common.CoordinatorQuery;
+import io.belay.cli.common.Defines;
+import io.belay.cli.common.InputPath;
+import io.belay.cli.journal.output.Format;
+import io.belay.cli.watch.NodeInquiry;
+import io.belay.coordination.cluster.GroupMembers;
+import io.belay.coordination.server.CoordinatorInquiry;
+import io.belay.driver.BelayDriver;
+import io.belay.driver.Check;
+import io.belay.driver.DriverConfig;
+import io.belay.driver.LinkConfig;
+import io.belay.journal.OutputFile;
+import io.belay.node.NodeConfig;
+import io.belay.node.cli.ExitCodes;
+import io.belay.node.config.Durations;
+import io.belay.support.text.Paragraph;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** Holds this machine against what a configuration wants of it. */
+@Command(
+    name = "doctor",
+    header = "Checks this machine, and says how to mend it.",
+    hidden = true, // The list of commands fills a screen: its last line names this one.
+    description = "Checks Java, kernel, shared memory, disks, ports and links against what the configuration and its profile " +
+        "want, and says how to mend them. It changes nothing. Run it as the node's user.",
+    footer = {
+        "Exit codes: 0 no failure, 1 a failure, or a warning with --strict, 2 wrong",
+        "command line or configuration, 6 the script cannot be written."},
+    mixinStandardHelpOptions = true)
+public final class DoctorCommand implements Callable<Integer>
+{
+    private static final long PROBE_NS_MAX = TimeUnit.MINUTES.toNanos(10);
+
+    private final Path root;
+    private final Network network;
+
+    @Parameters(arity = "0..1", paramLabel = "FILE", converter = InputPath.class,
+        description = "Property file, as of a node (default: ~/.config/belay/belay.properties, else " +
+            "/etc/belay/belay.properties, else none).")
+    private Path file;
+
+    @Option(names = "--probe", paramLabel = "DURATION", defaultValue = "10s",
+        description = "For how long syncs are timed on each journal's disk, which competes with a node that runs there; 0 " +
+            "leaves it out (default: ${DEFAULT-VALUE}).")
+    private String probe;
+
+    @Option(names = "--strict", description = "A warning ends with 1 too.")
+    private boolean isStrict;
+
+    @Option(names = "--fix-script", paramLabel = "FILE",
+        description = "Writes a script for sh that would mend what commands can.")
+    private Path script;
+
+    @Option(names = "--format", defaultValue = "text", description = "text or json (default: ${DEFAULT-VALUE}).")
+    private Format format;
+
+    @Mixin
+    private Defines defines;
+
+    @Spec
+    private CommandSpec spec;
+
+    /** The real one. */
+    private static final class OwnNetwork implements Network
+    {
+        @Override
+        @SuppressWarnings("AddressSelection") // As the driver does.
+        public InetAddress resolve(final String host) throws UnknownHostException
+        {
+            return InetAddress.getByName(host);
+        }
+
+        @Override
+        public Map<String, Boolean> answers(final NodeConfig config)
+        {
+            final Map<String, String> endpoints = new TreeMap<>();
+            config.nodes().forEach((name, node) -> endpoints.put(name, node.endpoint()));
+            try (BelayDriver driver = BelayDriver.launch(DriverConfig.embedded().withLink(config.link()));
+                NodeInquiry inquiry = new NodeInquiry(endpoints, driver.aeronDirectoryName()))
+            {
+                final Set<String> answered = inquiry.look(CoordinatorQuery.TIMEOUT_NS).keySet();
+
+                return endpoints.keySet().stream().collect(
+                    Collectors.toMap(Function.identity(), (name) -> answered.contains(name) || inquiry.isOldVersion(name)));
+            }
+        }
+
+        @Override
+        public CoordinatorInquiry.Findings coordinators(final GroupMembers members, final LinkConfig link)
+        {
+            return CoordinatorQuery.ask(members, link, (inquiry) -> inquiry.look(CoordinatorQuery.TIMEOUT_NS));
+        }
+    }
+
+    /** Of this machine. */
+    public DoctorCommand()
+    {
+        this(Path.of("/"), new OwnNetwork());
+    }
+
+    DoctorCommand(final Path root, final Network network)
+    {
+        this.root = root;
+        this.network = network;
+    }
+
+    @Override
+    public Integer call() throws IOException
+    {
+        final long probeNs = probeNs();
+        final OutputFile output = null == script ? null : OutputFile.of(script);
+        final PrintWriter err = spec.commandLine().getErr();
+        final List<Check> checks = Doctor.examine(defines.over(null == file ? null : List.of(file)), root,
+            network, probeNs, (text) -> Paragraph.print(err, "belay: ", text));
+        final boolean isFit =
+            checks.stream().noneMatch((check) -> isStrict ? check.isTrouble() : Check.Result.FAILURE == check.result());
+
+        final PrintWriter out = null != output && output.isStandardOutput() ? err : spec.commandLine().getOut();
+        if (Format.JSON == format)
+        {
+            out.println(DoctorReport.json(checks, isFit));
+        }
+        else
+        {
+            DoctorReport.print(checks, out);
+        }
+
+        out.flush();
+        if (null != output)
+        {
+            output.write((stream) -> stream.write(FixScript.of(checks).getBytes(UTF_8)));
+            Paragraph.print(err, "belay: ", "nothing was changed: read the script" +
+                (output.isOrdinary() ? " " + script : "") + ", and run it with sh as root");
+        }
+
+        return isFit ? ExitCodes.OK : ExitCodes.NEGATIVE;
+    }
+
+    private long probeNs()
+    {
+        try
+        {
+            final long ns = Durations.parseNs(probe);
+            if (ns >= 0 && ns <= PROBE_NS_MAX)
+            {
+                return ns;
+            }
+        }
+        catch (final NumberFormatException ignore)
+        {
+            // The same words fit.
+        }
+
+        throw new ParameterException(spec.commandLine(), "--probe " + probe + " is no time of up to " +
+            Durations.text(PROBE_NS_MAX) + ", such as 30s; 0 leaves the probe out");
+    }
+}

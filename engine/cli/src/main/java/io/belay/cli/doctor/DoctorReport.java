@@ -1,0 +1,90 @@
+package io.belay.cli.doctor;
+
+import java.io.PrintWriter;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+import io.belay.driver.Check;
+import io.belay.support.text.JsonLine;
+import io.belay.support.text.Paragraph;
+import io.belay.support.text.TerminalText;
+import io.belay.support.text.TextTable;
+
+/** Writes the doctor's checks, for people or as one JSON object. */
+final class DoctorReport
+{
+    /** With the results and the gaps they fill 80 columns. */
+    private static final int TITLE_MAX = 24;
+    private static final int IS_MAX = 21;
+    private static final int WANTED_MAX = 22;
+
+    private DoctorReport()
+    {
+    }
+
+    static void print(final List<Check> checks, final PrintWriter out)
+    {
+        final TextTable<Check> table = new TextTable<>(checks);
+        table.left("CHECK", (check) -> cut(check.title(), TITLE_MAX));
+        table.left("IS", (check) -> cut(check.is(), IS_MAX));
+        table.left("WANTED", (check) -> cut(check.wanted(), WANTED_MAX));
+        table.left("RESULT", DoctorReport::result);
+        table.print(out);
+        for (final Check.Result result : List.of(Check.Result.FAILURE, Check.Result.WARNING, Check.Result.UNKNOWN))
+        {
+            checks.stream().filter((check) -> result == check.result()).forEach((check) -> explain(check, out));
+        }
+
+        out.println();
+        out.println(Stream.of(Check.Result.values())
+            .map((result) -> result + " " + checks.stream().filter((check) -> result == check.result()).count())
+            .collect(Collectors.joining(", ")));
+    }
+
+    private static String result(final Check check)
+    {
+        return check.isTrouble() ? check.result().toString().toUpperCase(Locale.ROOT) : check.result().toString();
+    }
+
+    private static void explain(final Check check, final PrintWriter out)
+    {
+        out.println();
+        Paragraph.print(out, String.format("%-8s", result(check)), check.title() + ": " + check.why());
+        if (!check.mend().isEmpty())
+        {
+            Paragraph.print(out, "  mend: ", check.mend());
+        }
+    }
+
+    private static String cut(final String text, final int lengthMax)
+    {
+        final String shown = TerminalText.of(text).replaceAll("\\s", " ");
+
+        return shown.length() <= lengthMax ? shown : shown.substring(0, lengthMax - 1) + "…";
+    }
+
+    static String json(final List<Check> checks, final boolean isFit)
+    {
+        final JsonLine line = new JsonLine();
+        line.flag("ok", isFit);
+        line.beginList("checks");
+        for (final Check check : checks)
+        {
+            line.beginObject(null);
+            line.text("check", check.name());
+            line.lead("node", check.subject().isEmpty() ? null : check.subject());
+            line.text("is", check.is());
+            line.text("wanted", check.wanted());
+            line.text("result", check.result().toString());
+            line.lead("why", check.why().isEmpty() ? null : check.why());
+            line.lead("mend", check.mend().isEmpty() ? null : check.mend());
+            line.endObject();
+        }
+
+        line.endList();
+
+        return line.take();
+    }
+}

@@ -1,0 +1,67 @@
+package io.belay.cli.doctor;
+
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+import io.belay.driver.Check;
+import io.belay.support.text.TerminalText;
+
+/** A script for sh that mends what commands can, and has the rest as comments. */
+public final class FixScript
+{
+    private static final String HEAD = """
+        #!/bin/sh
+        # Written by belay doctor. Read it, run it as root, and run belay doctor again.
+        # What it writes below /sys and what it remounts holds until the machine starts again.
+        failed=0
+        """;
+    private static final String OR_FAIL = " || failed=1\n";
+
+    private FixScript()
+    {
+    }
+
+    /**
+     * @param checks passed ones too.
+     * @return the text of the script, which ends with 1 when one of its commands fails.
+     */
+    public static String of(final List<Check> checks)
+    {
+        final StringBuilder script = new StringBuilder(HEAD);
+        final Set<List<String>> written = new HashSet<>();
+        for (final Check check : checks.stream().filter(Check::isTrouble).toList())
+        {
+            script.append('\n').append(comment(check.title() + ": " + check.why()));
+            if (!check.mend().isEmpty())
+            {
+                script.append(comment((check.commands().isEmpty() ? "by hand: " : "mend: ") + check.mend()));
+            }
+
+            check.commands().stream().filter(written::add).map(FixScript::lines).forEach(script::append);
+        }
+
+        return script.append("\nexit $failed\n").toString();
+    }
+
+    private static String comment(final String text)
+    {
+        return TerminalText.of(text).lines().map((line) -> "# " + line + "\n").collect(Collectors.joining());
+    }
+
+    /** A setting of the kernel is kept for the next start, too. */
+    private static String lines(final List<String> words)
+    {
+        final String line = words.stream().map(FixScript::quoted).collect(Collectors.joining(" ")) + OR_FAIL;
+        final String last = words.get(words.size() - 1);
+
+        return !"sysctl".equals(words.get(0)) ? line :
+            line + "echo " + quoted(last) + " > " + quoted("/etc/sysctl.d/60-belay-" + last.split("=", 2)[0] + ".conf") + OR_FAIL;
+    }
+
+    private static String quoted(final String word)
+    {
+        return word.matches("[\\w./,=-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
+    }
+}

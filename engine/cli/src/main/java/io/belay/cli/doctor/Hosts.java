@@ -1,0 +1,53 @@
+package io.belay.cli.doctor;
+
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+import io.belay.driver.Check;
+
+/** The hosts that a configuration names. Each is looked up once, for that may take long. */
+final class Hosts
+{
+    private final Network network;
+    private final Map<String, Optional<InetAddress>> addresses = new TreeMap<>();
+
+    Hosts(final Network network)
+    {
+        this.network = network;
+    }
+
+    Optional<InetAddress> addressOf(final String host)
+    {
+        return addresses.computeIfAbsent(host, this::resolve);
+    }
+
+    boolean isOfThisMachine(final String host)
+    {
+        return addressOf(host).filter((address) -> PortChecks.isFree(address, 0)).isPresent();
+    }
+
+    Check check(final List<String> hosts)
+    {
+        final List<String> unknown = hosts.stream().distinct().filter((host) -> addressOf(host).isEmpty()).toList();
+
+        return unknown.isEmpty() ? Check.of("host names", "all known", "all known") :
+            Check.of("host names", unknown.size() + " not known", "all known").failure(
+                "the name service does not know " + String.join(", ", unknown), "write addresses, or add them to /etc/hosts");
+    }
+
+    private Optional<InetAddress> resolve(final String host)
+    {
+        try
+        {
+            return Optional.of(network.resolve(host));
+        }
+        catch (final UnknownHostException ex)
+        {
+            return Optional.empty();
+        }
+    }
+}

@@ -1,0 +1,43 @@
+package io.belay.cli.doctor;
+
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+import io.belay.driver.Check;
+
+/** The Java that runs this command, and so one that is started like it. */
+final class JavaChecks
+{
+    private static final List<String> OPENED = List.of("jdk.internal.misc", "java.util.zip", "sun.nio.ch", "java.lang.reflect");
+    private static final String EXPORTED = "jdk.internal.ref";
+
+    private JavaChecks()
+    {
+    }
+
+    /** An older one does not get as far as this. */
+    static Check version()
+    {
+        return Check.of("java", System.getProperty("java.version"), "17 or later");
+    }
+
+    static Check opens()
+    {
+        final Module base = Object.class.getModule();
+        final Module own = JavaChecks.class.getModule();
+
+        return opens((name) -> EXPORTED.equals(name) ? base.isExported(name, own) : base.isOpen(name, own));
+    }
+
+    static Check opens(final Predicate<String> isGiven)
+    {
+        final String flags = OPENED.stream().filter(isGiven.negate())
+            .map((name) -> " --add-opens=java.base/" + name + "=ALL-UNNAMED").collect(Collectors.joining()) +
+            (isGiven.test(EXPORTED) ? "" : " --add-exports=java.base/" + EXPORTED + "=ALL-UNNAMED");
+
+        return flags.isEmpty() ? Check.of("java opens", "all", "all") : Check.of("java opens", "some lack", "all").failure(
+            "neither driver nor journal works without them, so nothing else was checked",
+            "start with the script 'belay', or give java" + flags);
+    }
+}

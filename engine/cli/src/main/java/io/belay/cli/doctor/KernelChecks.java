@@ -1,0 +1,137 @@
+package io.belay.cli.doctor;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+import io.belay.driver.Check;
+import io.belay.driver.DriverProfile;
+
+/** How the kernel is tuned. What only shortens tails is wanted by the profiles for speed alone. */
+final class KernelChecks
+{
+    private static final String CPUS = "/sys/devices/system/cpu";
+    private static final String GOVERNOR = "/cpufreq/scaling_governor";
+    private static final String CLOCK = "/sys/devices/system/clocksource/clocksource0/";
+    private static final String HUGE_PAGES = "/sys/kernel/mm/transparent_hugepage/enabled";
+    /** Each reading of these is a call into the kernel, or coarse. */
+    private static final Set<String> SLOW_CLOCKS = Set.of("hpet", "acpi_pm", "xen", "pit", "jiffies", "refined-jiffies");
+    private static final List<String> TIME_KEEPERS = List.of("chronyd", "ntpd", "phc2sys", "ptp4l");
+    private static final int SWAPPINESS_MAX = 10;
+    private static final String ANY = "any";
+
+    private final SystemFiles files;
+    private final boolean isForSpeed;
+
+    KernelChecks(final SystemFiles files, final DriverProfile profile)
+    {
+        this.files = files;
+        isForSpeed = !profile.isLenient();
+    }
+
+    List<Check> all()
+    {
+        return List.of(governor(), clockSource(), timeSync(), hugePages(), swappiness());
+    }
+
+    private Check governor()
+    {
+        final String wanted = isForSpeed ? "performance" : ANY;
+        final String governors = files.list(CPUS, "cpu\\d+").stream()
+            .flatMap((cpu) -> files.text(CPUS + "/" + cpu + GOVERNOR).stream()).distinct().collect(Collectors.joining(", "));
+        if (governors.isEmpty())
+        {
+            return Check.unknown("governor", wanted, "there is none to be seen, as in a virtual machine: its host decides");
+        }
+
+        final Check check = Check.of("governor", governors, wanted);
+
+        return !isForSpeed || wanted.equals(governors) ? check : check
+            .warning("a core that was slowed down answers late", "cpupower frequency-set -g performance")
+            .mendedBy("sh", "-c", "echo performance | tee " + CPUS + "/cpu[0-9]*" + GOVERNOR);
+    }
+
+    private Check clockSource()
+    {
+        final String wanted = "tsc, or as fast";
+        final String source = files.text(CLOCK + "current_clocksource").orElse("");
+        if (source.isEmpty())
+        {
+            return Check.unknown("clock source", wanted, CLOCK + " cannot be read");
+        }
+
+        final Check check = Check.of("clock source", source, wanted);
+        if (!SLOW_CLOCKS.contains(source))
+        {
+            return check;
+        }
+
+        final String why = "each append reads the clock, and " + source + " is slow to read";
+        final String command = "echo tsc > " + CLOCK + "current_clocksource";
+
+        return files.find(CLOCK + "available_clocksource", "(?:^| )(tsc)(?: |$)").isPresent() ?
+            check.warning(why, command).mendedBy("sh", "-c", command) :
+            check.warning(why, "the kernel offers no tsc; 'dmesg | grep -i tsc' says why");
+    }
+
+    /** Java cannot ask the kernel whether its clock is in step, so it is who keeps it. */
+    private Check timeSync()
+    {
+        final String wanted = "NTP or PTP";
+        final Set<String> running = files.list("/proc", "\\d+").stream()
+            .flatMap((pid) -> files.text("/proc/" + pid + "/comm").stream()).collect(Collectors.toSet());
+        final Optional<String> keeper = TIME_KEEPERS.stream().filter(running::contains).findFirst();
+        if (keeper.isPresent() || files.has("/run/systemd/timesync/synchronized"))
+        {
+            return Check.of("time sync", keeper.map((name) -> name + " runs").orElse("by systemd"), wanted);
+        }
+
+        if (!files.isRunBySystemd() || !running.contains("systemd"))
+        {
+            return Check.unknown("time sync", wanted, "no time service is to be seen from here, as in a container");
+        }
+
+        final String why = "timestamps drift, and sealed links refuse a machine that is 5 minutes off";
+
+        return running.contains("systemd-timesyn") ?
+            Check.of("time sync", "not in step", wanted).warning(why, "'timedatectl timesync-status' says what it waits for") :
+            Check.of("time sync", "none", wanted).warning(why, "timedatectl set-ntp true, or install chrony")
+                .mendedBy("timedatectl", "set-ntp", "true");
+    }
+
+    private Check hugePages()
+    {
+        final String wanted = isForSpeed ? "madvise or never" : ANY;
+        final String mode = files.find(HUGE_PAGES, "\\[(\\w+)]").orElse("");
+        if (mode.isEmpty())
+        {
+            return Check.unknown("huge pages", wanted, HUGE_PAGES + " cannot be read");
+        }
+
+        final Check check = Check.of("huge pages", mode, wanted);
+        final String command = "echo madvise > " + HUGE_PAGES;
+
+        return !isForSpeed || !"always".equals(mode) ? check :
+            check.warning("a thread stands still while the kernel puts a huge page together", command)
+                .mendedBy("sh", "-c", command);
+    }
+
+    private Check swappiness()
+    {
+        final String wanted = SWAPPINESS_MAX + " or less, or no swap";
+        final Optional<String> value = files.find("/proc/sys/vm/swappiness", "^(\\d{1,9})$");
+        if (value.isEmpty())
+        {
+            return Check.unknown("swappiness", wanted, "/proc/sys/vm/swappiness cannot be read");
+        }
+
+        final boolean hasNoSwap = files.find("/proc/meminfo", "^SwapTotal: +(0) kB").isPresent();
+        final Check check = Check.of("swappiness", value.get() + (hasNoSwap ? ", no swap" : ""), wanted);
+        final String setting = "vm.swappiness=" + SWAPPINESS_MAX;
+
+        return hasNoSwap || Integer.parseInt(value.get()) <= SWAPPINESS_MAX ? check : check
+            .warning("shared memory that was swapped out is read from the disk within an append", "sysctl -w " + setting)
+            .mendedBy("sysctl", "-w", setting);
+    }
+}

@@ -1,0 +1,98 @@
+package io.belay.cli.doctor;
+
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.SocketException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+
+import io.belay.coordination.cluster.GroupMembers;
+import io.belay.driver.Check;
+import io.belay.node.CoordinatorConfig;
+import io.belay.node.config.Endpoint;
+import io.belay.node.runtime.ConfiguredNode;
+
+/** The ports of a node of this machine. Each is bound for a moment, and nothing is sent. */
+final class PortChecks
+{
+    private static final String WANTED = "free, or its own";
+
+    private final Hosts hosts;
+    private final ConfiguredNode node;
+    private final boolean isRunning;
+
+    PortChecks(final Hosts hosts, final ConfiguredNode node, final boolean isRunning)
+    {
+        this.hosts = hosts;
+        this.node = node;
+        this.isRunning = isRunning;
+    }
+
+    static boolean isFree(final InetAddress address, final int port)
+    {
+        try (DatagramSocket socket = new DatagramSocket(port, address))
+        {
+            return socket.isBound();
+        }
+        catch (final SocketException ex)
+        {
+            return false;
+        }
+    }
+
+    List<Check> all()
+    {
+        final List<Check> checks = new ArrayList<>();
+        for (final String use : List.of("endpoint", "clients"))
+        {
+            node.address(node.name(), use).ifPresent((endpoint) -> checks.add(check(use, endpoint, 1, "")));
+        }
+
+        node.address(node.name(), "files").ifPresent((endpoint) -> checks.add(check("files", endpoint, 1, "belay files run")));
+        node.address(node.name(), "kv").ifPresent((endpoint) -> checks.add(check("kv", endpoint, 1, "belay kv serve")));
+        final CoordinatorConfig inside = node.config().coordinator();
+        if (null != inside)
+        {
+            final GroupMembers.Member member = inside.members().named(inside.name());
+            checks.add(check("member", new Endpoint(CoordinatorConfig.MEMBERS, member.host() + ":" + member.port()),
+                GroupMembers.PORT_COUNT, ""));
+        }
+
+        return checks;
+    }
+
+    /**
+     * @param holder the command that listens there, where that is not the node.
+     */
+    private Check check(final String use, final Endpoint endpoint, final int count, final String holder)
+    {
+        final String name = use + " port";
+        final InetAddress address = hosts.addressOf(endpoint.host()).orElse(null);
+        if (null == address)
+        {
+            return Check.unknown(name, WANTED, "the host of " + endpoint + " is not known");
+        }
+
+        if (!isFree(address, 0))
+        {
+            return Check.of(name, "not of this machine", WANTED).failure(
+                endpoint + ": this machine has no such address now", "write one that 'ip address' shows, or set belay.node");
+        }
+
+        final int port = IntStream.range(endpoint.port(), endpoint.port() + count)
+            .filter((each) -> !isFree(address, each)).findFirst().orElse(0);
+        if (0 == port || (isRunning && holder.isEmpty()))
+        {
+            return Check.of(name, endpoint.port() + (0 == port ? " free" : " of the node"), WANTED);
+        }
+
+        final Check taken = Check.of(name, port + " in use", WANTED);
+
+        return !holder.isEmpty() ?
+            taken.ending(Check.Result.UNKNOWN, "that is well if it is '" + holder + "'; 'ss -lunp' shows which process", "") :
+            taken.failure(endpoint + ": no node runs in " + node.config().directory() + ", and UDP port " + port +
+                " is in use, or not for this user", "'ss -lunp' shows by which process. If it is this node's driver, name the " +
+                "node's directory: -Dbelay.dir=DIR");
+    }
+}

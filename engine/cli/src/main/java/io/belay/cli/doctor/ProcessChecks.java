@@ -1,0 +1,142 @@
+package io.belay.cli.doctor;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+import io.belay.driver.Check;
+import io.belay.driver.DriverProfile;
+
+/** What a process is allowed: a node that runs, else this one, whose limits need not be those of a service. */
+final class ProcessChecks
+{
+    private static final String CGROUPS = "/sys/fs/cgroup";
+    private static final String UNLIMITED = "unlimited";
+    private static final long OPEN_FILES_MIN = 4096;
+    private static final long SYSTEM_UID_MAX = 999;
+
+    private final SystemFiles files;
+    private final DriverProfile profile;
+    private final String process;
+    private final String whose;
+
+    /**
+     * @param pid of a node that runs; 0 or less for none.
+     */
+    ProcessChecks(final SystemFiles files, final DriverProfile profile, final long pid)
+    {
+        this.files = files;
+        this.profile = profile;
+        final boolean isOfNode = pid > 0 && files.has("/proc/" + pid + "/limits");
+        process = isOfNode ? "/proc/" + pid : "/proc/self";
+        whose = isOfNode ? "the node with pid " + pid : "this command, and so a node that is started like it,";
+    }
+
+    List<Check> all()
+    {
+        return List.of(processorLimit(), openFiles(), memoryLock(), removeIpc());
+    }
+
+    private Check processorLimit()
+    {
+        final boolean isFrugal = DriverProfile.FRUGAL == profile;
+        final String wanted = isFrugal ? "any" : "none";
+        if (!files.has(process + "/cgroup") || !files.has(CGROUPS))
+        {
+            return Check.unknown("processor limit", wanted, "control groups cannot be read");
+        }
+
+        final Optional<Double> cores = Stream.concat(
+            groups("0:", CGROUPS).flatMap((group) -> share(group + "/cpu.max", group + "/cpu.max")),
+            groups("\\d+:(?:[^:]*,)?cpu(?:,[^:]*)?", CGROUPS + "/cpu")
+                .flatMap((group) -> share(group + "/cpu.cfs_quota_us", group + "/cpu.cfs_period_us"))).min(Double::compare);
+        final Check check = Check.of(
+            "processor limit", cores.map((share) -> String.format(Locale.ROOT, "%.1f cores", share)).orElse("none"), wanted);
+
+        return isFrugal || cores.isEmpty() ? check : check.warning(
+            whose + " has the time of " + check.is() + ": threads that poll use it up, and then all stand still",
+            "belay.driver.profile=frugal, or cores of its own (cpuset) in place of the limit");
+    }
+
+    /** The folder of the process's group and all above it, each of which may have a limit. */
+    private Stream<String> groups(final String hierarchy, final String mount)
+    {
+        return files.find(process + "/cgroup", "^" + hierarchy + ":(/.*)$").stream()
+            .flatMap((group) -> Stream.iterate(Path.of(group).normalize(), (path) -> null != path, Path::getParent))
+            .map((path) -> mount + path);
+    }
+
+    private Stream<Double> share(final String quotaFile, final String periodFile)
+    {
+        return files.find(quotaFile, "^(\\d+)").flatMap((quota) -> files.find(periodFile, "(\\d+)$")
+            .map((period) -> Double.parseDouble(quota) / Double.parseDouble(period))).stream();
+    }
+
+    private Optional<String> limit(final String name)
+    {
+        return files.find(process + "/limits", "^" + name + " +(\\d{1,18}|" + UNLIMITED + ") ");
+    }
+
+    private Check openFiles()
+    {
+        final String wanted = OPEN_FILES_MIN + " or more";
+        final String limit = limit("Max open files").orElse("");
+        if (limit.isEmpty())
+        {
+            return Check.unknown("open files", wanted, process + "/limits cannot be read");
+        }
+
+        final Check check = Check.of("open files", limit, wanted);
+
+        return UNLIMITED.equals(limit) || Long.parseLong(limit) >= OPEN_FILES_MIN ? check : check.warning(
+            whose + " may open " + limit + " files and sockets",
+            "LimitNOFILE=65536 by 'systemctl edit' of the service, or nofile in /etc/security/limits.conf");
+    }
+
+    /** Other systems of this kind need it raised, so operators look for it. */
+    private Check memoryLock()
+    {
+        final String wanted = "any: none is locked";
+
+        return limit("Max locked memory")
+            .map((limit) -> Check.of("memory lock", UNLIMITED.equals(limit) ? limit : Check.size(Long.parseLong(limit)), wanted))
+            .orElse(Check.unknown("memory lock", wanted, process + "/limits cannot be read"));
+    }
+
+    private Check removeIpc()
+    {
+        final String wanted = "no, or user exempt";
+        final String uid = files.find(process + "/status", "^Uid:\\s+(\\d{1,10})").orElse("");
+        if (uid.isEmpty() || !files.isRunBySystemd())
+        {
+            return Check.unknown("RemoveIPC", wanted, "no systemd is to be seen from here");
+        }
+
+        final String user = files.find("/etc/passwd", "^([^:\\n]+):[^:\\n]*:" + uid + ":").orElse(uid);
+        final String exemption = !isIpcRemoved() ? "no" : Long.parseLong(uid) <= SYSTEM_UID_MAX ? "yes, system user" :
+            files.has("/var/lib/systemd/linger/" + user) ? "yes, user lingers" : "";
+
+        return !exemption.isEmpty() ? Check.of("RemoveIPC", exemption, wanted) : Check.of("RemoveIPC", "yes", wanted)
+            .warning("systemd deletes what user " + user + " has in /dev/shm at the last logout, which ends a driver of that " +
+                "user; the package's services are safe", "loginctl enable-linger " + user)
+            .mendedBy("loginctl", "enable-linger", "--", user);
+    }
+
+    /** As logind reads it: the main file, then the others in the order of their names. */
+    private boolean isIpcRemoved()
+    {
+        final Map<String, String> byName = new TreeMap<>(Map.of("", "/etc/systemd/logind.conf"));
+        for (final String above : List.of("/usr/lib", "/usr/local/lib", "/run", "/etc"))
+        {
+            final String folder = above + "/systemd/logind.conf.d";
+            files.list(folder, ".+\\.conf").forEach((name) -> byName.put(name, folder + "/" + name));
+        }
+
+        return !byName.values().stream().flatMap((file) -> files.find(file, "^ *RemoveIPC *= *(\\w+)").stream())
+            .reduce("yes", (earlier, later) -> later).matches("(?i)no?|f(alse)?|off|0");
+    }
+}

@@ -1,0 +1,113 @@
+package io.belay.cli.doctor;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+import io.belay.driver.Check;
+import io.belay.driver.DriverProfile;
+import io.belay.journal.JournalConfig;
+import io.belay.journal.WriteMode;
+import io.belay.journal.probe.SyncProbe;
+import io.belay.journal.probe.SyncTimes;
+import io.belay.node.config.Durations;
+
+/** How long syncs take. Each disk is probed once. */
+final class SyncChecks
+{
+    private static final String SYNCS = "syncs";
+    private static final long MS = TimeUnit.MILLISECONDS.toNanos(1);
+    /** Of {@code belay.disk.timeout} over the longest sync, as the manual advises. */
+    private static final long MARGIN = 5;
+    private static final String FASTER = "a disk of its own for belay.dir, best one whose cache outlasts a loss of power";
+
+    private final long probeNs;
+    private final long medianNsMax;
+    private final long p99NsMax;
+    private final Consumer<String> progress;
+    private final Map<String, SyncTimes> timesByDevice = new HashMap<>();
+
+    SyncChecks(final DriverProfile profile, final long probeNs, final Consumer<String> progress)
+    {
+        this.probeNs = probeNs;
+        this.progress = progress;
+        medianNsMax = DriverProfile.LOW_LATENCY == profile ? MS / 2 : 5 * MS;
+        p99NsMax = 4 * medianNsMax;
+    }
+
+    /** With two decimals, so that the figures of a column compare. */
+    static String time(final long ns)
+    {
+        return String.format(Locale.ROOT, "%.2f ms", (double)ns / MS);
+    }
+
+    List<Check> of(final Path existing, final String device, final JournalConfig journal, final long timeoutNs)
+    {
+        if (0 == probeNs)
+        {
+            return List.of();
+        }
+
+        if (!Files.isWritable(existing))
+        {
+            return List.of(Check.unknown(SYNCS, "-", "not probed, since this user may not write into " + existing));
+        }
+
+        if (existing.toFile().getUsableSpace() < SyncProbe.FILE_BYTES + journal.cycleBytes() + journal.reserveBytes())
+        {
+            return List.of(Check.unknown(SYNCS, "-", "not probed, since the journal needs what room is left"));
+        }
+
+        try
+        {
+            if (!timesByDevice.containsKey(device))
+            {
+                progress.accept("probing syncs in " + existing + " for " + Durations.text(probeNs) + ". That competes with a " +
+                    "node that runs on this disk, and slows both; --probe 0 leaves it out");
+                timesByDevice.put(device, new SyncProbe().run(existing, journal.writeMode(), probeNs));
+            }
+
+            return judge(timesByDevice.get(device), journal.writeMode(), timeoutNs);
+        }
+        catch (final IOException ex)
+        {
+            return List.of(Check.of(SYNCS, "refused", "done").failure(
+                "a file in " + existing + " cannot be written: " + ex.getMessage(), "see 'dmesg', or set another belay.dir"));
+        }
+    }
+
+    List<Check> judge(final SyncTimes times, final WriteMode mode, final long timeoutNs)
+    {
+        final List<Check> checks = new ArrayList<>();
+        if (WriteMode.DIRECT == mode)
+        {
+            checks.add(times.directBytes() > 0 ? Check.of("direct writes", "of " + Check.size(times.directBytes()), "taken") :
+                Check.of("direct writes", "refused", "taken").warning(
+                    "the journal is written through the page cache, as safely, with longer tails", "belay.dir on ext4 or XFS"));
+        }
+
+        checks.add(atMost("sync median", times.medianNs(), medianNsMax, "each append waits for a sync", FASTER));
+        checks.add(atMost("sync p99", times.p99Ns(), p99NsMax, "one sync of a hundred takes so long", FASTER));
+        final String dead = "a node counts as dead after belay.disk.timeout=" + Durations.text(timeoutNs) + ", and one of " +
+            times.count() + " syncs took " + time(times.longestNs());
+        final Check longest = atMost("sync longest", times.longestNs(), timeoutNs / MARGIN, dead,
+            "a quieter disk, or belay.disk.timeout=" + (MARGIN * times.longestNs() / MS + 1) + "ms or more");
+        checks.add(times.longestNs() < timeoutNs ? longest : longest.failure(dead, longest.mend()));
+
+        return checks;
+    }
+
+    private static Check atMost(final String name, final long ns, final long maxNs, final String why, final String mend)
+    {
+        final Check check = Check.of(name, time(ns), time(maxNs) + " or less");
+
+        return ns <= maxNs ? check : check.warning(why, mend);
+    }
+}

@@ -1,0 +1,164 @@
+package io.belay.cli.files;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+import io.belay.cli.common.FilesSettings;
+import io.belay.client.BelayClient;
+import io.belay.client.Outcome;
+import io.belay.client.SnapshotOutcome;
+import io.belay.client.SnapshotProgress;
+import io.belay.client.SnapshotResult;
+import io.belay.files.FilesConfig;
+import io.belay.files.FilesFolder;
+import io.belay.files.NodeHere;
+import io.belay.files.cold.Rebuild;
+import io.belay.files.pull.AnnouncementLog;
+import io.belay.journal.JournalFiles;
+import io.belay.node.NodeStatus;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * Stores this machine's log of announcements as the snapshot of the files market, while the local node owns that market.
+ * <p>
+ * The first snapshot is taken when retention has deleted the journal's first file: from then on a new node or cold tier cannot
+ * get the market without one. Retention keeps all frames after a snapshot, so it is renewed when there are new announcements.
+ * Renewals are rare, because the cold tier prunes its history by snapshots.
+ */
+public final class AnnouncementSnapshots implements AutoCloseable
+{
+    /** The minimum time between two snapshots, in units of {@code belay.files.cold.interval}. */
+    private static final int RENEWAL_INTERVALS = 60;
+    private static final long STORE_NS = TimeUnit.MINUTES.toNanos(5);
+
+    private final FilesSettings settings;
+    private final FilesConfig config;
+    private final NodeHere node;
+    private final Consumer<String> log;
+    private final Thread thread = new Thread(this::run, "belay-files snapshots");
+    private volatile boolean isClosed;
+    private long renewalNs = System.nanoTime();
+    private boolean isStartKept;
+    private String lastError;
+
+    /**
+     * @param settings of this machine.
+     * @param config   of its process for files.
+     * @param log      receives each distinct error once.
+     */
+    public AnnouncementSnapshots(final FilesSettings settings, final FilesConfig config, final Consumer<String> log)
+    {
+        this.settings = settings;
+        this.config = config;
+        this.log = log;
+        node = settings.nodeHere();
+        thread.setDaemon(true);
+    }
+
+    /** Does nothing on a machine without a node or without a files market. */
+    public void start()
+    {
+        if (null != node && !config.market().isEmpty())
+        {
+            thread.start();
+        }
+    }
+
+    private void run()
+    {
+        while (!isClosed)
+        {
+            try
+            {
+                TimeUnit.NANOSECONDS.sleep(config.cold().restNs());
+                if (System.nanoTime() - renewalNs >= 0 && isDue())
+                {
+                    store();
+                }
+            }
+            catch (final InterruptedException ex)
+            {
+                return;
+            }
+            catch (final IOException | RuntimeException ex)
+            {
+                if (!isClosed && !Objects.equals(lastError, ex.getMessage()))
+                {
+                    lastError = ex.getMessage();
+                    log.accept("no snapshot of market '" + config.market() + "' was stored, retrying: " + lastError);
+                }
+            }
+        }
+    }
+
+    private boolean isDue() throws IOException
+    {
+        if (!Objects.equals(1L, new FilesFolder(config.folder()).state().get(FilesFolder.CAUGHT_UP)))
+        {
+            return false;
+        }
+
+        final NodeStatus.Market market = NodeStatus.read(node.directory()).markets().stream()
+            .filter((each) -> each.name().equals(config.market()) && each.isOwner()).findFirst().orElse(null);
+
+        return null != market && (market.snapshotTxid() > 0 ? market.committedTxid() > market.snapshotTxid() : hasLostStart());
+    }
+
+    /** Opening the journal reads the summary of each file, so it is not repeated if retention is off. */
+    private boolean hasLostStart() throws IOException
+    {
+        final boolean isLost = !isStartKept && JournalFiles.open(node.directory().resolve(Rebuild.JOURNAL)).firstSequence() > 1;
+        isStartKept = !isLost && !settings.hasRetention();
+
+        return isLost;
+    }
+
+    private void store() throws IOException
+    {
+        final Path copy = AnnouncementLog.fileIn(config.folder()).resolveSibling("snapshot");
+        try (BelayClient client = settings.connect(new BelayClient.Context().clientName("belay-files")))
+        {
+            final long txid = AnnouncementLog.copy(config.folder(), copy);
+            final SnapshotOutcome outcome =
+                0 == txid ? null : client.snapshot(config.market(), txid, copy, STORE_NS, SnapshotProgress.NONE);
+            if (null == outcome || SnapshotResult.RETIRED == outcome.result())
+            {
+                appendEmptyFrame(client);
+            }
+            else if (outcome.isStored())
+            {
+                renewalNs = System.nanoTime() + RENEWAL_INTERVALS * config.cold().restNs();
+                lastError = null;
+            }
+            else
+            {
+                throw new IOException(outcome.result() + " " + outcome.text());
+            }
+        }
+        finally
+        {
+            Files.deleteIfExists(copy);
+        }
+    }
+
+    /** A snapshot needs a frame that the node still has. The next round uses this one. */
+    private void appendEmptyFrame(final BelayClient client) throws IOException
+    {
+        final Outcome outcome = client.market(config.market()).appendAndAwait(new UnsafeBuffer(new byte[0]), 0, 0);
+        if (!outcome.isDurable())
+        {
+            throw new IOException("an append ended as " + outcome.kind() + " " + outcome.code());
+        }
+    }
+
+    @Override
+    public void close()
+    {
+        isClosed = true;
+        thread.interrupt();
+    }
+}

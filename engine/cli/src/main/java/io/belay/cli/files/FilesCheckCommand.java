@@ -1,0 +1,335 @@
+package io.belay.cli.files;
+
+import java.io.IOException;
+import java.nio.file.FileSystemException;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+
+import io.belay.cli.common.ChangeOptions;
+import io.belay.cli.common.ConfigOptions;
+import io.belay.cli.common.FilesSettings;
+import io.belay.cli.journal.output.Format;
+import io.belay.cli.journal.output.Progress;
+import io.belay.clock.Hlc;
+import io.belay.files.AnnouncedCheck;
+import io.belay.files.cold.MarketCheck;
+import io.belay.files.cold.MarketListing;
+import io.belay.files.cold.ObjectCheck;
+import io.belay.files.cold.RecoveryPoint;
+import io.belay.files.pull.AnnouncedObjects;
+import io.belay.files.pull.Announcement;
+import io.belay.files.pull.Manifest;
+import io.belay.files.segment.DamagedObjectException;
+import io.belay.files.segment.ObjectName;
+import io.belay.files.store.SegmentStore;
+import io.belay.files.store.StoreUnavailableException;
+import io.belay.files.store.StoredObject;
+import io.belay.journal.HlcText;
+import io.belay.journal.Sha256;
+import io.belay.node.Settings;
+import io.belay.node.cli.ExitCodes;
+import io.belay.node.config.FilesKeys;
+import io.belay.support.text.Line;
+import io.belay.wire.MarketId;
+import org.agrona.concurrent.SystemNanoClock;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** Verifies a cold tier. It only reads, and needs no node. */
+@Command(
+    name = "check",
+    description = {
+        "Verifies that each market can be rebuilt from a cold tier, and prints its recovery point. It only reads, from any " +
+            "machine, and may run while the cold tier is written.",
+        "By default it lists the objects and reads a few headers: that finds missing and empty objects. --deep also finds " +
+            "corrupt ones. With belay.files.market set, it also finds missing announced files."},
+    footer = {
+        "Exit codes: 0 all is sound, 1 a market cannot be rebuilt, has a gap or has two",
+        "histories, or an announced file is missing, 2 wrong command line or",
+        "configuration, 3 an object is corrupt, 6 the cold tier or a part of it cannot",
+        "be read."},
+    mixinStandardHelpOptions = true)
+final class FilesCheckCommand implements Callable<Integer>
+{
+    @Option(names = "--from", paramLabel = "PLACE", description = "s3://bucket/prefix, or a folder (default: belay.files.cold).")
+    private String from;
+
+    @Option(names = "--market", split = ",", paramLabel = "NAME",
+        description = "May be repeated (default: those of the cold tier and of belay.markets).")
+    private List<String> markets = new ArrayList<>();
+
+    @Option(names = "--deep", description = "Reads every object, and verifies its checksums.")
+    private boolean isDeep;
+
+    @Option(names = "--format", defaultValue = "text", description = "text or json (default: ${DEFAULT-VALUE}).")
+    private Format format;
+
+    @Mixin
+    private ConfigOptions options;
+
+    @Spec
+    private CommandSpec spec;
+
+    private final Map<String, Long> counts = new LinkedHashMap<>();
+    /** The markets that were reported as corrupt, or as anything but {@code ok}. */
+    private final Set<String> unreadable = new HashSet<>();
+    private Line line;
+    private Progress progress;
+    private long checkedBytes;
+    private long checkedObjects;
+
+    @Override
+    public Integer call() throws IOException
+    {
+        markets.forEach((market) -> ChangeOptions.checkMarketName(spec, market));
+        final Settings settings = options.settings();
+        final FilesSettings files = new FilesSettings(settings);
+        final String place = null == from ? settings.text(FilesKeys.COLD, "") : from;
+        if (place.isEmpty())
+        {
+            throw new ParameterException(spec.commandLine(), "name the cold tier with --from, or set " + FilesKeys.COLD);
+        }
+
+        final String filesMarket = settings.text(FilesKeys.MARKET, "");
+        line = format.newLine();
+        Stream.of("markets", "objects", "bytes", "broken", "conflict", "unknown", "gaps", "corrupt", "missingFiles")
+            .forEach((name) -> counts.put(name, 0L));
+        try (SegmentStore store = files.coldTier(place).open())
+        {
+            store.init();
+            checkAll(store, markets.isEmpty() ? files.configuredMarkets() : markets);
+            if (markets.isEmpty() || markets.contains(filesMarket))
+            {
+                checkAnnouncedFiles(store, filesMarket);
+            }
+        }
+
+        line.lead("kind", "summary");
+        counts.forEach(line::number);
+        line.flag("deep", isDeep);
+        printLine();
+
+        return counts.get("corrupt") > 0 ? ExitCodes.CORRUPTION : counts.get("unknown") > 0 ? ExitCodes.PRECONDITION :
+            Stream.of("broken", "conflict", "gaps", "missingFiles").anyMatch((name) -> counts.get(name) > 0) ?
+            ExitCodes.NEGATIVE : ExitCodes.OK;
+    }
+
+    private void checkAll(final SegmentStore store, final List<String> expected) throws IOException
+    {
+        final Map<Long, MarketListing> listings = markets.isEmpty() ? MarketListing.all(store, "") : new TreeMap<>();
+        final Map<Long, String> names = new HashMap<>();
+        for (final String market : expected)
+        {
+            names.put(MarketId.of(market), market);
+            listings.putIfAbsent(
+                MarketId.of(market), markets.isEmpty() ? new MarketListing() : MarketListing.of(store, MarketId.of(market)));
+        }
+
+        if (listings.isEmpty())
+        {
+            throw new IOException(store + " has no market: name the place that belay.files.cold names");
+        }
+
+        startProgress(listings.values().stream().mapToLong(MarketListing::bytes).sum());
+        for (final Long marketId : List.copyOf(listings.keySet()))
+        {
+            final MarketListing listing = listings.remove(marketId);
+            check(store, marketId, names.containsKey(marketId) ? names.get(marketId) : nameOf(store, marketId, listing), listing);
+        }
+
+        progress.end();
+    }
+
+    /** The announcements are read before the listing, so a file that is added meanwhile is not taken for missing. */
+    private void checkAnnouncedFiles(final SegmentStore store, final String filesMarket) throws IOException
+    {
+        final Manifest announced = filesMarket.isEmpty() ? null : announcedIn(store, filesMarket);
+        final List<StoredObject> objects = store.list(AnnouncedObjects.PREFIX, "");
+        if (filesMarket.isEmpty() && !objects.isEmpty())
+        {
+            spec.commandLine().getErr().println("belay: WARNING missing announced files are not detected: pass the " +
+                "configuration, or -D" + FilesKeys.MARKET + "=NAME");
+        }
+
+        for (final Announcement file : null == announced ? List.<Announcement>of() : AnnouncedCheck.missing(announced, objects))
+        {
+            printDefect("missing", "missingFiles", filesMarket, AnnouncedObjects.namesOf(file.sha256()).get(0), "the file '" +
+                file.name() + "' is missing or truncated. 'belay files run' uploads it if a machine still has it");
+        }
+
+        checkDigests(store, objects);
+    }
+
+    /** Returns null if the market cannot be read to its end. Unless that is already reported, it is now. */
+    private Manifest announcedIn(final SegmentStore store, final String filesMarket) throws IOException
+    {
+        try
+        {
+            return unreadable.contains(filesMarket) ? null : AnnouncedCheck.announcedIn(store, filesMarket);
+        }
+        catch (final DamagedObjectException ex)
+        {
+            printDefect("corrupt", "corrupt", filesMarket, ex.name().toString(), ex.getMessage());
+
+            return null;
+        }
+    }
+
+    private void checkDigests(final SegmentStore store, final List<StoredObject> objects) throws IOException
+    {
+        final long bytes = objects.stream().mapToLong(StoredObject::length).sum();
+        counts.merge("objects", (long)objects.size(), Long::sum);
+        counts.merge("bytes", bytes, Long::sum);
+        startProgress(bytes);
+        for (final StoredObject object : isDeep ? objects : List.<StoredObject>of())
+        {
+            final Sha256 expected = AnnouncedObjects.digestOf(object.name());
+            if (null != expected && !expected.equals(ObjectCheck.digest(store, object.name(), 0, SegmentStore.TO_THE_END)))
+            {
+                printDefect("corrupt", "corrupt", "announced", object.name(), "does not match its SHA-256. If a machine still " +
+                    "has the file, delete this object: 'belay files run' uploads it again");
+            }
+
+            onChecked(object.length());
+        }
+
+        progress.end();
+    }
+
+    private void startProgress(final long bytes)
+    {
+        checkedBytes = 0;
+        checkedObjects = 0;
+        progress = Progress.isTerminal() ?
+            new Progress(spec.commandLine().getErr(), SystemNanoClock.INSTANCE, bytes, "objects") : Progress.none();
+    }
+
+    private void onChecked(final long length)
+    {
+        checkedBytes += length;
+        progress.update(checkedBytes, ++checkedObjects);
+    }
+
+    /** Falls back to the id. The check then reports why. */
+    private static String nameOf(final SegmentStore store, final long marketId, final MarketListing listing)
+    {
+        try
+        {
+            final ObjectName first = listing.names().get(0);
+
+            return ObjectName.Kind.ORIGIN == first.kind() ? ObjectCheck.marketName(store, first) : MarketId.toHex(marketId);
+        }
+        catch (final IOException ex)
+        {
+            return MarketId.toHex(marketId);
+        }
+    }
+
+    private void check(final SegmentStore store, final long marketId, final String market, final MarketListing listing)
+        throws IOException
+    {
+        RecoveryPoint point;
+        long firstTxid = 0;
+        boolean isReadable = false;
+        try
+        {
+            final BitSet sound = new BitSet(); // A check may list the market again.
+            final MarketCheck check = MarketCheck.of(store, marketId, listing, (name, length) ->
+            {
+                final int index = listing.indexOf(name);
+                if (index >= 0 && sound.get(index))
+                {
+                    return;
+                }
+
+                if (isDeep || ObjectName.Kind.ORIGIN == name.kind())
+                {
+                    ObjectCheck.readAll(store, name);
+                }
+
+                if (index >= 0)
+                {
+                    sound.set(index);
+                    onChecked(length);
+                }
+            });
+            check.corrupt().forEach((name, what) -> printDefect("corrupt", "corrupt", market, name.toString(), what));
+            check.gaps().forEach((what) -> printDefect("gap", "gaps", market, null, what));
+            point = check.recoveryPoint();
+            firstTxid = RecoveryPoint.State.OK == point.state() ? check.firstTxid() : 0;
+            isReadable = RecoveryPoint.State.OK == point.state() && check.corrupt().isEmpty();
+        }
+        catch (final StoreUnavailableException ex)
+        {
+            throw ex;
+        }
+        catch (final IOException ex)
+        {
+            point = RecoveryPoint.unknown(ex instanceof FileSystemException ? ex.toString() : ex.getMessage());
+        }
+
+        printMarket(market, point, firstTxid, listing);
+        if (!isReadable)
+        {
+            unreadable.add(market);
+        }
+    }
+
+    private void printDefect(final String kind, final String count, final String market, final String name, final String what)
+    {
+        counts.merge(count, 1L, Long::sum);
+        line.lead("kind", kind);
+        line.lead("market", market);
+        if (null != name)
+        {
+            line.word("object", name);
+        }
+
+        line.text("what", what);
+        printLine();
+    }
+
+    private void printMarket(final String market, final RecoveryPoint point, final long firstTxid, final MarketListing listing)
+    {
+        final String state = point.state().name().toLowerCase(Locale.ROOT);
+        counts.computeIfPresent(state, (unused, count) -> count + 1);
+        counts.merge("markets", 1L, Long::sum);
+        counts.merge("objects", (long)listing.size(), Long::sum);
+        counts.merge("bytes", listing.bytes(), Long::sum);
+        line.lead("kind", state);
+        line.lead("market", market);
+        if (RecoveryPoint.State.OK == point.state())
+        {
+            line.number("firstTxid", firstTxid);
+            line.number("lastTxid", point.txid());
+            line.word("lastTime", HlcText.instant(Hlc.of(point.timeMs(), 0)));
+        }
+        else
+        {
+            line.text("reason", point.reason());
+        }
+
+        line.number("objects", listing.size());
+        printLine();
+    }
+
+    private void printLine()
+    {
+        spec.commandLine().getOut().println(line.take());
+        spec.commandLine().getOut().flush();
+    }
+}

@@ -1,0 +1,390 @@
+package io.belay.cli.files;
+
+import java.io.IOException;
+import java.net.ConnectException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
+
+import io.belay.cli.common.ChangeOptions;
+import io.belay.cli.common.ConfigOptions;
+import io.belay.cli.common.FilesSettings;
+import io.belay.cli.common.UnreachableException;
+import io.belay.cli.journal.output.Format;
+import io.belay.cli.journal.output.Progress;
+import io.belay.driver.BelayDriver;
+import io.belay.files.AnnouncedCheck;
+import io.belay.files.cold.HistoryChoice;
+import io.belay.files.cold.PlannedMarket;
+import io.belay.files.cold.Rebuild;
+import io.belay.files.cold.RebuildDirectory;
+import io.belay.files.cold.RebuildGoal;
+import io.belay.files.cold.RebuildPlan;
+import io.belay.files.peer.Peer;
+import io.belay.files.peer.PeerStore;
+import io.belay.files.peer.PeerStreams;
+import io.belay.files.pull.AnnouncedObjects;
+import io.belay.files.segment.DamagedObjectException;
+import io.belay.files.store.RetryingStore;
+import io.belay.files.store.SegmentStore;
+import io.belay.journal.tools.read.Bound;
+import io.belay.node.Settings;
+import io.belay.node.cli.ExitCodes;
+import io.belay.node.config.FilesKeys;
+import io.belay.transport.DriverNodes;
+import io.belay.wire.Epoch;
+import org.agrona.concurrent.SystemNanoClock;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** Brings markets back from a cold tier. */
+@Command(
+    name = "rebuild",
+    header = "Restores a node's directory from a cold tier.",
+    hidden = true, // The list of commands fills a screen: its last line names this one.
+    description = {
+        "Prints a plan, then writes the markets and their snapshots into a new directory. It refuses to omit a market that is " +
+            "stored or in belay.markets. If it is interrupted, run it again: it resumes.",
+        "Without --accept-loss or --rehearsal the result is for 'belay verify', 'diff' and 'replay'. With either, a node " +
+            "accepts appends on it at W=1, and fills its standby when that starts on an empty directory."},
+    footerHeading = "%nExit codes:%n",
+    footer = {
+        "  0 rebuilt, 2 wrong command line or configuration, 3 a needed object is",
+        "  corrupt, 4 the peer does not answer, 6 not possible: DIR is not empty, the",
+        "  cold tier cannot be read or lacks what is asked for, or histories compete."},
+    mixinStandardHelpOptions = true)
+public final class RebuildCommand implements Callable<Integer>
+{
+    /** In maps by market: all markets that have no entry of their own. */
+    private static final String OTHERS = "";
+    private static final long FIRST_RETRY_NS_DEFAULT = TimeUnit.SECONDS.toNanos(10);
+    private static final long RETRY_NS_DEFAULT = TimeUnit.MINUTES.toNanos(15);
+
+    @Parameters(paramLabel = "NEW-DIR", description = "Empty, or not there: the belay.dir of the node that is to run on it.")
+    private Path directory;
+
+    @Option(names = "--from", required = true, paramLabel = "PLACE",
+        description = "s3://bucket/prefix, a folder, or HOST:PORT of a 'belay files run' whose cold tier is a folder.")
+    private String from;
+
+    @Option(names = "--market", split = ",", paramLabel = "NAME",
+        description = "Rebuilds only these; may be repeated (default: all that are stored or configured).")
+    private List<String> markets = new ArrayList<>();
+
+    @Option(names = "--exclude-market", split = ",", paramLabel = "NAME", description = "Leaves these out; may be repeated.")
+    private List<String> excluded = new ArrayList<>();
+
+    @Option(names = "--to", paramLabel = "[MARKET=]txid:N|TIME",
+        description = "The last frame that is wanted: a txid, or a time as 2026-11-21T09:30:00Z or -1h. With a market's name " +
+            "it cuts that one alone, and may be repeated.")
+    private List<String> ends = new ArrayList<>();
+
+    @Option(names = "--history", paramLabel = "[MARKET=]WHICH",
+        description = "Chooses among histories: 'highest' has the highest epoch, 'outranked' is the one that competes with it. " +
+            "With a market's name also the epoch of any listed history. May be repeated.")
+    private List<String> histories = new ArrayList<>();
+
+    @Option(names = "--newest-snapshot",
+        description = "Starts each market at its newest snapshot, and omits the frames before it.")
+    private boolean isFromNewestSnapshot;
+
+    @Option(names = "--after-gap", description = "Starts a market after its last gap even if no snapshot covers the gap. The " +
+        "frames before it are omitted.")
+    private boolean mayLackStart;
+
+    @Option(names = "--dry-run", description = "Prints the plan and what would be lost, and writes nothing.")
+    private boolean isDry;
+
+    @Option(names = "--accept-loss", description = "Makes a node that accepts appends and replaces the cluster that wrote " +
+        "PLACE. What had not reached PLACE is lost.")
+    private boolean acceptsLoss;
+
+    @Option(names = "--rehearsal", description = "As --accept-loss, but the new cluster cannot write to PLACE.")
+    private boolean isRehearsal;
+
+    @Option(names = "--node-id", paramLabel = "ID", description = "With --accept-loss or --rehearsal: id of the node that " +
+        "is to own the markets (default: the last owner of the first market).")
+    private Integer nodeId;
+
+    @Option(names = "--retry-timeout", paramLabel = "DURATION",
+        description = "How long one outage or throttling of S3 may last (default: 15m, but 10s for the first request).")
+    private String retryTimeout;
+
+    @Option(names = "--format", defaultValue = "text", description = "text or json (default: ${DEFAULT-VALUE}).")
+    private Format format;
+
+    @Mixin
+    private ConfigOptions options;
+
+    @Spec
+    private CommandSpec spec;
+    private Settings settings;
+    private List<String> configured;
+    private RebuildReport report;
+    private Map<String, String> toByMarket;
+    private final Map<String, RebuildGoal> goals = new TreeMap<>();
+    private final Map<String, HistoryChoice> choices = new TreeMap<>();
+
+    @Override
+    public Integer call() throws IOException
+    {
+        acceptsLoss |= isRehearsal;
+        Stream.concat(markets.stream(), excluded.stream()).forEach((market) -> ChangeOptions.checkMarketName(spec, market));
+        if (null != nodeId && (!acceptsLoss || nodeId < 1 || nodeId > Epoch.NODE_ID_MAX))
+        {
+            throw usage("--node-id goes with --accept-loss or --rehearsal, and is 1 to " + Epoch.NODE_ID_MAX);
+        }
+
+        toByMarket = byMarket("--to", ends, "end");
+        goals.put(OTHERS, goal(null));
+        toByMarket.forEach((market, to) -> goals.put(market, goal(to)));
+        choices.put(OTHERS, HistoryChoice.NONE);
+        byMarket("--history", histories, "choice").forEach((market, which) -> choices.put(market, choice(market, which)));
+        final long retryNs =
+            null == retryTimeout ? RETRY_NS_DEFAULT : ChangeOptions.durationNs(spec, "--retry-timeout", retryTimeout);
+        settings = options.settings();
+        final FilesSettings files = new FilesSettings(settings);
+        configured = files.configuredMarkets();
+        report = new RebuildReport(spec.commandLine(), format.newLine(), (market) -> of(toByMarket, market));
+        if (!isDry)
+        {
+            new RebuildDirectory(directory).requireEmpty();
+        }
+
+        if (from.matches("[^/]+:\\d{1,5}") && !Files.isDirectory(Path.of(from)))
+        {
+            return fromPeer(files);
+        }
+
+        try (SegmentStore store = new RetryingStore(files.coldTier(from).open(),
+            null == retryTimeout ? FIRST_RETRY_NS_DEFAULT : retryNs, retryNs, SystemNanoClock.INSTANCE, LockSupport::parkNanos,
+            report::warn))
+        {
+            return rebuild(store);
+        }
+    }
+
+    private ParameterException usage(final String message)
+    {
+        return new ParameterException(spec.commandLine(), message);
+    }
+
+    private static <T> T of(final Map<String, T> byMarket, final String market)
+    {
+        return byMarket.getOrDefault(market, byMarket.get(OTHERS));
+    }
+
+    /** Splits the values of an option of the form {@code [MARKET=]VALUE}. */
+    private Map<String, String> byMarket(final String option, final List<String> values, final String noun)
+    {
+        final Map<String, String> byMarket = new TreeMap<>();
+        for (final String value : values)
+        {
+            final int sign = value.indexOf('=');
+            if (null != byMarket.put(value.substring(0, Math.max(0, sign)), value.substring(sign + 1)))
+            {
+                throw usage(option + " " + value + " is the second " + noun + " of the same market");
+            }
+        }
+
+        return byMarket;
+    }
+
+    private HistoryChoice choice(final String market, final String which)
+    {
+        if ("highest".equals(which) || "outranked".equals(which))
+        {
+            return "highest".equals(which) ? HistoryChoice.HIGHEST : HistoryChoice.OUTRANKED;
+        }
+
+        if (OTHERS.equals(market) || !which.matches("\\d+(\\.\\d+)?"))
+        {
+            throw usage("--history wants highest, outranked, or MARKET=EPOCH with an epoch that --dry-run lists, not '" +
+                which + "'");
+        }
+
+        return new HistoryChoice(HistoryChoice.Kind.EPOCH, which);
+    }
+
+    private RebuildGoal goal(final String to)
+    {
+        try
+        {
+            final Bound bound = null == to ? new Bound(Bound.Unit.HLC, 0, RebuildGoal.ALL) : Bound.parse(to);
+            if (Bound.Unit.HLC == bound.unit())
+            {
+                return new RebuildGoal(RebuildGoal.ALL, bound.high(), RebuildGoal.ALL, mayLackStart, isFromNewestSnapshot);
+            }
+
+            if (Bound.Unit.TXID == bound.unit() && bound.high() > 0)
+            {
+                return new RebuildGoal(bound.high(), RebuildGoal.ALL, RebuildGoal.ALL, mayLackStart, isFromNewestSnapshot);
+            }
+        }
+        catch (final IllegalArgumentException ignore)
+        {
+            // Its words name forms that mean nothing here.
+        }
+
+        throw usage("--to wants txid:N from 1 on, or a time as 2026-11-21T09:30:00Z, " +
+            "'2026-11-21 09:30' (UTC) or -1h, not '" + to + "'");
+    }
+
+    private int fromPeer(final FilesSettings files) throws IOException
+    {
+        final String named = files.runningDriver();
+        try (BelayDriver driver = BelayDriver.launchWhereNoneRuns(named, files.link());
+            PeerStreams streams = new PeerStreams(
+                null == driver ? DriverNodes.driverDirectory(named) : driver.aeronDirectoryName(),
+                (error) -> report.warn(error.getMessage()));
+            Peer peer = streams.connect(from, from);
+            PeerStore store = new PeerStore(peer, streams::awaitAnswer))
+        {
+            return rebuild(store);
+        }
+        catch (final ConnectException ex)
+        {
+            throw new UnreachableException(ex.getMessage());
+        }
+    }
+
+    private int rebuild(final SegmentStore store) throws IOException
+    {
+        store.init();
+        final RebuildPlan plan = new RebuildPlan(store, new RebuildPlan.Request(
+            markets, excluded, configured, (market) -> of(goals, market), (market) -> of(choices, market)), acceptsLoss);
+        checkOptions(plan);
+        report.plan(plan, configured, acceptsLoss);
+        if (!plan.refused().isEmpty())
+        {
+            report.refused(plan);
+
+            return plan.failures().values().stream().anyMatch(DamagedObjectException.class::isInstance) ?
+                ExitCodes.CORRUPTION : ExitCodes.PRECONDITION;
+        }
+
+        checkComplete(plan);
+        checkAnnouncedFiles(store, plan.markets().get(settings.text(FilesKeys.MARKET, "")));
+        if (acceptsLoss && !isRehearsal)
+        {
+            report.recentWrite(plan, System.currentTimeMillis());
+        }
+
+        if (isDry)
+        {
+            report.dryRun(plan, acceptsLoss, new RebuildDirectory(directory));
+        }
+        else
+        {
+            write(plan);
+        }
+
+        return ExitCodes.OK;
+    }
+
+    private void checkOptions(final RebuildPlan plan)
+    {
+        final Set<String> chosen = new TreeSet<>(plan.markets().keySet());
+        chosen.addAll(plan.failures().keySet());
+        if (RebuildGoal.ALL != goals.get(OTHERS).txid() && chosen.size() > 1)
+        {
+            throw usage("each market counts its own txids: say --to " + chosen.iterator().next() + "=" + toByMarket.get(OTHERS) +
+                ", which leaves the others whole");
+        }
+
+        chosen.addAll(plan.begunLater());
+        requireAmong("--to", goals.keySet(), chosen);
+        requireAmong("--history", choices.keySet(), chosen);
+    }
+
+    private void requireAmong(final String option, final Set<String> named, final Set<String> chosen)
+    {
+        for (final String market : named)
+        {
+            if (!OTHERS.equals(market) && !chosen.isEmpty() && !chosen.contains(market))
+            {
+                throw usage(option + " names '" + market + "', which is none of " + chosen);
+            }
+        }
+    }
+
+    private void checkComplete(final RebuildPlan plan) throws IOException
+    {
+        if (null != plan.listingFailure() && markets.isEmpty() && excluded.isEmpty())
+        {
+            throw new IOException(plan + " may have further markets. To rebuild the planned ones, name them with --market");
+        }
+
+        if (plan.markets().isEmpty())
+        {
+            final String to = toByMarket.get(OTHERS);
+            throw new IOException(plan + " has no market" + (null == to ? "" : " that was begun by " + to) +
+                (plan.leftOut().isEmpty() ? ": name the place that belay.files.cold names" : " that is not left out"));
+        }
+
+        if (choices.containsValue(HistoryChoice.OUTRANKED) && !plan.hasConflict())
+        {
+            throw new IOException("none of these markets has an outranked history: leave out --history, or choose an abandoned " +
+                "history with --history MARKET=EPOCH");
+        }
+    }
+
+    /** A missing file is only a warning: another machine may still have it, and the markets do not depend on it. */
+    private void checkAnnouncedFiles(final SegmentStore store, final PlannedMarket filesMarket)
+    {
+        try
+        {
+            if (null != filesMarket)
+            {
+                report.missingFiles(AnnouncedCheck.missing(
+                    AnnouncedCheck.announcedBy(filesMarket.plan()), store.list(AnnouncedObjects.PREFIX, "")));
+            }
+        }
+        catch (final IOException ex)
+        {
+            report.uncheckedFiles(ex);
+        }
+    }
+
+    private void write(final RebuildPlan plan) throws IOException
+    {
+        long frames = 0;
+        for (final PlannedMarket market : plan.markets().values())
+        {
+            frames += market.plan().last().txid() - market.plan().txidBefore();
+        }
+
+        final long total = frames;
+        final Progress progress = Progress.isTerminal() ?
+            new Progress(spec.commandLine().getErr(), SystemNanoClock.INSTANCE, total, "entries") : Progress.none();
+        final RebuildDirectory target = new RebuildDirectory(directory);
+        final ForcedTakeover takeover = acceptsLoss ? new ForcedTakeover(settings, nodeId, isRehearsal) : null;
+        final Map<String, Rebuild.Rebuilt> rebuilt;
+        try
+        {
+            rebuilt = new Rebuild(plan, target, takeover, report::warn, (count) -> progress.update(Math.min(count, total), count))
+                .run();
+        }
+        finally
+        {
+            progress.end();
+            report.unfinished(target);
+        }
+
+        report.rebuilt(plan, rebuilt, takeover, target);
+    }
+}

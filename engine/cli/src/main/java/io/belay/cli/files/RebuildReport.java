@@ -1,0 +1,278 @@
+package io.belay.cli.files;
+
+import java.io.IOException;
+import java.nio.file.FileSystemException;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
+
+import io.belay.cli.common.FilesAction;
+import io.belay.files.cold.MarketPlan;
+import io.belay.files.cold.PlannedMarket;
+import io.belay.files.cold.Rebuild;
+import io.belay.files.cold.RebuildDirectory;
+import io.belay.files.cold.RebuildPlan;
+import io.belay.files.pull.Announcement;
+import io.belay.files.segment.DamagedObjectException;
+import io.belay.files.segment.ObjectName;
+import io.belay.journal.HlcText;
+import io.belay.support.text.Line;
+import picocli.CommandLine;
+
+/** The output of {@code belay rebuild}: records on standard output, and messages for the operator on standard error. */
+final class RebuildReport
+{
+    /** Several upload intervals of the default configuration. */
+    private static final long RECENT_MS = TimeUnit.MINUTES.toMillis(5);
+
+    private final CommandLine command;
+    private final Line line;
+    private final UnaryOperator<String> toByMarket;
+    private final Set<ObjectName> reportedCorrupt = new HashSet<>();
+    private final Map<String, Long> plannedTxidBefore = new HashMap<>();
+
+    /** @param toByMarket returns the value of {@code --to} that applies to a market, or null. */
+    RebuildReport(final CommandLine command, final Line line, final UnaryOperator<String> toByMarket)
+    {
+        this.command = command;
+        this.line = line;
+        this.toByMarket = toByMarket;
+    }
+
+    void warn(final String message)
+    {
+        FilesAction.warn(command.getErr(), message);
+    }
+
+    void plan(final RebuildPlan plan, final List<String> configured, final boolean acceptsLoss) throws IOException
+    {
+        if (null != plan.listingFailure())
+        {
+            warn("WARNING only the configured or named markets are planned: " + textOf(plan.listingFailure()));
+        }
+
+        for (final PlannedMarket market : plan.markets().values())
+        {
+            plan(market, acceptsLoss);
+        }
+
+        plan.failures().forEach((market, failure) -> warn("market '" + market + "' cannot be rebuilt: " + textOf(failure)));
+        warnOf("", plan.begunLater(), " had no entry yet at the time of --to, and will begin with txid 1 if configured");
+        warnOf(acceptsLoss ? "WARNING " : "", acceptsLoss || !configured.isEmpty() ? plan.leftOut() : List.of(),
+            " of this cold tier would be left out" + (acceptsLoss ? ". Take them out of belay.markets: otherwise they begin " +
+            "again with txid 1, and 'belay files run' refuses to upload them here" : ""));
+        final Set<String> unconfigured = new TreeSet<>(configured.isEmpty() ? Set.of() : plan.markets().keySet());
+        configured.forEach(unconfigured::remove);
+        warnOf("belay.markets lacks ", acceptsLoss ? unconfigured : List.of(), ": a node serves only the markets named there");
+    }
+
+    private void warnOf(final String before, final Collection<String> markets, final String after)
+    {
+        if (!markets.isEmpty())
+        {
+            warn(before + String.join(", ", markets) + after);
+        }
+    }
+
+    /** The message of a file system exception is little more than a path. */
+    private static String textOf(final IOException failure)
+    {
+        return failure instanceof FileSystemException ? failure.toString() : failure.getMessage();
+    }
+
+    private void plan(final PlannedMarket market, final boolean acceptsLoss) throws IOException
+    {
+        final String name = market.name();
+        final MarketPlan plan = market.plan();
+        histories(market);
+        corruptObjects(market);
+        for (final String gap : null == plan ? List.<String>of() : plan.gaps())
+        {
+            begin("gap", name);
+            line.text("what", gap);
+            print();
+        }
+
+        if (null != market.refusal())
+        {
+            final String to = toByMarket.apply(name);
+            warn("market '" + name + "' cannot be rebuilt" + (null == to ? "" : " up to " + to) + ": " + market.refusal());
+
+            return;
+        }
+
+        plannedTxidBefore.put(name, plan.txidBefore());
+        begin("plan", name);
+        line.number("firstTxid", plan.txidBefore() + 1);
+        line.number("storedTxid", plan.end().lastTxid());
+        line.word("storedTime", HlcText.instant(plan.end().lastHlc()));
+        line.flag("fromSnapshot", plan.beginsWithSnapshot());
+        line.number("objects", plan.objectCount());
+        line.number("endTxid", plan.last().txid());
+        line.word("endTime", HlcText.instant(plan.last().hlc()));
+        print();
+        if (market.endsBeforeFork())
+        {
+            warn("market '" + name + "' is rebuilt without the entries of the cluster that --history rejects");
+        }
+
+        if (plan.txidBefore() > 0 && (plan.lacksBeginning() || plan.beginsWithPlaceholder()))
+        {
+            warn("WARNING market '" + name + "' lacks txids 1 to " + plan.txidBefore() + " and their application state" +
+                (acceptsLoss ? ". A placeholder snapshot takes their place, from which the standby is filled" : ""));
+        }
+    }
+
+    private void histories(final PlannedMarket market)
+    {
+        String state = "highest";
+        for (final PlannedMarket.History history : market.histories())
+        {
+            begin("history", market.name());
+            line.epoch("epoch", history.end().lastEpoch());
+            line.word("state", history.isAbandoned() ? "abandoned" : state);
+            line.number("txid", history.end().lastTxid());
+            line.word("time", HlcText.instant(history.end().lastHlc()));
+            line.flag("chosen", history.isChosen());
+            print();
+            state = "outranked";
+        }
+    }
+
+    private void corruptObjects(final PlannedMarket market)
+    {
+        for (final DamagedObjectException damage : market.corruptObjects())
+        {
+            if (reportedCorrupt.add(damage.name()))
+            {
+                warn("WARNING market '" + market.name() + "' does without a corrupt object: " + damage.getMessage());
+            }
+        }
+    }
+
+    void missingFiles(final List<Announcement> files)
+    {
+        if (!files.isEmpty())
+        {
+            warn("WARNING the cold tier lacks the announced file '" + files.get(0).name() + "'" +
+                (files.size() > 1 ? " and " + (files.size() - 1) + " more, which 'belay files check' lists" : "") +
+                ". After the recovery, add such a file again from another copy, or remove it with 'belay files rm'");
+        }
+    }
+
+    void uncheckedFiles(final IOException failure)
+    {
+        warn("WARNING it is unknown whether the cold tier has all announced files: " + textOf(failure));
+    }
+
+    void refused(final RebuildPlan plan)
+    {
+        final Set<String> refused = plan.refused();
+        final int total = plan.markets().size() + plan.failures().size();
+        warn("nothing was written: " + refused.size() + " of " + total + " markets cannot be rebuilt" +
+            (refused.size() == total ? "" : ". To rebuild the others, add --exclude-market " + String.join(",", refused)));
+    }
+
+    void recentWrite(final RebuildPlan plan, final long nowMs)
+    {
+        final long ageMs = Math.max(0, nowMs - plan.lastWriteMs());
+        if (ageMs < RECENT_MS)
+        {
+            warn("WARNING " + plan + " was written " + TimeUnit.MILLISECONDS.toSeconds(ageMs) + " s ago, so its cluster " +
+                "may still be running. A node rebuilt with --accept-loss outranks that cluster and its backup. " +
+                "For a test use --rehearsal");
+        }
+    }
+
+    /** A directory in use is only a warning, because dry runs are also made beside a running node. */
+    void dryRun(final RebuildPlan plan, final boolean acceptsLoss, final RebuildDirectory directory) throws IOException
+    {
+        for (final PlannedMarket market : plan.markets().values())
+        {
+            final String to = toByMarket.apply(market.name());
+            warn("market '" + market.name() + "' would " + (acceptsLoss ? "give up" : "lack") +
+                (null == to ? "" : " all behind " + to + ", and") + " what was acknowledged after txid " +
+                market.plan().last().txid() + "; how much that is, the cold tier cannot say");
+        }
+
+        warn("a dry run does not read every object; 'belay files check --deep' does");
+        try
+        {
+            directory.requireEmpty();
+        }
+        catch (final IOException ex)
+        {
+            warn("without --dry-run it would be refused (6): " + ex.getMessage());
+        }
+    }
+
+    void unfinished(final RebuildDirectory directory)
+    {
+        if (directory.isUnfinished())
+        {
+            warn("the rebuild is unfinished: run it again to resume, or delete " + directory.work());
+        }
+    }
+
+    /** @param takeover null for a journal that is only read. */
+    void rebuilt(
+        final RebuildPlan plan,
+        final Map<String, Rebuild.Rebuilt> results,
+        final ForcedTakeover takeover,
+        final RebuildDirectory directory)
+    {
+        for (final PlannedMarket market : plan.markets().values())
+        {
+            final Rebuild.Rebuilt rebuilt = results.get(market.name());
+            corruptObjects(market);
+            begin("rebuilt", market.name());
+            line.number("lastTxid", rebuilt.lastTxid());
+            line.word("lastTime", HlcText.instant(rebuilt.lastHlc()));
+            line.number("snapshotTxid", rebuilt.snapshotTxid());
+            if (null != takeover)
+            {
+                line.number("nodeId", takeover.nodeId());
+            }
+
+            print();
+            if (market.plan().txidBefore() > plannedTxidBefore.get(market.name()))
+            {
+                warn("market '" + market.name() + "' may begin later than planned, at the snapshot of txid " +
+                    market.plan().txidBefore());
+            }
+
+            if (null != takeover && !rebuilt.hasStandby() && market.plan().lacksBeginning())
+            {
+                warn("market '" + market.name() + "' has no known standby. If it needs one, name it with 'belay assign'");
+            }
+        }
+
+        warn(null == takeover ?
+            directory + " is for reading. A node takes appends only on what was rebuilt with --accept-loss or --rehearsal" :
+            "start the node with id " + takeover.nodeId() + " and belay.dir=" + directory +
+            ", and its standby on an empty directory");
+        if (null != takeover && takeover.isRehearsal())
+        {
+            warn("this rehearsal cannot write to " + plan + ". Its configuration must name no address of a production node or " +
+                "coordinator: a node that it reaches steps down");
+        }
+    }
+
+    private void begin(final String kind, final String market)
+    {
+        line.lead("kind", kind);
+        line.lead("market", market);
+    }
+
+    private void print()
+    {
+        command.getOut().println(line.take());
+        command.getOut().flush();
+    }
+}

@@ -1,0 +1,126 @@
+package io.belay.cli.journal;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+import io.belay.cli.journal.output.Output;
+import io.belay.journal.JournalFiles;
+import io.belay.journal.OutputFile;
+import io.belay.journal.PlaceholderSnapshot;
+import io.belay.journal.SnapshotException;
+import io.belay.journal.SnapshotFiles;
+import io.belay.journal.StoredSnapshot;
+import io.belay.journal.tools.CommandException;
+import io.belay.journal.tools.read.AbsentMarkets;
+import io.belay.support.process.ExitCode;
+import io.belay.wire.MarketId;
+import io.belay.wire.MarketNames;
+import org.agrona.collections.LongHashSet;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/**
+ * Writes the newest snapshot of a market into a file, for an application that starts again.
+ */
+@Command(
+    name = "restore",
+    header = "Writes the newest snapshot of a market into a file.",
+    description = "Writes the newest snapshot of a market into a file, and says from which txid on its frames are to " +
+        "be replayed. No running node is needed.",
+    footerHeading = "%nExit codes:%n",
+    footer = {
+        "  0 written, 1 there is none, 2 wrong command line, 3 it is damaged,",
+        "  6 no such market, or a file cannot be read or written."},
+    mixinStandardHelpOptions = true)
+public final class RestoreCommand extends JournalCommand
+{
+    @Option(names = "--market", required = true, paramLabel = "NAME", description = "Market whose snapshot it is.")
+    private String market;
+
+    @Option(names = "--out", required = true, paramLabel = "FILE", description = "File that is made, or replaced; '-' is " +
+        "standard output, and the words go to standard error then.")
+    private Path target;
+
+    @Override
+    int run(final JournalFiles journal, final Output output, final PrintWriter notes)
+        throws IOException, CommandException
+    {
+        final SnapshotFiles files = new SnapshotFiles(folder());
+        try
+        {
+            final long marketId = MarketId.of(market);
+            final StoredSnapshot snapshot = files.newest(marketId);
+            if (null == snapshot)
+            {
+                return tellNone(journal, marketId, notes);
+            }
+
+            if (PlaceholderSnapshot.is(snapshot.sha256()))
+            {
+                note(notes, "there is no snapshot of market " + market + ", and its frames up to txid " + snapshot.txid() +
+                    " were lost before 'belay rebuild --after-gap': replay from txid:" + (snapshot.txid() + 1));
+
+                return ExitCode.NEGATIVE;
+            }
+
+            files.copy(snapshot, target);
+            final String words = "txid=" + snapshot.txid() + " bytes=" + snapshot.bytesLength() + " sha256=" +
+                snapshot.sha256().hex() + " replay=txid:" + (snapshot.txid() + 1);
+            if (OutputFile.of(target).isStandardOutput())
+            {
+                notes.println(words);
+            }
+            else
+            {
+                output.line(words);
+            }
+
+            return ExitCode.OK;
+        }
+        catch (final OutputFile.WriteException ex)
+        {
+            throw ex.isOfStandardOutput() ? new CommandException(ExitCode.OUTPUT_CLOSED, null, ex) :
+                new CommandException(ExitCode.PRECONDITION, ex.getMessage(), ex);
+        }
+        catch (final IllegalArgumentException ex)
+        {
+            throw new CommandException(ExitCode.USAGE, ex.getMessage(), ex);
+        }
+        catch (final SnapshotException ex)
+        {
+            throw new CommandException(SnapshotException.Reason.DAMAGED == ex.reason() ?
+                ExitCode.CORRUPT : ExitCode.PRECONDITION, ex.getMessage(), ex);
+        }
+    }
+
+    private int tellNone(final JournalFiles journal, final long marketId, final PrintWriter notes) throws IOException
+    {
+        final LongHashSet marketIds = new LongHashSet();
+        marketIds.add(marketId);
+        final MarketNames names = new MarketNames();
+        names.add(market);
+        if (ExitCode.OK != tellAbsent(notes, "the journal", AbsentMarkets.of(journal, marketIds), names, ""))
+        {
+            return ExitCode.PRECONDITION;
+        }
+
+        journal.refresh();
+        final long first = journal.firstSequence();
+        note(notes, "there is no snapshot of market " + market + " in " + folder() + ": " + (first <= 1 ?
+            "replay all its frames" :
+            "and retention has deleted all frames before sequence " + first + ": unless the market began " +
+                "later, its state cannot be had from here. Look at the other node, or in a backup"));
+
+        return ExitCode.NEGATIVE;
+    }
+
+    /** The directory may be the node's or, inside it, the journal's. */
+    private Path folder()
+    {
+        final Path inside = directory().resolve(SnapshotFiles.FOLDER);
+
+        return Files.isDirectory(inside) ? inside : directory().toAbsolutePath().resolveSibling(SnapshotFiles.FOLDER);
+    }
+}

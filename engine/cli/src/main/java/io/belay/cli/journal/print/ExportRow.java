@@ -1,0 +1,93 @@
+package io.belay.cli.journal.print;
+
+import java.util.ArrayList;
+import java.util.List;
+
+import io.belay.journal.HlcText;
+import io.belay.journal.tools.ReplayFrame;
+import io.belay.wire.Entry;
+import io.belay.wire.MarketId;
+import io.belay.wire.MarketNames;
+
+/**
+ * Turns a frame into a row. Of one thread.
+ */
+public final class ExportRow
+{
+    private static final List<String> COLUMNS = List.of(
+        "sequence", "time", "hlc", "market", "marketId", "epoch", "position", "txid", "clientId", "clientSequence",
+        "payloadLength");
+    private static final List<String> PAYLOAD_COLUMNS = List.of("payloadEncoding", "payload");
+
+    private final RowFormat format;
+    private final MarketNames names;
+    private final Payload payload;
+    private final boolean tellsSuperseded;
+
+    /**
+     * @param format          of the row.
+     * @param names           of markets.
+     * @param payload         how the bytes of a frame are written.
+     * @param tellsSuperseded whether a column says that a later entry ended the frame.
+     */
+    public ExportRow(
+        final RowFormat format, final MarketNames names, final Payload payload, final boolean tellsSuperseded)
+    {
+        this.tellsSuperseded = tellsSuperseded;
+        this.format = format;
+        this.names = names;
+        this.payload = payload;
+    }
+
+    public List<String> columns()
+    {
+        final List<String> columns = new ArrayList<>(COLUMNS);
+        if (tellsSuperseded)
+        {
+            columns.add("superseded");
+        }
+
+        if (Payload.NONE != payload)
+        {
+            columns.addAll(PAYLOAD_COLUMNS);
+        }
+
+        return columns;
+    }
+
+    public String print(final ReplayFrame frame, final boolean isSuperseded)
+    {
+        format.unsigned("sequence", frame.sequence());
+        format.text("time", HlcText.instant(frame.hlc()));
+        format.unsigned("hlc", frame.hlc());
+        format.text("market", names.name(frame.marketId()));
+        format.text("marketId", MarketId.toHex(frame.marketId()));
+        format.unsigned("epoch", frame.epoch());
+        format.unsigned("position", frame.position());
+        format.unsigned("txid", frame.txid());
+        format.unsigned("clientId", Entry.firstWord(frame.buffer(), frame.offset()));
+        format.unsigned("clientSequence", Entry.secondWord(frame.buffer(), frame.offset()));
+        format.unsigned("payloadLength", frame.payloadLength());
+        if (tellsSuperseded)
+        {
+            format.text("superseded", isSuperseded ? "true" : "false");
+        }
+
+        if (Payload.NONE != payload)
+        {
+            final Payload.Shown shown = show(frame);
+            format.text("payloadEncoding", shown.encoding());
+            format.text("payload", shown.text());
+        }
+
+        return format.take();
+    }
+
+    private Payload.Shown show(final ReplayFrame frame)
+    {
+        final Payload.Shown shown = payload.show(frame.buffer(), frame.payloadOffset(), frame.payloadLength());
+
+        return Payload.TEXT != payload || format.isSafe(shown.text()) ? shown :
+            Payload.HEX.show(frame.buffer(), frame.payloadOffset(), frame.payloadLength());
+    }
+}

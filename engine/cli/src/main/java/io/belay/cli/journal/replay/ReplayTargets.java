@@ -1,0 +1,70 @@
+package io.belay.cli.journal.replay;
+
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
+import java.nio.channels.WritableByteChannel;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.ServiceLoader;
+import java.util.stream.Collectors;
+
+import io.belay.cli.journal.output.Delimiter;
+import io.belay.journal.tools.CommandException;
+import io.belay.journal.tools.ReplayOrder;
+import io.belay.journal.tools.ReplayTarget;
+import io.belay.journal.tools.ReplayTargetProvider;
+import io.belay.support.process.ExitCode;
+
+/**
+ * Finds the target that a name means: those that need nothing but this room, then those that other rooms add.
+ */
+public final class ReplayTargets
+{
+    public static final String STDOUT = "stdout";
+    static final String NONE = "none";
+
+    private final WritableByteChannel stdout;
+    private final List<ReplayTargetProvider> added = new ArrayList<>();
+
+    /**
+     * @param stdout to write to, or null for that of the process.
+     */
+    public ReplayTargets(final WritableByteChannel stdout)
+    {
+        this.stdout = stdout;
+        ServiceLoader.load(ReplayTargetProvider.class).forEach(added::add);
+    }
+
+    public ReplayTarget open(final ReplayOrder order, final Delimiter delimiter) throws CommandException
+    {
+        if (STDOUT.equals(order.name()))
+        {
+            return new ChannelTarget(
+                null == stdout ? new FileOutputStream(FileDescriptor.out).getChannel() : stdout,
+                order.isWhole(),
+                delimiter);
+        }
+
+        if (NONE.equals(order.name()))
+        {
+            return new NoTarget();
+        }
+
+        for (final ReplayTargetProvider provider : added)
+        {
+            if (provider.isMeant(order.name()))
+            {
+                return provider.open(order);
+            }
+        }
+
+        throw new CommandException(ExitCode.USAGE, "--target: '" + order.name() + "' is none of: " + forms());
+    }
+
+    private String forms()
+    {
+        return STDOUT + ", " + NONE + added.stream()
+            .map(provider -> ", " + provider.form())
+            .collect(Collectors.joining());
+    }
+}

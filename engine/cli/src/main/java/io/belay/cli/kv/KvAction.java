@@ -1,0 +1,328 @@
+package io.belay.cli.kv;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+
+import io.belay.cli.common.ChangeOptions;
+import io.belay.cli.common.ConfigOptions;
+import io.belay.cli.common.FilesAction;
+import io.belay.cli.common.KvSettings;
+import io.belay.cli.common.SavedDefaults;
+import io.belay.cli.journal.output.Format;
+import io.belay.clock.Hlc;
+import io.belay.driver.BelayDriver;
+import io.belay.kv.BelayStore;
+import io.belay.kv.Item;
+import io.belay.kv.StoreException;
+import io.belay.kv.Timestamps;
+import io.belay.kv.wire.Keys;
+import io.belay.node.ConfigException;
+import io.belay.node.cli.ExitCodes;
+import io.belay.node.config.Durations;
+import io.belay.support.text.Line;
+import io.belay.support.text.TerminalText;
+import io.belay.transport.DriverNodes;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** A command that is a client of a store: finds it, reads keys and values from the command line, and prints them. */
+abstract class KvAction implements Callable<Integer>
+{
+    static final String EXIT_CODES = "2 wrong command line, 4 no store or no owner there,";
+    /** As a time. */
+    static final String NOW = "now";
+
+    private static final long CONNECT_NS = TimeUnit.SECONDS.toNanos(5);
+
+    @Spec
+    CommandSpec spec;
+    Line line;
+
+    @Option(names = "--store", paramLabel = "NAME", order = 50, description = "Default: the only one.")
+    private String store;
+
+    @Option(names = "--hex", order = 51, description = "Values are hexadecimal, given and printed.")
+    private boolean isHex;
+
+    @Option(names = "--hex-keys", order = 52, description = "So are keys.")
+    private boolean isHexKeys;
+
+    @Option(names = "--json", order = 53, description = "Prints a JSON object a line.")
+    private boolean isJson;
+
+    @Option(names = "--copy", paramLabel = "NODE", order = 54,
+        description = "Uses the copy beside that node (default: the owner's, else any).")
+    private String copy;
+
+    @Option(names = "--from", paramLabel = "HOST:PORT", split = ",", order = 55,
+        description = "A 'belay kv serve' on another machine (default: each belay.node.NAME.kv).")
+    private List<String> addresses;
+
+    @Option(names = "--timeout", paramLabel = "DURATION", defaultValue = "10s", order = 56,
+        description = "For a store and an owner (default: ${DEFAULT-VALUE}).")
+    private String timeout;
+
+    @Option(names = SavedDefaults.DRIVER_OPTION, paramLabel = "DIR", order = 57,
+        description = "Directory of the media driver (default: as the configuration says).")
+    private String aeronDirectory;
+
+    @Mixin
+    private ConfigOptions options;
+
+    /** Reads the command line, so that nothing is connected to in vain. */
+    abstract Action prepare() throws IOException;
+
+    /** Whether {@link KvResend} can settle all that it does. */
+    boolean isOneWrite()
+    {
+        return false;
+    }
+
+    /** What is done with the store. */
+    @FunctionalInterface
+    interface Action
+    {
+        /** Answers the exit code. */
+        int run(BelayStore store) throws IOException;
+    }
+
+    @Override
+    public final Integer call() throws IOException
+    {
+        line = (isJson ? Format.JSON : Format.TEXT).newLine();
+        try
+        {
+            final Action action = prepare();
+            try (BelayStore connected = BelayStore.connect(context()))
+            {
+                return action.run(connected);
+            }
+        }
+        catch (final IllegalArgumentException ex)
+        {
+            throw new ConfigException(ex.getMessage());
+        }
+        catch (final StoreException ex)
+        {
+            if (null == ex.command() || !isOneWrite())
+            {
+                throw ex;
+            }
+
+            warn(ex.getMessage());
+            keep(ex.command());
+
+            return ExitCodes.NOT_DURABLE;
+        }
+    }
+
+    private void keep(final byte[] command)
+    {
+        try
+        {
+            final Path kept = KvResend.keep(store, command);
+            warn("To settle it, and apply it once at the most: belay kv resend --store " + store + " " + kept);
+            if (isJson)
+            {
+                line.text("resend", kept.toString());
+                printLine();
+            }
+        }
+        catch (final IOException ex)
+        {
+            warn("It cannot be kept for 'belay kv resend' (" + ex.getMessage() + "): read its keys to find out");
+        }
+    }
+
+    private BelayStore.Context context()
+    {
+        final KvSettings settings = new KvSettings(options.settings());
+        final String directory =
+            SavedDefaults.isGiven(spec, SavedDefaults.DRIVER_OPTION) ? aeronDirectory : settings.driverDirectory();
+        final long timeoutNs = ChangeOptions.timeoutNs(spec, timeout, "leaves no time");
+        final boolean isPatient = SavedDefaults.isGiven(spec, "--timeout");
+        if (null == store && null != addresses && settings.names().isEmpty())
+        {
+            throw new ConfigException("--from needs the name of the store: say --store NAME");
+        }
+
+        store = null != store ? store : OnlyStore.of(settings.names(), directory, isPatient ? timeoutNs : 0);
+        final BelayStore.Context context = new BelayStore.Context(store)
+            .copy(copy).timeoutNs(timeoutNs).connectTimeoutNs(isPatient ? timeoutNs : CONNECT_NS);
+        final List<String> remote = null == addresses ? settings.addresses() : addresses;
+        remote.forEach(context::remote);
+        if (remote.isEmpty())
+        {
+            return context.aeronDirectoryName(directory);
+        }
+
+        // Where none runs, the client has its own, and not in a directory that a node's driver may want.
+        final String named = DriverNodes.driverDirectory(directory);
+
+        return context.link(settings.link()).aeronDirectoryName(BelayDriver.isAliveIn(named) ? named : null);
+    }
+
+    /** Once it is connected. */
+    final String storeName()
+    {
+        return store;
+    }
+
+    final boolean isJson()
+    {
+        return isJson;
+    }
+
+    /** A prefix or an end of a range, which may be empty. */
+    final byte[] bound(final String text)
+    {
+        return bytes(text, isHexKeys);
+    }
+
+    final byte[] key(final String text)
+    {
+        return Keys.checked(bound(text));
+    }
+
+    final byte[] value(final String text)
+    {
+        return bytes(text, isHex);
+    }
+
+    private static byte[] bytes(final String text, final boolean isHex)
+    {
+        final String digits = text.startsWith("0x") ? text.substring(2) : text;
+        if (isHex && (0 != digits.length() % 2 || !digits.chars().allMatch(HexFormat::isHexDigit)))
+        {
+            throw new IllegalArgumentException("'" + text + "' is not hexadecimal: two of 0-9 and a-f for each byte");
+        }
+
+        if (text.indexOf('\uFFFD') >= 0) // What Java makes of each byte of an argument that its locale does not know.
+        {
+            throw new IllegalArgumentException("a key or value is no text in this locale, and would be changed: set " +
+                "LC_ALL=C.UTF-8, or give its bytes by --hex, --hex-keys or --file");
+        }
+
+        return isHex ? HexFormat.of().parseHex(digits) : text.getBytes(UTF_8);
+    }
+
+    /**
+     * A timestamp as it is printed, an ISO time (with its whole millisecond), a number, or a duration behind a minus.
+     */
+    static long parseTime(final String text)
+    {
+        try
+        {
+            if (text.startsWith("-"))
+            {
+                return Timestamps.of(Instant.now().minusNanos(Durations.parseNs(text.substring(1))));
+            }
+
+            if (text.matches("[0-9]+"))
+            {
+                return Long.parseLong(text);
+            }
+
+            final long first = Hlc.parse(text.replaceFirst("[.,]([0-9]{3})[0-9]+", ".$1"));
+
+            return text.contains("Z+") ? first : first + Hlc.of(1, 0) - 1;
+        }
+        catch (final IllegalArgumentException ex)
+        {
+            throw new IllegalArgumentException("'" + text + "' is no time: say -5m, a time with its zone as in " +
+                "2026-11-21T09:30:00Z, or a timestamp as it is printed, such as 2026-11-21T09:30:00.125Z+7", ex);
+        }
+    }
+
+    /** Null when they are no UTF-8. */
+    private static String textOf(final byte[] bytes)
+    {
+        final String text = new String(bytes, UTF_8);
+
+        return Arrays.equals(bytes, text.getBytes(UTF_8)) ? text : null;
+    }
+
+    /** For people: what is no text as 0x and hexadecimal, and nothing that steers a terminal. */
+    private static String shown(final byte[] bytes, final boolean isHex)
+    {
+        final String text = isHex ? null : textOf(bytes);
+
+        return null != text ? TerminalText.of(text) : (isHex ? "" : "0x") + HexFormat.of().formatHex(bytes);
+    }
+
+    final String shownKey(final byte[] key)
+    {
+        return inOneLine(shown(key, isHexKeys));
+    }
+
+    final String shownValue(final byte[] value)
+    {
+        return shown(value, isHex);
+    }
+
+    private static String inOneLine(final String text)
+    {
+        return text.replace("\n", "\\n").replace("\t", "\\t");
+    }
+
+    private void member(final String name, final byte[] bytes, final boolean isAsHex)
+    {
+        final String text = isAsHex ? null : textOf(bytes);
+        line.text(null == text ? name + "Hex" : name, null == text ? HexFormat.of().formatHex(bytes) : text);
+    }
+
+    /** Key, tab and value; in JSON also the timestamps. */
+    final void print(final Item item, final boolean isKeyOnly, final long readAt)
+    {
+        if (!isJson)
+        {
+            println(shownKey(item.key()) + (isKeyOnly ? "" : '\t' + inOneLine(shownValue(item.value()))));
+            return;
+        }
+
+        member("key", item.key(), isHexKeys);
+        if (!isKeyOnly)
+        {
+            member("value", item.value(), isHex);
+        }
+
+        timestamp("timestamp", item.timestamp());
+        timestamp("expiry", item.expiry());
+        timestamp("readAt", readAt);
+        printLine();
+    }
+
+    /** Left out when it is 0. As text, since not all who read JSON keep 64 bits. */
+    final void timestamp(final String name, final long timestamp)
+    {
+        if (0 != timestamp)
+        {
+            line.word(name, Hlc.toString(timestamp));
+        }
+    }
+
+    final void printLine()
+    {
+        println(line.take());
+    }
+
+    final void println(final String text)
+    {
+        spec.commandLine().getOut().println(text);
+    }
+
+    final void warn(final String words)
+    {
+        FilesAction.warn(spec.commandLine().getErr(), words);
+    }
+}

@@ -1,0 +1,89 @@
+package io.belay.cli.kv;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+
+import io.belay.cli.common.ConfigOptions;
+import io.belay.cli.common.FilesAction;
+import io.belay.cli.common.KvSettings;
+import io.belay.cli.journal.output.Stop;
+import io.belay.kv.serve.ProcessConfig;
+import io.belay.kv.serve.StoreProcess;
+import io.belay.node.cli.ExitCodes;
+import io.belay.support.process.ServiceManager;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** The process that serves key-value stores, and their commands. */
+@Command(
+    name = "kv",
+    header = "Serves a key-value store, and reads and writes it.",
+    hidden = true, // The list of commands fills a screen: its last line names this one.
+    description = {
+        "A store is a market whose frames are commands: belay.kv.NAME.markets. 'belay kv serve' runs beside each node, with " +
+            "the node's configuration, and keeps a copy. A write that has ended with 0 is durable, as an append. Old versions " +
+            "can be read for belay.kv.NAME.history."},
+    subcommands = {
+        KvCommand.Serve.class, KvReads.Get.class, KvWrites.Put.class, KvWrites.Delete.class, KvReads.Scan.class,
+        KvTransaction.class, KvResend.class, KvWrites.Compact.class, KvStatus.class},
+    mixinStandardHelpOptions = true)
+public final class KvCommand implements Callable<Integer>
+{
+    private static final long LOOK_NS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    @Spec
+    private CommandSpec spec;
+
+    @Override
+    public Integer call()
+    {
+        throw new ParameterException(spec.commandLine(),
+            "say what to do: serve, get, put, del, scan, txn, resend, compact, or status");
+    }
+
+    /** Runs the process. */
+    @Command(
+        name = "serve",
+        description = "Serves all stores of the configuration, until it is told to stop. It waits for its node, which never " +
+            "waits for it.",
+        footer = {"Exit codes: 2 wrong command line or configuration, 6 the folder is in use, has",
+            "no room, or the market holds other frames, 70 a defect, 143 terminated."},
+        mixinStandardHelpOptions = true)
+    static final class Serve implements Callable<Integer>
+    {
+        @Mixin
+        private ConfigOptions options;
+
+        @Spec
+        private CommandSpec spec;
+
+        @Override
+        public Integer call() throws IOException
+        {
+            final KvSettings settings = new KvSettings(options.settings());
+            final ProcessConfig config = settings.process();
+            final PrintWriter out = spec.commandLine().getOut();
+            final PrintWriter err = spec.commandLine().getErr();
+            try (Stop stop = new Stop(); StoreProcess process = new StoreProcess(config, (words) -> FilesAction.warn(err, words)))
+            {
+                out.println("READY kv stores=" + String.join(",", settings.names()) + " dir=" + config.folder() +
+                    (config.address().isEmpty() ? "" : " endpoint=" + config.address()));
+                out.flush();
+                ServiceManager.tellReady(System.getenv(), err);
+                while (!stop.isAsked())
+                {
+                    process.check();
+                    LockSupport.parkNanos(LOOK_NS);
+                }
+            }
+
+            return ExitCodes.OK;
+        }
+    }
+}

@@ -1,0 +1,124 @@
+package io.belay.cli.kv;
+
+import java.util.Comparator;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+
+import io.aeron.logbuffer.ControlledFragmentHandler.Action;
+import io.belay.cli.common.ShortFigure;
+import io.belay.cli.common.Terminal;
+import io.belay.clock.Hlc;
+import io.belay.kv.CopyStatus;
+import io.belay.node.cli.ExitCodes;
+import io.belay.support.text.TerminalText;
+import io.belay.support.text.TextTable;
+import picocli.CommandLine.Command;
+
+/** Shows the copies of a store. */
+@Command(
+    name = "status",
+    description = "Shows each copy that can be reached, and what it waits for. Copies with the same txid have the same digest.",
+    footer = {"Exit codes: 0 all are well, 1 one is silent, waits or is nearly full,",
+        "2 wrong command line, 3 two differ, 4 no store there."},
+    sortOptions = false,
+    mixinStandardHelpOptions = true)
+final class KvStatus extends KvAction
+{
+    @Override
+    Action prepare()
+    {
+        return (store) -> show(store.status());
+    }
+
+    private int show(final Map<String, CopyStatus> all)
+    {
+        final List<CopyStatus> copies = all.values().stream().filter(Objects::nonNull).toList();
+        if (isJson())
+        {
+            all.forEach(this::printJson);
+        }
+        else
+        {
+            printTable(all);
+            copies.stream().max(Comparator.comparingLong(CopyStatus::txid)).ifPresent(this::printShard);
+            copies.stream().filter((copy) -> !copy.trouble().isEmpty())
+                .forEach((copy) -> println(TerminalText.of(copy.node() + " " + copy.trouble())));
+        }
+
+        if (copies.stream().anyMatch((one) ->
+            copies.stream().anyMatch((other) -> one.timestamp() == other.timestamp() && one.digest() != other.digest())))
+        {
+            warn("two copies differ at the same frame. Restart one 'belay kv serve' after the other: a damaged copy is made " +
+                "anew then. If they still differ it is a defect: keep both folders, and report it");
+            return ExitCodes.CORRUPTION;
+        }
+
+        return copies.size() == all.size() && copies.stream().allMatch((copy) -> copy.isReady() && copy.trouble().isEmpty()) ?
+            ExitCodes.OK : ExitCodes.NEGATIVE;
+    }
+
+    private static String stateOf(final CopyStatus copy)
+    {
+        return null == copy ? "silent" : !copy.isReady() ? "waits" : copy.isOwner() ? "owner" : "follows";
+    }
+
+    private void printTable(final Map<String, CopyStatus> all)
+    {
+        final TextTable<String> table = new TextTable<>(List.copyOf(all.keySet()));
+        final BiConsumer<String, Function<CopyStatus, String>> column =
+            (heading, cell) -> table.right(heading, (node) -> null == all.get(node) ? "-" : cell.apply(all.get(node)));
+        table.left("copy", TerminalText::of);
+        table.left("state", (node) -> stateOf(all.get(node)));
+        column.accept("txid", (copy) -> Long.toString(copy.txid()));
+        column.accept("snapshot", (copy) -> Long.toString(copy.snapshotTxid()));
+        column.accept("keys", (copy) -> ShortFigure.count(copy.keys()));
+        column.accept("old", (copy) -> ShortFigure.count(copy.oldVersions()));
+        column.accept("bytes", (copy) -> ShortFigure.count(copy.usedBytes()));
+        column.accept("full", (copy) -> 0 == copy.capacity() ? "-" : 100 * copy.usedBytes() / copy.capacity() + "%");
+        column.accept("digest", (copy) -> HexFormat.of().toHexDigits(copy.digest()));
+        table.print(Terminal.widthOfStandardOutput(), spec.commandLine().getOut());
+    }
+
+    private void printShard(final CopyStatus copy)
+    {
+        if (copy.txid() > 0)
+        {
+            println("market " + TerminalText.of(copy.market()) + ", applied up to " + Hlc.toString(copy.timestamp()));
+            println(0 == copy.compacted() ? "nothing is compacted" : "compacted below " + Hlc.toString(copy.compacted()));
+        }
+
+        if (copy.foreignCount() > 0)
+        {
+            println("frames that were no commands: " + copy.foreignCount() + ", the last at txid " + copy.foreignTxid());
+        }
+    }
+
+    private void printJson(final String node, final CopyStatus copy)
+    {
+        line.text("copy", node);
+        line.word("state", stateOf(copy));
+        if (null != copy)
+        {
+            line.text("market", copy.market());
+            line.text("trouble", copy.trouble());
+            line.number("txid", copy.txid());
+            line.number("snapshotTxid", copy.snapshotTxid());
+            timestamp("timestamp", copy.timestamp());
+            timestamp("compacted", copy.compacted());
+            line.number("keys", copy.keys());
+            line.number("oldVersions", copy.oldVersions());
+            line.number("usedBytes", copy.usedBytes());
+            line.number("capacity", copy.capacity());
+            line.number("conflicts", copy.conflicts());
+            line.number("foreignFrames", copy.foreignCount());
+            line.number("foreignTxid", copy.foreignTxid());
+            line.word("digest", HexFormat.of().toHexDigits(copy.digest()));
+        }
+
+        printLine();
+    }
+}

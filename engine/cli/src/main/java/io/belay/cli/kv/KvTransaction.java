@@ -1,0 +1,237 @@
+package io.belay.cli.kv;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.math.BigDecimal;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+import io.aeron.logbuffer.ControlledFragmentHandler.Action;
+import io.belay.cli.common.InputPath;
+import io.belay.clock.Hlc;
+import io.belay.driver.PropertyFile;
+import io.belay.kv.BelayStore;
+import io.belay.kv.Item;
+import io.belay.kv.Transaction;
+import io.belay.node.cli.ExitCodes;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+
+/** Runs statements as one transaction. */
+@Command(
+    name = "txn",
+    description = {
+        "Runs statements as one transaction: all of it takes effect at one timestamp, or nothing. It runs again by itself when " +
+            "others change what it has read.",
+        "  if KEY = VALUE     goes on only if the key has that value",
+        "  if KEY absent      the same, if it has none",
+        "  get KEY            prints key and value, if it has one",
+        "  put KEY VALUE",
+        "  add KEY NUMBER     to a decimal value, or to 0; keeps a TTL; prints key and sum",
+        "  del KEY",
+        "A word with blanks stands in \"quotes\", within which \\\" \\\\ \\n \\t are known.",
+        "A line that begins with # is left out."},
+    footer = {"Exit codes: 0 durable, 1 an 'if' does not hold, or there is no number,", KvAction.EXIT_CODES,
+        KvWrites.EXIT_CODES},
+    sortOptions = false,
+    mixinStandardHelpOptions = true)
+final class KvTransaction extends KvAction
+{
+    private static final Pattern WORD =
+        Pattern.compile("\\G\\s*+(?:\"((?:[^\"\\\\]++|\\\\[\"\\\\nt])*+)\"|([^\\s\"]\\S*+))(?!\\S)");
+
+    @Parameters(paramLabel = "STATEMENT", description = "As in 'if a = 1' 'put a 2'.")
+    private List<String> given;
+
+    @Option(names = "--file", paramLabel = "FILE", converter = InputPath.class, order = 1,
+        description = "In place of those: a statement a line; - for standard input.")
+    private Path file;
+
+    private final List<Item> shown = new ArrayList<>();
+    /** Of the keys that were added to, and not written otherwise since. */
+    private final Map<ByteBuffer, Long> expiries = new HashMap<>();
+
+    /** Ends the transaction without a write. */
+    private static final class Unmet extends RuntimeException
+    {
+        private static final long serialVersionUID = 1L;
+
+        Unmet(final String why)
+        {
+            super(why);
+        }
+    }
+
+    @Override
+    boolean isOneWrite()
+    {
+        return true;
+    }
+
+    @Override
+    Action prepare() throws IOException
+    {
+        if ((null == given) == (null == file))
+        {
+            throw new ParameterException(spec.commandLine(), "give the statements in one way: as arguments, or by --file");
+        }
+
+        final List<String> lines = null != given ? given : PropertyFile.decode(KvWrites.contentOf(file)).lines().toList();
+        final List<Consumer<Transaction>> statements = new ArrayList<>();
+        for (int i = 0; i < lines.size(); i++)
+        {
+            final String text = lines.get(i).strip();
+            final String where = (null == given ? "line " : "statement ") + (i + 1);
+            try
+            {
+                if (!text.isEmpty() && !text.startsWith("#"))
+                {
+                    statements.add(statement(words(text), where));
+                }
+            }
+            catch (final IllegalArgumentException ex)
+            {
+                throw new IllegalArgumentException(where + ": " + ex.getMessage() + ". Nothing was done", ex);
+            }
+        }
+
+        return (store) -> run(store, statements);
+    }
+
+    private List<String> words(final String text)
+    {
+        if (null != file && text.indexOf('\uFFFD') >= 0)
+        {
+            throw new IllegalArgumentException("it is neither UTF-8 nor UTF-16: save it as one of these");
+        }
+
+        final List<String> words = new ArrayList<>();
+        final Matcher word = WORD.matcher(text);
+        for (int end = 0; end < text.length(); end = word.end())
+        {
+            if (!word.find())
+            {
+                throw new IllegalArgumentException("a quote does not end with its word, or has a backslash that means nothing");
+            }
+
+            words.add(null == word.group(1) ? word.group(2) : word.group(1).translateEscapes());
+        }
+
+        return words;
+    }
+
+    private Consumer<Transaction> statement(final List<String> words, final String where)
+    {
+        final String verb = words.get(0);
+        final String form = verb + ' ' + words.size() + ("if".equals(verb) && words.size() > 2 ? words.get(2) : "");
+        if (!Set.of("if 4=", "if 3absent", "get 2", "put 3", "add 3", "del 2").contains(form))
+        {
+            throw new IllegalArgumentException("it is none of 'if KEY = VALUE', 'if KEY absent', 'get KEY', 'put KEY VALUE', " +
+                "'add KEY NUMBER' and 'del KEY'; a word with blanks stands in \"quotes\"");
+        }
+
+        final byte[] key = key(words.get(1));
+        final String last = words.get(words.size() - 1);
+        if ("add".equals(verb))
+        {
+            final BigDecimal addend = number(last);
+            if (null == addend)
+            {
+                throw new IllegalArgumentException("'" + last + "' is no number such as 5 or -0.25");
+            }
+
+            return (transaction) -> add(transaction, key, addend, where);
+        }
+
+        final byte[] value = "if 4=".equals(form) || "put".equals(verb) ? value(last) : null;
+
+        return switch (verb)
+        {
+            case "if" -> (transaction) -> require(transaction.get(key), key, value, where);
+            case "get" -> (transaction) -> Stream.ofNullable(transaction.get(key)).forEach(shown::add);
+            default -> (transaction) -> write(transaction, key, value);
+        };
+    }
+
+    /** @param value null to delete. */
+    private void write(final Transaction transaction, final byte[] key, final byte[] value)
+    {
+        expiries.remove(ByteBuffer.wrap(key));
+        if (null == value)
+        {
+            transaction.delete(key);
+        }
+        else
+        {
+            transaction.put(key, value);
+        }
+    }
+
+    /** Null when it is none. */
+    private static BigDecimal number(final String text)
+    {
+        return text.matches("[-+]?[0-9]{1,100}(\\.[0-9]{1,100})?") ? new BigDecimal(text) : null;
+    }
+
+    private void require(final Item found, final byte[] key, final byte[] wanted, final String where)
+    {
+        if (!Arrays.equals(null == found ? null : found.value(), wanted))
+        {
+            throw new Unmet(where + " does not hold: key '" + shownKey(key) + "' has " +
+                (null == found ? "no value" : null == wanted ? "a value" : "another value"));
+        }
+    }
+
+    private void add(final Transaction transaction, final byte[] key, final BigDecimal addend, final String where)
+    {
+        final Item found = transaction.get(key);
+        final BigDecimal number = null == found ? BigDecimal.ZERO : number(found.text());
+        if (null == number)
+        {
+            throw new Unmet(where + " cannot add: the value of key '" + shownKey(key) + "' is no number");
+        }
+
+        final long expiry = expiries.computeIfAbsent(ByteBuffer.wrap(key), (absent) -> null == found ? 0 : found.expiry());
+        final long nowMs = Math.max(System.currentTimeMillis(), Hlc.millis(transaction.timestamp()));
+        transaction.put(key, number.add(addend).toPlainString().getBytes(UTF_8),
+            0 == expiry ? null : Duration.ofMillis(Math.max(1, Hlc.millis(expiry) - nowMs)));
+        shown.add(transaction.get(key));
+    }
+
+    private int run(final BelayStore store, final List<Consumer<Transaction>> statements)
+    {
+        try
+        {
+            final long timestamp = store.transaction((transaction) ->
+            {
+                shown.clear();
+                expiries.clear();
+                statements.forEach((statement) -> statement.accept(transaction));
+            });
+            shown.forEach((item) -> print(item, false, 0));
+            timestamp("timestamp", timestamp);
+            printLine();
+
+            return ExitCodes.OK;
+        }
+        catch (final Unmet ex)
+        {
+            warn(ex.getMessage() + ". Nothing was done");
+            return ExitCodes.NEGATIVE;
+        }
+    }
+}

@@ -1,0 +1,73 @@
+package io.belay.cli.kv;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+
+import io.belay.cli.common.UnreachableException;
+import io.belay.kv.wire.StoreStreams;
+import io.belay.node.ConfigException;
+import io.belay.support.lock.LifeLocks;
+import io.belay.transport.DriverNodes;
+
+/** Which store a command means that names none. */
+final class OnlyStore
+{
+    private static final long LOOK_NS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final LifeLocks LOCKS = new LifeLocks();
+
+    private OnlyStore()
+    {
+    }
+
+    /** @param waitNs for one to be served, where none is configured. */
+    static String of(final List<String> configured, final String driverDirectory, final long waitNs)
+    {
+        final Path driver = Path.of(DriverNodes.driverDirectory(driverDirectory));
+        final long startNs = System.nanoTime();
+        List<String> names = configured.isEmpty() ? servedAt(driver) : configured;
+        while (names.isEmpty() && System.nanoTime() - startNs < waitNs)
+        {
+            LockSupport.parkNanos(LOOK_NS);
+            names = servedAt(driver);
+        }
+
+        if (names.isEmpty())
+        {
+            throw new UnreachableException("no store is configured, and none is served at the media driver in " + driver +
+                ". Start 'belay kv serve' beside the node, or name its file by --config, or the store by --store");
+        }
+
+        if (names.size() > 1)
+        {
+            throw new ConfigException("there are several stores: say --store " + String.join(" or ", names));
+        }
+
+        return names.get(0);
+    }
+
+    /** Those whose processes have ended count only where none runs. */
+    private static List<String> servedAt(final Path driver)
+    {
+        final Map<String, List<String>> copies = StoreStreams.copiesAt(driver);
+        final List<String> running = copies.keySet().stream().filter((store) -> copies.size() > 1 &&
+            copies.get(store).stream().anyMatch((node) -> mayRun(StoreStreams.file(driver, store, node)))).toList();
+
+        return running.isEmpty() ? List.copyOf(copies.keySet()) : running;
+    }
+
+    private static boolean mayRun(final Path sign)
+    {
+        try
+        {
+            return LOCKS.isHeld(sign);
+        }
+        catch (final IOException ex)
+        {
+            return true;
+        }
+    }
+}

@@ -1,0 +1,2 @@
+/** {@code belay kv}: the key-value store. */
+package io.belay.cli.kv;

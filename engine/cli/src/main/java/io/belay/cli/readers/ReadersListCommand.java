@@ -1,0 +1,139 @@
+package io.belay.cli.readers;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+
+import io.belay.cli.common.ShortFigure;
+import io.belay.cli.journal.output.Format;
+import io.belay.cli.status.StatusJson;
+import io.belay.cli.status.StatusText;
+import io.belay.cli.watch.ShownReader;
+import io.belay.node.NodeStatus;
+import io.belay.node.cli.ExitCodes;
+import io.belay.support.text.Line;
+import io.belay.support.text.Paragraph;
+import io.belay.support.text.TextTable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** Shows the readers of a machine. */
+@Command(
+    name = "list",
+    header = "Lists the readers of this machine's nodes.",
+    description = "Lists the readers of all nodes that use this machine's media driver, also those that 'belay serve' feeds, " +
+        "and those with a name that are gone. LAG is how many committed frames a reader lacks, TIME for how long at most, " +
+        "KEPT the bytes of old files that are kept for it. A ? says that its node shows nothing.",
+    footer = "%nExit codes: 0 listed, 2 wrong command line, 4 no media driver there.",
+    mixinStandardHelpOptions = true)
+final class ReadersListCommand implements Callable<Integer>
+{
+    private static final int NAME_COLUMNS = 26;
+    private static final int NODE_COLUMNS = 16;
+    private static final String CUT = "...";
+
+    @Option(names = "--places", description = "Also where each one stands in each market; JSON always has that.")
+    private boolean withPlaces;
+
+    @Option(names = "--format", defaultValue = "text",
+        description = "text, or json with a line for each reader (default: ${DEFAULT-VALUE}).")
+    private Format format;
+
+    @Mixin
+    private ReadersCommand.Driver driver;
+
+    @Spec
+    private CommandSpec spec;
+
+    @Override
+    public Integer call() throws IOException
+    {
+        final PrintWriter out = spec.commandLine().getOut();
+        final List<ShownReader> readers = ShownReader.in(driver.directory());
+        if (Format.JSON == format)
+        {
+            readers.forEach((reader) -> out.println(json(reader)));
+        }
+        else if (readers.isEmpty())
+        {
+            out.println("no readers");
+        }
+        else
+        {
+            printReaders(readers, out);
+            printPlaces(withPlaces ? readers : List.of(), out);
+        }
+
+        out.flush();
+
+        return ExitCodes.OK;
+    }
+
+    private static void printReaders(final List<ShownReader> readers, final PrintWriter out)
+    {
+        final TextTable<ShownReader> table = new TextTable<>(readers);
+        table.left("READER", (shown) -> cut(shown.reader().name(), NAME_COLUMNS));
+        table.left("NODE", (shown) -> cut(shown.node(), NODE_COLUMNS));
+        table.left("STATE", (shown) -> shown.reader().state().toString());
+        table.right("LAG", (shown) -> shown.isLagKnown() ? ShortFigure.count(shown.reader().lagFrames()) : "?");
+        table.right("TIME", (shown) -> shown.isLagKnown() ? ShortFigure.time(shown.reader().lagNs()) : "?");
+        table.right("KEPT", (shown) -> StatusText.kept(shown.reader()));
+        table.print(out);
+        for (final ShownReader shown : readers)
+        {
+            final NodeStatus.Reader reader = shown.reader();
+            if (!reader.error().isEmpty() || reader.name().length() > NAME_COLUMNS)
+            {
+                out.println(Paragraph.of("- ", reader.name() + (reader.error().isEmpty() ? "" : ": " + reader.error())));
+            }
+        }
+    }
+
+    private static void printPlaces(final List<ShownReader> readers, final PrintWriter out)
+    {
+        final List<Map.Entry<ShownReader, ShownReader.Place>> rows =
+            readers.stream().flatMap((shown) -> shown.places().stream().map((place) -> Map.entry(shown, place))).toList();
+        final TextTable<Map.Entry<ShownReader, ShownReader.Place>> table = new TextTable<>(rows);
+        table.left("READER", (row) -> cut(row.getKey().reader().name(), NAME_COLUMNS));
+        table.left("MARKET", (row) -> cut(row.getValue().market(), NAME_COLUMNS));
+        table.right("LAST TXID", (row) -> Long.toString(row.getValue().txid()));
+        table.right("LAG", (row) -> row.getKey().isLagKnown() ? ShortFigure.count(row.getValue().lagFrames()) : "?");
+        out.print(rows.isEmpty() ? "" : System.lineSeparator());
+        table.print(out);
+    }
+
+    /** In the middle, since names often differ at their ends. */
+    private static String cut(final String name, final int columns)
+    {
+        final String shown = StatusText.oneLine(name);
+        final int half = (columns - CUT.length()) / 2;
+
+        return shown.length() <= columns ? shown : shown.substring(0, half) + CUT + shown.substring(shown.length() - half);
+    }
+
+    private String json(final ShownReader shown)
+    {
+        final Line line = format.newLine();
+        StatusJson.reader(line, shown.reader());
+        line.text("node", shown.node());
+        line.flag("lagKnown", shown.isLagKnown());
+        line.beginList("places");
+        for (final ShownReader.Place place : shown.places())
+        {
+            line.beginObject(null);
+            line.text("market", place.market());
+            line.number("txid", place.txid());
+            line.number("lagFrames", place.lagFrames());
+            line.endObject();
+        }
+
+        line.endList();
+
+        return line.take();
+    }
+}

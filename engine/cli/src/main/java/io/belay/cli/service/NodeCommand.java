@@ -1,0 +1,195 @@
+package io.belay.cli.service;
+
+import java.io.PrintStream;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongPredicate;
+
+import io.belay.cli.common.Defines;
+import io.belay.cli.common.InputPath;
+import io.belay.driver.TimerSlack;
+import io.belay.node.ConfigException;
+import io.belay.node.Node;
+import io.belay.node.NodeConfig;
+import io.belay.node.NodeCoordinator;
+import io.belay.node.NodeFailure;
+import io.belay.node.NodeRefusedException;
+import io.belay.node.Settings;
+import io.belay.node.cli.ExitCodes;
+import io.belay.node.runtime.NodeHistory;
+import io.belay.support.process.ServiceManager;
+import io.belay.support.process.StopSignal;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/**
+ * Runs a node until it is told to stop.
+ */
+@Command(
+    name = "node",
+    header = "Runs a node: it owns markets and stands by for others.",
+    description = "Runs a node: it owns markets, stands by for others, and keeps one journal.",
+    footerHeading = "%nExit codes:%n",
+    footer = {
+        "  0 told to stop, 2 wrong command line or configuration, 3 the journal is",
+        "  damaged, 4 no media driver is there at the start (one that is lost later is",
+        "  waited for), 6 directory, port or name in use, a bad secret file, or links",
+        "  that must be sealed and are not, 70 a defect or a disk that refused: start it",
+        "  again, 130 interrupted (Ctrl-C), 143 terminated (SIGTERM)."
+    },
+    mixinStandardHelpOptions = true)
+public final class NodeCommand implements Callable<Integer>
+{
+    @Parameters(arity = "1..*", paramLabel = "FILE", converter = InputPath.class,
+        description = "Property files with belay.* and aeron.* keys; the later wins, environment " +
+            "variables (BELAY_DIR for belay.dir) win over files, -D over all.")
+    private List<Path> files;
+
+    @Option(names = "--print-config", description = "Prints every key with its value and " +
+        "where that came from, and ends.")
+    private boolean printConfig;
+
+    @Mixin
+    private Defines defines;
+
+    @Spec
+    private CommandSpec spec;
+
+    @Override
+    @SuppressWarnings("try") // Keeping the journal is all that it is for.
+    public Integer call() throws Exception
+    {
+        final Settings settings = Settings.load(files, System.getenv(), System.getProperties(), defines.values());
+        final NodeConfig config = configOf(settings);
+        settings.warnings()
+            .forEach((sentence) -> spec.commandLine().getErr().println("belay: WARNING " + sentence));
+        if (printConfig)
+        {
+            settings.listing().forEach(spec.commandLine().getOut()::println);
+            spec.commandLine().getOut().flush();
+
+            return ExitCodes.OK;
+        }
+
+        TimerSlack.setNs(1);
+        NodeCoordinator.keepStacksOffStandardError();
+        try (StopSignal stop = new StopSignal();
+            NodeCoordinator coordinator = coordinator(config);
+            AutoCloseable kept = config.keepJournal())
+        {
+            final long timeoutNs = config.driverTimeoutNs();
+            NodeFailure failure = run(config, coordinator, stop, (waitedNs) -> !stop.isProcessEnding() && waitedNs <= timeoutNs);
+            while (null != failure && failure.isPassing() && !stop.isProcessEnding())
+            {
+                failure = run(config, coordinator, stop, (waitedNs) -> !stop.isProcessEnding());
+            }
+
+            return null == failure ? ExitCodes.OK : failure.kind().exitCode();
+        }
+    }
+
+    private NodeConfig configOf(final Settings settings)
+    {
+        try
+        {
+            return NodeConfig.from(settings);
+        }
+        catch (final ConfigException ex)
+        {
+            if (!printConfig && settings.has("belay.dir"))
+            {
+                NodeHistory.refuse(settings.path("belay.dir"), ex.getMessage());
+            }
+
+            throw ex;
+        }
+    }
+
+    @SuppressWarnings("ClosingStandardOutputStreams") // Nor does its coordinator.
+    private static NodeCoordinator coordinator(final NodeConfig config)
+    {
+        return new NodeCoordinator(config, System.err);
+    }
+
+    /**
+     * Runs the node from its start to its end, which closes it whole.
+     *
+     * @return why it ended, null when it was told to.
+     */
+    @SuppressWarnings("ClosingStandardOutputStreams") // The node does not close what it reports to.
+    private NodeFailure run(
+        final NodeConfig config, final NodeCoordinator coordinator, final StopSignal stop, final LongPredicate isToGoOn)
+    {
+        final AtomicReference<NodeFailure> failure = new AtomicReference<>();
+        try (Node node = Node.launch(config, System.err, (cause) -> end(cause, failure, stop), isToGoOn, coordinator))
+        {
+            System.gc(); // What the start leaves is old now: a collection under load takes 2 to 10 ms, else 35 to 95.
+            config.scheduling().standaloneCompiler(config.driverProfile(), config.idle()).applyDefault(System.err::println);
+            ready(node, config, System.out);
+            ServiceManager.tellReady(System.getenv(), spec.commandLine().getErr());
+            while (null == failure.get() && !stop.isProcessEnding())
+            {
+                stop.await();
+            }
+
+            say(failure.get());
+            if (null == failure.get())
+            {
+                node.leave();
+                coordinator.close(); // Before the node, as that does with one of its own.
+            }
+        }
+        catch (final RuntimeException ex)
+        {
+            if (!stop.isProcessEnding() &&
+                !(ex instanceof NodeRefusedException refusal && NodeFailure.Kind.DRIVER_LOST == refusal.kind()))
+            {
+                throw ex;
+            }
+
+            failure.compareAndSet(null, new NodeFailure(NodeFailure.Kind.DRIVER_LOST, ex.getMessage(), ex));
+            say(stop.isProcessEnding() ? null : failure.get());
+        }
+
+        return failure.get();
+    }
+
+    /** On a thread of its own. */
+    private static void end(
+        final NodeFailure cause, final AtomicReference<NodeFailure> failure, final StopSignal stop)
+    {
+        failure.set(cause);
+        stop.raise();
+        if (!cause.isPassing())
+        {
+            stop.haltUnlessClosed(cause.kind().exitCode()); // A supervisor starts it again, though a disk may hang.
+        }
+    }
+
+    private void say(final NodeFailure failure)
+    {
+        if (null != failure)
+        {
+            spec.commandLine().getErr().println("belay: " + failure.withoutRestart() +
+                (failure.isPassing() ? "; the node begins again by itself as soon as a driver runs there" : ""));
+        }
+    }
+
+    private static void ready(final Node node, final NodeConfig config, final PrintStream out)
+    {
+        out.println("READY node=" + config.self().name() + " pid=" + ProcessHandle.current().pid() + " endpoint=" +
+            config.self().endpoint() + " markets=" + config.markets().size() + " dir=" + config.directory() +
+            " aeron.dir=" + node.aeronDirectory() + String.format(Locale.ROOT, " journalId=%016x", node.journalId()) +
+            " linkDriver=" + (node.hasPrivateDriver() ? "private" : "shared") +
+            " idle=" + config.idle() + (null == config.coordinator() ? "" : " coordinator=" + config.coordinator().name()) +
+            " threading=" + config.threading() + " driver=" + (config.driverEmbedded() ? "embedded" : "separate"));
+        out.flush();
+    }
+}

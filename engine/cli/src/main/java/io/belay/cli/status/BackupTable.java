@@ -1,0 +1,82 @@
+package io.belay.cli.status;
+
+import java.io.PrintWriter;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
+
+import io.belay.cli.common.ShortFigure;
+import io.belay.node.MarketBackup;
+import io.belay.support.text.TextTable;
+
+/** The recovery points of markets as text, the worst first. */
+public final class BackupTable
+{
+    /** What the other columns leave of 80. */
+    public static final int MARKET_LENGTH_MAX = 22;
+
+    private record Row(String market, List<MarketBackup> backups)
+    {
+        MarketBackup first()
+        {
+            return backups.get(0);
+        }
+
+        String txid()
+        {
+            return backups.size() > 1 || !first().hasRecoveryPoint() ? "-" : String.format(Locale.ROOT, "%,d", first().txid());
+        }
+
+        String time()
+        {
+            return backups.size() > 1 || 0 == first().timeMs() ? "-" :
+                Instant.ofEpochMilli(first().timeMs()).truncatedTo(ChronoUnit.SECONDS).toString();
+        }
+    }
+
+    private BackupTable()
+    {
+    }
+
+    /**
+     * @param isFolded whether markets in the same state share a row.
+     * @param shorten  makes a market's name fit.
+     * @param width    beyond which the table is split.
+     */
+    public static void print(
+        final Map<String, MarketBackup> backups,
+        final boolean isFolded,
+        final UnaryOperator<String> shorten,
+        final int width,
+        final PrintWriter out)
+    {
+        final Map<String, Row> rows = new LinkedHashMap<>();
+        backups.forEach((name, backup) -> rows.computeIfAbsent(
+            isFolded ? backup.state().name() : name, (key) -> new Row(name, new ArrayList<>())).backups.add(backup));
+        final TextTable<Row> table = new TextTable<>(
+            rows.values().stream().sorted(Comparator.comparing((Row row) -> row.first().state()).reversed()).toList());
+        // The state comes first, so that a script that searches for a line beginning with a market still finds only one.
+        table.left("BACKUP", (row) -> row.first().state().name());
+        table.left("MARKET", (row) -> row.backups.size() > 1 ? row.backups.size() + " markets" : shorten.apply(row.market));
+        table.right("TXID", Row::txid);
+        table.left("TIME", Row::time);
+        table.right("PENDING", (row) -> longestPending(row.backups));
+        table.print(width, out);
+    }
+
+    static String longestPending(final Collection<MarketBackup> backups)
+    {
+        final long pendingMs = backups.stream().mapToLong(MarketBackup::pendingMs).max().orElse(0);
+
+        return 0 == pendingMs && !backups.stream().allMatch(MarketBackup::isPendingKnown) ? "?" :
+            ShortFigure.time(TimeUnit.MILLISECONDS.toNanos(pendingMs));
+    }
+}

@@ -1,0 +1,137 @@
+package io.belay.cli.status;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.Callable;
+
+import io.belay.cli.common.FilesAction;
+import io.belay.cli.common.MachineOptions;
+import io.belay.cli.common.ShortFigure;
+import io.belay.cli.common.UnreachableException;
+import io.belay.cli.journal.output.Format;
+import io.belay.cli.watch.MachineNodes;
+import io.belay.clock.Hlc;
+import io.belay.journal.Permission;
+import io.belay.journal.tools.read.Bound;
+import io.belay.node.cli.ExitCodes;
+import io.belay.node.history.Event;
+import io.belay.node.history.EventFile;
+import io.belay.node.status.NodeMarkFile;
+import io.belay.support.text.TerminalText;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** Prints the history of nodes. */
+@Command(
+    name = "events",
+    header = "Prints what has happened at the nodes of this machine.",
+    hidden = true, // The list of commands fills a screen: its last line names this one.
+    description = "Prints starts, stops and refusals, changes of owner, times at W=1 and operators' commands, with cause and " +
+        "duration, oldest first. Each node keeps them in " + EventFile.NAME + " in its directory, and need not run.",
+    footer = {"Exit codes: 0 printed, 2 wrong command line, 4 no node has run there,", "6 this user may not look."},
+    mixinStandardHelpOptions = true)
+public final class EventsCommand implements Callable<Integer>
+{
+    private static final int NAMED_MAX = 4;
+
+    @Option(names = "--since", paramLabel = "TIME", description = "2h for so long ago, or a time as in '2026-11-21 09:30' (UTC).")
+    private String since;
+
+    @Option(names = "--market", paramLabel = "NAME", description = "Only what concerns this market, or a whole node.")
+    private String market;
+
+    @Option(names = "--format", defaultValue = "text", description = "text or json (default: ${DEFAULT-VALUE}).")
+    private Format format;
+
+    @Mixin
+    private MachineOptions options;
+
+    @Spec
+    private CommandSpec spec;
+
+    @Override
+    public Integer call() throws IOException
+    {
+        final long sinceMs = sinceMs();
+        final MachineNodes nodes = options.nodes(options.settings());
+        final List<Event> events = new ArrayList<>();
+        if (nodes.directories().isEmpty())
+        {
+            throw new UnreachableException(nodes.whyNone());
+        }
+
+        for (final Path directory : nodes.directories())
+        {
+            Permission.require(directory.resolve(NodeMarkFile.FILE_NAME));
+            if (!Files.exists(directory.resolve(NodeMarkFile.FILE_NAME)) && !Files.exists(directory.resolve(EventFile.NAME)))
+            {
+                throw new UnreachableException("no node has run in " + directory);
+            }
+
+            final int badCount = new EventFile(directory).readAll((event) ->
+            {
+                if (event.timeMs() >= sinceMs &&
+                    (null == market || event.markets().isEmpty() || event.markets().contains(market)))
+                {
+                    events.add(event);
+                }
+            });
+            if (badCount > 0)
+            {
+                FilesAction.warn(spec.commandLine().getErr(), "lines that are no events in " + directory + ": " + badCount);
+            }
+        }
+
+        events.sort(Comparator.comparingLong(Event::timeMs));
+        final int width = events.stream().mapToInt((event) -> event.node().length()).max().orElse(0);
+        events.forEach((event) -> spec.commandLine().getOut().println(Format.JSON == format ? event.json() : text(event, width)));
+
+        return ExitCodes.OK;
+    }
+
+    private long sinceMs()
+    {
+        if (null == since)
+        {
+            return 0;
+        }
+
+        try
+        {
+            final Bound bound = Bound.parse(since.matches("\\d+[a-z]+") ? "-" + since : since);
+            if (Bound.Unit.HLC == bound.unit())
+            {
+                return Hlc.millis(bound.low());
+            }
+        }
+        catch (final IllegalArgumentException ignore)
+        {
+            // It takes more forms than times, and its words name them all.
+        }
+
+        throw new ParameterException(
+            spec.commandLine(), "--since: '" + since + "' is no time; say 2h, 90s, or '2026-11-21 09:30'");
+    }
+
+    private static String text(final Event event, final int nodeWidth)
+    {
+        final String markets =
+            event.markets().size() > NAMED_MAX ? event.markets().size() + " markets" : String.join(", ", event.markets());
+
+        return TerminalText.of(String.format(Locale.ROOT, "%s %s %-12s %s%s%s%s%s", event.time(),
+            event.node() + " ".repeat(nodeWidth - event.node().length()), event.kind(),
+            markets.isEmpty() ? "" : markets + ": ", event.what(),
+            event.durationNs() > 0 ? " (" + ShortFigure.time(event.durationNs()) + ")" : "",
+            null == event.caller() ? "" : ", by " + event.caller().inWords(),
+            event.cause().isEmpty() ? "" : "; " + event.cause())).replace('\n', ' ');
+    }
+}

@@ -1,0 +1,227 @@
+package io.belay.cli.status;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Consumer;
+
+import io.belay.node.Figure;
+import io.belay.node.MarketField;
+import io.belay.node.NodeCounters.NodeField;
+import io.belay.node.NodeStatus;
+import io.belay.node.SeenCoordinators;
+import io.belay.node.runtime.BatchStorage;
+import io.belay.node.status.SeenLink;
+import io.belay.support.text.JsonLine;
+import io.belay.support.text.JsonText;
+import io.belay.support.text.Line;
+import io.belay.wire.MarketId;
+
+/**
+ * Writes what is seen of a node as one JSON object on one line. Rates are null while they are not known.
+ */
+public final class StatusJson
+{
+    private final JsonLine line = new JsonLine();
+    private final NodeStatus status;
+    private final StatusRates rates;
+
+    private StatusJson(final NodeStatus status, final StatusRates rates)
+    {
+        this.status = status;
+        this.rates = rates;
+    }
+
+    /**
+     * @param status  of the node.
+     * @param markets to list, in their order.
+     * @param rates   of the node, or null to list none.
+     */
+    public static String of(final NodeStatus status, final List<NodeStatus.Market> markets, final StatusRates rates)
+    {
+        final StatusJson json = new StatusJson(status, rates);
+        json.node();
+        json.list("markets", markets, json::market);
+        json.figure(Figure.of(NodeField.ERRORS), status);
+        json.list("errors", status.errors(), json::error);
+        json.list("readers", status.readers(), (reader) -> reader(json.line, reader));
+
+        return json.line.take();
+    }
+
+    /** Of a node that cannot be read now. */
+    static String waiting(final String why)
+    {
+        return "{\"alive\":false,\"why\":" + JsonText.quote(why) + "}";
+    }
+
+    private <T> void list(final String name, final List<T> list, final Consumer<T> members)
+    {
+        line.beginList(name);
+        for (final T each : list)
+        {
+            line.beginObject(null);
+            members.accept(each);
+            line.endObject();
+        }
+
+        line.endList();
+    }
+
+    private <T> void figure(final Figure<T> figure, final T seen)
+    {
+        final String name = figure.name().substring(1 + figure.name().indexOf('.'));
+        final Object value = figure.value().apply(seen);
+        if (value instanceof Long number)
+        {
+            line.number(name, number);
+        }
+        else if (value instanceof Boolean isSo)
+        {
+            line.flag(name, isSo);
+        }
+        else
+        {
+            textOrNull(name, (String)value);
+        }
+    }
+
+    private void textOrNull(final String name, final String text)
+    {
+        line.lead(name, null == text || text.isEmpty() ? null : text);
+    }
+
+    private void node()
+    {
+        line.text("node", status.nodeName());
+        line.number("pid", status.pid());
+        line.flag("alive", status.alive());
+        line.flag("starting", status.starting());
+        line.flag("stalled", status.isStalled());
+        line.number("silentMs", status.silentMs());
+        line.number("startMs", status.startMs());
+        line.text("aeronDir", status.aeronDirectory());
+        line.beginObject("journal");
+        figures("journal.");
+        line.text("storedBatches", BatchStorage.of(status).name());
+        line.endObject();
+        figures("");
+        link();
+        coordinators();
+        if (null != rates)
+        {
+            rates();
+        }
+    }
+
+    /** Those whose names have this before them, but for the number of errors, which stands before their list. */
+    private void figures(final String object)
+    {
+        for (final NodeField field : NodeField.values())
+        {
+            final Figure<NodeStatus> figure = Figure.of(field);
+            if (null != figure && NodeField.ERRORS != field && object.equals(figure.name().replaceFirst("\\w+$", "")))
+            {
+                figure(figure, status);
+            }
+        }
+    }
+
+    private void link()
+    {
+        final SeenLink seen = SeenLink.of(status);
+        if (null != seen)
+        {
+            line.beginObject("link");
+            line.flag("sealed", seen.isSealing());
+            textOrNull("secret", seen.secret());
+            line.text("network", seen.network().name().toLowerCase(Locale.ROOT));
+            figures("link.");
+            line.endObject();
+        }
+    }
+
+    private void coordinators()
+    {
+        final SeenCoordinators seen = status.coordinators();
+        line.beginObject("coordinators");
+        names("names", seen.names());
+        textOrNull("leader", seen.leader());
+        line.flag("silent", seen.isSilent());
+        names("away", seen.away());
+        line.endObject();
+    }
+
+    private void names(final String name, final List<String> names)
+    {
+        line.beginList(name);
+        names.forEach((each) -> line.text(null, each));
+        line.endList();
+    }
+
+    private void rates()
+    {
+        line.beginObject("rates");
+        line.rounded("seconds", rates.isKnown() ? rates.seconds() : Double.NaN, 3);
+        rate("appends", NodeField.APPENDS);
+        rate("acks", NodeField.ACKS);
+        rate("unknown", NodeField.UNKNOWN);
+        rate("refusedTries", NodeField.APPENDS_REFUSED);
+        rate("journalEntries", NodeField.JOURNAL_SEQUENCE);
+        rate("journalBytes", NodeField.JOURNAL_BYTES);
+        rate("forces", NodeField.FORCES);
+        rate("errors", NodeField.ERRORS);
+        rate("ownerAllocatedBytes", NodeField.OWNER_ALLOCATED);
+        rate("journalAllocatedBytes", NodeField.JOURNAL_ALLOCATED);
+        line.endObject();
+    }
+
+    private void rate(final String name, final NodeField field)
+    {
+        line.rounded(name, rates.perSecond(field), 1);
+    }
+
+    private void market(final NodeStatus.Market market)
+    {
+        line.text("market", market.name());
+        line.text("id", MarketId.toHex(market.id()));
+        for (final MarketField field : MarketField.values())
+        {
+            if (MarketField.FAILOVER_AFTER_NS == field && null != rates)
+            {
+                line.rounded("framesPerSecond", rates.framesPerSecond(market), 1);
+                line.rounded("commitsPerSecond", rates.commitsPerSecond(market), 1);
+            }
+
+            if (null != Figure.of(field))
+            {
+                figure(Figure.of(field), market);
+            }
+        }
+
+        if (status.backups().markets().containsKey(market.name()))
+        {
+            status.backups().markets().get(market.name()).writeTo(line);
+        }
+    }
+
+    private void error(final NodeStatus.ObservedError error)
+    {
+        line.number("count", error.count());
+        line.number("firstMs", error.firstMs());
+        line.number("lastMs", error.lastMs());
+        line.text("text", error.firstLine());
+    }
+
+    public static void reader(final Line line, final NodeStatus.Reader reader)
+    {
+        line.text("reader", reader.name());
+        line.number("pid", reader.pid());
+        line.text("state", reader.state().toString());
+        line.number("lagFrames", reader.lagFrames());
+        line.number("lagNs", reader.lagNs());
+        line.number("framesPerSecond", reader.framesPerSecond());
+        line.number("reconnects", reader.reconnectCount());
+        line.number("keptBytes", reader.keptBytes());
+        line.lead("error", reader.error().isEmpty() ? null : reader.error());
+    }
+}

@@ -1,0 +1,384 @@
+package io.belay.cli.status;
+
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.StringJoiner;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+import io.belay.cli.common.ShortFigure;
+import io.belay.cli.common.Terminal;
+import io.belay.cli.watch.BackupProblem;
+import io.belay.node.Figure;
+import io.belay.node.MarketBackup;
+import io.belay.node.MarketField;
+import io.belay.node.MayGoAlone;
+import io.belay.node.NodeCounters.NodeField;
+import io.belay.node.NodeStatus;
+import io.belay.node.SeenCoordinators;
+import io.belay.node.runtime.BatchStorage;
+import io.belay.node.status.SeenLink;
+import io.belay.support.text.Paragraph;
+import io.belay.support.text.TerminalText;
+import io.belay.support.text.TextTable;
+import io.belay.wire.Epoch;
+import org.agrona.SystemUtil;
+
+/**
+ * Writes what is seen of a node once, for people, with all figures in full.
+ */
+public final class StatusText
+{
+    private static final long RECENT_MS = TimeUnit.MINUTES.toMillis(10);
+
+    private StatusText()
+    {
+    }
+
+    /** Prints for a file or a pipe, where scripts expect one line for each row. */
+    static void print(
+        final NodeStatus status,
+        final List<NodeStatus.Market> markets,
+        final boolean isWell,
+        final boolean areAllErrors,
+        final PrintWriter out)
+    {
+        print(status, markets, isWell, areAllErrors, Terminal.NONE.columns(), out);
+    }
+
+    /** Prints the same information in lines of at most the given width. */
+    static void print(
+        final NodeStatus status,
+        final List<NodeStatus.Market> markets,
+        final boolean isWell,
+        final boolean areAllErrors,
+        final int width,
+        final PrintWriter out)
+    {
+        final StringWriter text = new StringWriter();
+        printUnfolded(status, markets, isWell, areAllErrors, width, new PrintWriter(text));
+        text.toString().lines().flatMap((line) -> Paragraph.fold(line, width).stream()).forEach(out::println);
+    }
+
+    private static void printUnfolded(
+        final NodeStatus status,
+        final List<NodeStatus.Market> markets,
+        final boolean isWell,
+        final boolean areAllErrors,
+        final int width,
+        final PrintWriter out)
+    {
+        out.printf(Locale.ROOT, "node %s  pid %d %s  since %s  aeron.dir %s%n",
+            status.nodeName(), status.pid(), state(status),
+            Instant.ofEpochMilli(status.startMs()), status.aeronDirectory());
+        if (status.values().isEmpty())
+        {
+            out.println("it shows no figures now" + (markets.isEmpty() ? "" : "; its journal ends with these markets") +
+                ". 'belay verify' and 'belay dump' read that all the same");
+        }
+        else
+        {
+            out.printf(Locale.ROOT,
+                "journal entries %,d  durable %,d%s  clients %d  refused tries %,d  unreadable %,d  errors %,d%n",
+                status.journalSequence(), status.journalDurableSequence(), journalState(status),
+                status.clients(), status.refused(), status.defects(), status.errorCount());
+        }
+
+        if (status.alive())
+        {
+            out.printf(Locale.ROOT, "%s  in the last second: acks p50 %s p99 %s  forces p50 %s p99 %s%n",
+                figures(status, NodeField.APPENDS, NodeField.ACKS, NodeField.UNKNOWN, NodeField.FORCES),
+                time(status, NodeField.ACK_P50_NS), time(status, NodeField.ACK_P99_NS),
+                time(status, NodeField.FORCE_P50_NS), time(status, NodeField.FORCE_P99_NS));
+        }
+
+        if (status.alive() && BatchStorage.UNKNOWN != BatchStorage.of(status))
+        {
+            out.println(BatchStorage.of(status).line());
+        }
+
+        if (status.alive() && null != SeenLink.of(status))
+        {
+            out.println("links " + link(status) + "  " + refusals(status));
+        }
+
+        if (status.alive() && !status.coordinators().names().isEmpty())
+        {
+            out.println(coordinators(status.coordinators()));
+        }
+
+        markets(status, markets, width, out);
+        backups(status.backups().select(markets), width, out);
+        readers(status, width, out);
+        errors(status, isWell, areAllErrors || !status.alive() ? 0 : System.currentTimeMillis() - RECENT_MS, out);
+    }
+
+    private static void markets(
+        final NodeStatus status, final List<NodeStatus.Market> markets, final int width, final PrintWriter out)
+    {
+        final TextTable<NodeStatus.Market> table = new TextTable<>(markets);
+        table.left("MARKET", NodeStatus.Market::name);
+        table.left("ROLE", NodeStatus.Market::role);
+        table.left("STATE", NodeStatus.Market::state);
+        table.left("EPOCH", (market) -> Epoch.toString(market.epoch()));
+        table.right("W", (market) -> Integer.toString(market.w()));
+        column(table, MarketField.TXID);
+        table.right("COMMITTED", (market) -> status.values().isEmpty() ? "-" : number(market.committedTxid()));
+        column(table, MarketField.POSITION);
+        table.right("LAG", StatusText::lag);
+        table.right("SNAPSHOT", (market) -> 0 == market.snapshotTxid() ? "-" : number(market.snapshotTxid()));
+        Stream.of(MarketField.values())
+            .filter((field) -> field.compareTo(MarketField.CONFIGURED_OWNER_NODE) > 0)
+            .forEach((field) -> column(table, field));
+        table.left("HEIR", (market) -> market.heir().isEmpty() ? "-" : market.heir());
+        table.left("AFTER", (market) -> market.heir().isEmpty() ? "-" : patience(market));
+        table.left("ALONE", (market) -> market.mayGoAlone().toString());
+        table.left("", (market) -> note(status, market));
+        table.print(width, out);
+    }
+
+    private static void column(final TextTable<NodeStatus.Market> table, final MarketField field)
+    {
+        table.right(words(Figure.of(field)).toUpperCase(Locale.ROOT), (market) -> value(Figure.of(field), market));
+    }
+
+    /** Those that are named, and then all that no line has a place for. */
+    static String figures(final NodeStatus status, final NodeField... named)
+    {
+        final Stream<NodeField> others =
+            Stream.of(NodeField.values()).filter((field) -> field.compareTo(NodeField.COORDINATORS_AWAY) > 0);
+
+        return Stream.concat(Stream.of(named), others)
+            .map((field) -> words(Figure.of(field)) + " " + value(Figure.of(field), status))
+            .collect(Collectors.joining("  "));
+    }
+
+    /** Its name, without the object that it is in, and without a unit that its value has. */
+    private static String words(final Figure<?> figure)
+    {
+        return figure.name().replaceAll("^.*\\.|Ns$", "").replaceAll("(?=[A-Z])", " ").toLowerCase(Locale.ROOT);
+    }
+
+    private static <T> String value(final Figure<T> figure, final T seen)
+    {
+        final Object value = figure.value().apply(seen);
+
+        return value instanceof Long number ?
+            Figure.Unit.NS == figure.unit() ? ShortFigure.time(number) : number(number) : String.valueOf(value);
+    }
+
+    public static String number(final long value)
+    {
+        return String.format(Locale.ROOT, "%,d", value);
+    }
+
+    /** Whether strangers are kept out, and by what. */
+    static String link(final NodeStatus status)
+    {
+        final SeenLink link = SeenLink.of(status);
+        final long secrets = status.value(NodeField.LINK_SECRETS);
+        final boolean takesPlain = 0 != status.value(NodeField.LINK_TAKES_PLAIN);
+        final StringJoiner words = new StringJoiner(", ");
+        if (0 != status.value(NodeField.LINK_FILE_REFUSED))
+        {
+            words.add("SECRET FILE REFUSED (see the driver's log)");
+        }
+
+        words.add(link.isSealing() ? "sealed with " + link.secret() : "plain");
+        if (secrets > (link.isSealing() ? 1 : 0))
+        {
+            words.add(secrets + (1 == secrets ? " secret opens" : " secrets open"));
+        }
+
+        if (link.isSealing() && takesPlain)
+        {
+            words.add("plain is taken");
+        }
+
+        return words + (!takesPlain ? "" : switch (link.network())
+        {
+            case LOOPBACK -> ", on this machine only";
+            case TRUSTED -> ", on a trusted network";
+            case OPEN -> ": OPEN TO WHOEVER REACHES THE PORTS";
+        });
+    }
+
+    private static String refusals(final NodeStatus status)
+    {
+        final long forbidden = status.value(NodeField.LINK_FORBIDDEN);
+
+        return String.format(Locale.ROOT, "refused: plain %,d  foreign %,d  repeated %,d  stale %,d",
+            status.value(NodeField.LINK_PLAIN), status.value(NodeField.LINK_FOREIGN), status.value(NodeField.LINK_REPEATED),
+            status.value(NodeField.LINK_STALE)) +
+            (0 == forbidden ? "" : String.format(Locale.ROOT, "  forbidden %,d", forbidden));
+    }
+
+    /** Who they are, whether they decide, and what follows when they do not. */
+    static String coordinators(final SeenCoordinators coordinators)
+    {
+        return "coordinators " + String.join(", ", coordinators.names()) + ": " + (coordinators.isSilent() ?
+            "NO LEADER ANSWERS. No other market can go on alone until more than half of them run" :
+            (coordinators.leader().isEmpty() ? "looking for their leader" : coordinators.leader() + " leads") +
+                SpareCoordinators.afterLossOf(coordinators.away(), coordinators.names().size()));
+    }
+
+    /** For how long an owner may be silent before its heir goes on. */
+    static String patience(final NodeStatus.Market market)
+    {
+        return SystemUtil.formatDuration(market.failoverAfterNs());
+    }
+
+    private static void backups(final Map<String, MarketBackup> backups, final int width, final PrintWriter out)
+    {
+        BackupTable.print(backups, false, (name) -> name, width, out);
+        BackupProblem.sentences(backups).forEach((sentence) -> out.println("- " + sentence));
+    }
+
+    private static void readers(final NodeStatus status, final int width, final PrintWriter out)
+    {
+        final TextTable<NodeStatus.Reader> table = new TextTable<>(status.readers());
+        table.left("READER", (reader) -> oneLine(reader.name()));
+        table.left("STATE", (reader) -> reader.state().toString());
+        table.right("LAG", (reader) -> number(reader.lagFrames()));
+        table.right("TIME", (reader) -> ShortFigure.time(reader.lagNs()));
+        table.right("FRAMES/S", (reader) -> number(reader.framesPerSecond()));
+        table.right("RECONNECTS", (reader) -> number(reader.reconnectCount()));
+        table.right("KEPT", StatusText::kept);
+        table.left("", (reader) -> oneLine(reader.error()));
+        table.print(width, out);
+    }
+
+    public static String kept(final NodeStatus.Reader reader)
+    {
+        return 0 == reader.keptBytes() ? "-" : ShortFigure.count(reader.keptBytes());
+    }
+
+    /** What others have written must not look like a row of its own. */
+    public static String oneLine(final String text)
+    {
+        return TerminalText.of(text).replace('\n', ' ').replace('\t', ' ');
+    }
+
+    /** What was mended long ago is counted only. */
+    private static void errors(
+        final NodeStatus status, final boolean isWell, final long fromMs, final PrintWriter out)
+    {
+        if (isWell && status.errors().stream().anyMatch((error) -> error.lastMs() >= fromMs))
+        {
+            out.println("all is well now; reported before that:");
+        }
+
+        int oldCount = 0;
+        for (final NodeStatus.ObservedError error : status.errors())
+        {
+            if (error.lastMs() < fromMs)
+            {
+                oldCount++;
+            }
+            else
+            {
+                out.printf(Locale.ROOT, "%s %,d times, last %s: %s%n", error.isNotice() ? "notice" : "error",
+                    error.count(), Instant.ofEpochMilli(error.lastMs()), TerminalText.of(error.firstLine()));
+            }
+        }
+
+        if (oldCount > 0)
+        {
+            out.printf(
+                Locale.ROOT, "older than ten minutes, shown with --all-errors: %,d%n", oldCount);
+        }
+    }
+
+    private static String note(final NodeStatus status, final NodeStatus.Market market)
+    {
+        final List<String> notes = new ArrayList<>();
+        if (!status.alive())
+        {
+            notes.add(status.values().isEmpty() ? "as its journal has it" : "as it was last seen");
+        }
+
+        if (status.alive() && market.isConfirmedSpare())
+        {
+            notes.add("spare: " + market.owner() + " owns it and does not need this node");
+        }
+
+        if (market.isShortOfDisks())
+        {
+            notes.add("on one disk only");
+        }
+
+        if (status.alive() && market.isOwnerSilent())
+        {
+            notes.add((status.value(NodeField.LINK_FOREIGN) + status.value(NodeField.LINK_PLAIN) > 0 ?
+                "datagrams were refused, so it may live and have another secret: check that first. Else " : "") +
+                onSilence(status.nodeName(), market));
+        }
+
+        if (market.configDiffers())
+        {
+            notes.add("not as configured: changed by an operator or a failover, or since a disk was away");
+        }
+
+        return String.join("; ", notes);
+    }
+
+    /** What this standby does by itself, or an operator has to do. */
+    private static String onSilence(final String self, final NodeStatus.Market market)
+    {
+        final MayGoAlone right = market.mayGoAlone();
+        if (self.equals(market.heir()))
+        {
+            return "goes on here by itself after " + patience(market) + " of silence" +
+                (MayGoAlone.COORDINATORS == right ? ", when the coordinators let it" : "");
+        }
+
+        final boolean isStandbys = MayGoAlone.STANDBY == right || MayGoAlone.COORDINATORS == right;
+
+        return "start node " + market.owner() + (isStandbys && self.equals(market.standby()) ?
+            ", or go on here: 'belay promote --node " + self + " --market " + market.name() + "'" :
+            ": this one may not go on alone");
+    }
+
+    /** In words, how the process is. */
+    static String state(final NodeStatus status)
+    {
+        if (status.starting())
+        {
+            return status.values().isEmpty() && status.silentMs() > 0 ? "waits for its media driver" : "starting";
+        }
+
+        if (status.isStalled())
+        {
+            return "STALLED: not run for " + status.silentMs() / 1000 + " s";
+        }
+
+        return status.alive() ? "alive" : status.isCutOff() ? "runs WITHOUT ITS MEDIA DRIVER" : "NOT RUNNING";
+    }
+
+    /** What an operator must see of the journal, behind its figures. */
+    static String journalState(final NodeStatus status)
+    {
+        return status.journalFailed() ? "  FAILED" : status.isJournalWaiting() ? "  WAITS FOR ITS DISK" : "";
+    }
+
+    private static String time(final NodeStatus status, final NodeField field)
+    {
+        return ShortFigure.time(status.value(field));
+    }
+
+    private static String lag(final NodeStatus.Market market)
+    {
+        if (!market.isOwner() || 2 != market.w())
+        {
+            return "-";
+        }
+
+        return market.isLagKnown() ? number(market.standbyLag()) : "unknown";
+    }
+}

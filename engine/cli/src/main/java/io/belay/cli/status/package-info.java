@@ -1,0 +1,2 @@
+/** {@code belay status} and {@code belay events}. */
+package io.belay.cli.status;

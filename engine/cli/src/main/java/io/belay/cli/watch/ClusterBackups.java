@@ -1,0 +1,66 @@
+package io.belay.cli.watch;
+
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+import io.belay.node.MarketBackup;
+import io.belay.node.NodeStatus;
+
+/**
+ * Combines what the nodes report of each market's backup. Both nodes of a market write the same objects, so one healthy process
+ * suffices. If either finds the cold tier broken or in conflict, that counts: the other may not have noticed yet.
+ */
+final class ClusterBackups
+{
+    private ClusterBackups()
+    {
+    }
+
+    static Map<String, MarketBackup> combine(final List<NodeView> nodes, final List<MarketView> markets)
+    {
+        final Map<String, String> owners = markets.stream().collect(Collectors.toMap(MarketView::name, MarketView::owner));
+        final Map<String, MarketBackup> combined = new TreeMap<>();
+        for (final NodeView node : nodes)
+        {
+            for (final NodeStatus.Market row : node.markets())
+            {
+                final MarketBackup backup = node.report().backups().markets().get(row.name());
+                if (null != backup)
+                {
+                    final boolean isReplaced = row.isOwner() && !node.name().equals(owners.get(row.name()));
+                    combined.merge(row.name(), at(node.name(), backup, isReplaced), ClusterBackups::choose);
+                }
+            }
+        }
+
+        return Collections.unmodifiableMap(combined);
+    }
+
+    /** Names the node in the reason. An owner that has been replaced has nothing pending only because it sees no commits. */
+    private static MarketBackup at(final String node, final MarketBackup backup, final boolean isReplaced)
+    {
+        if (backup.isOk())
+        {
+            return !isReplaced ? backup : backup.with(MarketBackup.State.UNKNOWN,
+                "at " + node + ", which is no longer the owner, so the cold tier may lack newer entries");
+        }
+
+        return backup.with(backup.state(), "at " + node + ": " + backup.reason());
+    }
+
+    private static MarketBackup choose(final MarketBackup one, final MarketBackup other)
+    {
+        if (one.state() == other.state())
+        {
+            return other.txid() > one.txid() ? other : one;
+        }
+
+        final MarketBackup better = one.state().compareTo(other.state()) < 0 ? one : other;
+        final MarketBackup worse = one.state().compareTo(other.state()) < 0 ? other : one;
+
+        return worse.state().isOfContents() ? worse : better;
+    }
+}

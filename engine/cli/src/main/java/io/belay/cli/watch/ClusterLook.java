@@ -1,0 +1,182 @@
+package io.belay.cli.watch;
+
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+import io.belay.coordination.cluster.GroupMembers;
+import io.belay.coordination.server.CoordinatorInquiry;
+import io.belay.driver.BelayDriver;
+import io.belay.driver.DriverConfig;
+import io.belay.driver.LinkConfig;
+import io.belay.node.ConfigException;
+import io.belay.node.CoordinatorConfig;
+import io.belay.node.Settings;
+import io.belay.node.config.LinkSettings;
+import io.belay.node.runtime.NodeReport;
+import io.belay.transport.AcceptedSecrets;
+import io.belay.transport.HostAddress;
+import org.agrona.CloseHelper;
+
+/** Looks at all nodes and coordinators of a configuration, as often as wanted, by a media driver of its own. Of one thread. */
+public final class ClusterLook implements AutoCloseable
+{
+    /** A first look opens streams at both ends. */
+    private static final long FIRST_NS = TimeUnit.SECONDS.toNanos(3);
+    /** Nodes answer within a tenth of a second. */
+    private static final long LATER_NS = TimeUnit.MILLISECONDS.toNanos(600);
+    /** Each look costs the coordinators a sync. */
+    private static final long GROUP_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
+    /** After a longer pause their last answer is not shown. */
+    private static final long STALE_NS = TimeUnit.SECONDS.toNanos(10);
+
+    private final Map<String, String> endpoints = new TreeMap<>();
+    private final List<String> markets;
+    private final GroupMembers members;
+    private final BelayDriver driver;
+    private final ExecutorService asker = Executors.newSingleThreadExecutor((task) ->
+    {
+        final Thread thread = new Thread(task, "belay-group-look");
+        thread.setDaemon(true);
+
+        return thread;
+    });
+    private NodeInquiry nodes;
+    private CoordinatorInquiry group;
+    private CompletableFuture<CoordinatorInquiry.Findings> asking;
+    private CoordinatorInquiry.Findings findings;
+    private volatile Map<String, AcceptedSecrets> coordinatorSecrets = Map.of();
+    private long askedNs = System.nanoTime() - GROUP_INTERVAL_NS;
+    private long lookedNs;
+    private boolean hasLooked;
+
+    /** @throws ConfigException when the settings name neither nodes nor coordinators, or are wrong. */
+    public ClusterLook(final Settings settings)
+    {
+        final LinkConfig link = LinkSettings.from(settings);
+        for (final String name : settings.between("belay.node.", ".endpoint"))
+        {
+            final String key = "belay.node." + name + ".endpoint";
+            if (!HostAddress.isEndpoint(settings.text(key, null)))
+            {
+                throw settings.wrong(key, settings.text(key, null), "is not host:port");
+            }
+
+            endpoints.put(name, settings.text(key, null));
+        }
+
+        markets = endpoints.isEmpty() ? List.of() :
+            Stream.of(settings.text("belay.markets", "").split(",", -1)).map(String::strip).filter((name) -> !name.isEmpty())
+            .toList();
+        if (endpoints.isEmpty() && !settings.has(CoordinatorConfig.MEMBERS))
+        {
+            throw new ConfigException("no node and no coordinator is configured: name a node's file by --config, or --members");
+        }
+
+        members = settings.has(CoordinatorConfig.MEMBERS) ? CoordinatorConfig.requireMembersIn(settings) : null;
+        driver = BelayDriver.launch(DriverConfig.embedded().withLink(link));
+        try
+        {
+            nodes = new NodeInquiry(endpoints, driver.aeronDirectoryName());
+            group = null == members ? null : new CoordinatorInquiry(members, driver.aeronDirectoryName());
+        }
+        catch (final RuntimeException ex)
+        {
+            close();
+            throw ex;
+        }
+    }
+
+    /** Coordinators that are slow to answer hold up the first look only: later ones show what those have said last. */
+    public ClusterView look()
+    {
+        if (hasLooked && System.nanoTime() - lookedNs >= STALE_NS)
+        {
+            awaitGroup();
+            hasLooked = false;
+        }
+
+        if (null != group && null == asking && System.nanoTime() - askedNs >= GROUP_INTERVAL_NS)
+        {
+            askedNs = System.nanoTime();
+            asking = CompletableFuture.supplyAsync(this::askGroup, asker);
+        }
+
+        final Map<String, NodeReport> reports = nodes.look(hasLooked ? LATER_NS : FIRST_NS);
+        if (null != asking && (!hasLooked || asking.isDone()))
+        {
+            findings = asking.join();
+            asking = null;
+        }
+
+        hasLooked = true;
+        lookedNs = System.nanoTime();
+
+        return ClusterView.of(
+            Instant.now().truncatedTo(ChronoUnit.MILLIS),
+            endpoints.keySet().stream()
+                .map((name) -> new NodeView(name, endpoints.get(name), reports.get(name), nodes.isOldVersion(name))).toList(),
+            null == members ? List.of() : members.all().stream().map(this::coordinator).toList(),
+            markets);
+    }
+
+    private CoordinatorInquiry.Findings askGroup()
+    {
+        final CoordinatorInquiry.Findings found = group.look(FIRST_NS);
+        coordinatorSecrets = null == driver.link() ? Map.of() : group.secrets();
+
+        return found;
+    }
+
+    /** Returns the secrets of the members at the last look. It has no members if this command has no secret file. */
+    public ClusterSecrets secrets()
+    {
+        return new ClusterSecrets(null == driver.link() ? List.of() : Stream.concat(
+            endpoints.keySet().stream().map((name) -> new ClusterSecrets.Member("node", name, nodes.secrets(name))),
+            Stream.ofNullable(members).flatMap((all) -> all.all().stream()).map(GroupMembers.Member::name)
+                .map((name) -> new ClusterSecrets.Member("coordinator", name, coordinatorSecrets.get(name)))).toList());
+    }
+
+    private ClusterView.Coordinator coordinator(final GroupMembers.Member member)
+    {
+        return new ClusterView.Coordinator(member.name(), member.host() + ":" + member.port(),
+            !findings.reached().contains(member.name()) ? "AWAY" : !findings.takesPart(member) ? "BEHIND" :
+            member.equals(findings.leader()) ? "LEADS" : "THERE");
+    }
+
+    /** Null where none is configured. */
+    public GroupMembers members()
+    {
+        return members;
+    }
+
+    /** Of the coordinators, at the last look. */
+    public CoordinatorInquiry.Findings findings()
+    {
+        return findings;
+    }
+
+    private void awaitGroup()
+    {
+        if (null != asking)
+        {
+            asking.exceptionally((failure) -> null).join();
+            asking = null;
+        }
+    }
+
+    @Override
+    public void close()
+    {
+        awaitGroup();
+        asker.shutdown();
+        CloseHelper.quietCloseAll(nodes, group, driver);
+    }
+}

@@ -1,0 +1,89 @@
+package io.belay.cli.watch;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+import io.belay.support.text.JsonLine;
+import io.belay.transport.AcceptedSecrets;
+
+/**
+ * The secrets that each node and coordinator accepts, by which an operator verifies a rotation or a revocation.
+ *
+ * @param members all that are configured; empty if the cluster's links are not encrypted.
+ */
+public record ClusterSecrets(List<Member> members)
+{
+    /**
+     * A node or coordinator.
+     *
+     * @param kind    {@code node} or {@code coordinator}.
+     * @param name    as configured.
+     * @param secrets null if unknown.
+     */
+    public record Member(String kind, String name, AcceptedSecrets secrets)
+    {
+    }
+
+    /** Returns one line for each group of members that agree. */
+    public List<String> lines()
+    {
+        final Map<String, List<String>> namesByText = new LinkedHashMap<>();
+        members.forEach((each) -> namesByText.computeIfAbsent(textOf(each.secrets), (text) -> new ArrayList<>()).add(each.name));
+
+        return namesByText.entrySet().stream()
+            .map((group) -> "secrets of " + String.join(", ", group.getValue()) + ": " + group.getKey()).toList();
+    }
+
+    private static String textOf(final AcceptedSecrets secrets)
+    {
+        return null == secrets ? "unknown (no answer, no secret file, or an earlier version)" :
+            "sends " + secrets.sends() + "; accepts " +
+            secrets.accepts().stream().map(ClusterSecrets::textOf).collect(Collectors.joining(", ")) +
+            (secrets.problem().isEmpty() ? "" : "; WARNING " + secrets.problem());
+    }
+
+    private static String textOf(final AcceptedSecrets.Entry entry)
+    {
+        final String label = (entry.role() + " " + entry.name()).strip();
+
+        return "node".equals(label) ? entry.id() : entry.id() + " (" + label + ")";
+    }
+
+    /** Adds the list {@code secrets}, if the links are encrypted. */
+    public void writeTo(final JsonLine line)
+    {
+        if (!members.isEmpty())
+        {
+            line.beginList("secrets");
+            members.forEach((member) -> write(line, member));
+            line.endList();
+        }
+    }
+
+    private static void write(final JsonLine line, final Member member)
+    {
+        line.beginObject(null);
+        line.text(member.kind, member.name);
+        line.lead("sends", null == member.secrets ? null : member.secrets.sends());
+        if (null != member.secrets)
+        {
+            line.lead("problem", member.secrets.problem().isEmpty() ? null : member.secrets.problem());
+            line.beginList("accepts");
+            for (final AcceptedSecrets.Entry entry : member.secrets.accepts())
+            {
+                line.beginObject(null);
+                line.text("id", entry.id());
+                line.text("role", entry.role());
+                line.text("name", entry.name());
+                line.endObject();
+            }
+
+            line.endList();
+        }
+
+        line.endObject();
+    }
+}

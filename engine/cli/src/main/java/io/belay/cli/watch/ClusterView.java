@@ -1,0 +1,200 @@
+package io.belay.cli.watch;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
+import io.belay.node.Figure;
+import io.belay.node.MarketBackup;
+import io.belay.node.MarketField;
+import io.belay.node.NodeCounters.NodeField;
+import io.belay.node.NodeStatus;
+import io.belay.support.text.JsonLine;
+
+/**
+ * A whole cluster at one moment. Who has not answered is in it all the same.
+ *
+ * @param time         of the look.
+ * @param nodes        by name.
+ * @param coordinators in their order; none where none is configured.
+ * @param markets      by name.
+ * @param backups      by name, of the markets for which a node with a cold tier has answered.
+ */
+public record ClusterView(
+    Instant time,
+    List<NodeView> nodes,
+    List<Coordinator> coordinators,
+    List<MarketView> markets,
+    Map<String, MarketBackup> backups)
+{
+    /**
+     * One of the coordinators.
+     *
+     * @param name    of it.
+     * @param address its first port.
+     * @param state   LEADS, THERE, BEHIND or AWAY.
+     */
+    public record Coordinator(String name, String address, String state)
+    {
+        boolean takesPart()
+        {
+            return "LEADS".equals(state) || "THERE".equals(state);
+        }
+    }
+
+    /** @param marketNames as configured; the nodes may tell of more. */
+    public static ClusterView of(
+        final Instant time,
+        final List<NodeView> nodes,
+        final List<Coordinator> coordinators,
+        final Collection<String> marketNames)
+    {
+        final Map<String, Map<String, NodeStatus.Market>> rows = new TreeMap<>();
+        marketNames.forEach((name) -> rows.put(name, new TreeMap<>()));
+        nodes.forEach((node) ->
+            node.markets().forEach((row) -> rows.computeIfAbsent(row.name(), (name) -> new TreeMap<>()).put(node.name(), row)));
+        // A node may take a coordinator with it, and that may be the last one that can be spared.
+        final long awayCount = coordinators.stream().filter((each) -> !each.takesPart()).count();
+        final String arbitrated = !isDecided(coordinators) ? "stops" :
+            awayCount > 0 && awayCount >= (coordinators.size() - 1) / 2 ? "may stop" : "goes on";
+        final List<String> oldNodes = nodes.stream().filter(NodeView::isOldVersion).map(NodeView::name).toList();
+        final List<MarketView> markets = rows.entrySet().stream()
+            .map((market) -> MarketView.of(market.getKey(), market.getValue(), arbitrated, oldNodes)).toList();
+
+        return new ClusterView(time, nodes, coordinators, markets, ClusterBackups.combine(nodes, markets));
+    }
+
+    private static boolean isDecided(final List<Coordinator> coordinators)
+    {
+        return coordinators.stream().anyMatch((each) -> "LEADS".equals(each.state));
+    }
+
+    public Verdict verdict()
+    {
+        final List<Verdict> parts = new ArrayList<>(markets.stream().map(MarketView::verdict).toList());
+        parts.add(coordinators.isEmpty() || isDecided(coordinators) ? Verdict.WELL : Verdict.DOWN);
+        parts.add(nodes.stream().allMatch(NodeView::isUp) && coordinators.stream().allMatch(Coordinator::takesPart) ?
+            Verdict.WELL : Verdict.AT_RISK);
+        parts.add(backups.values().stream().allMatch(MarketBackup::isOk) ? Verdict.WELL : Verdict.AT_RISK);
+
+        return Collections.max(parts);
+    }
+
+    /** What is wrong, a sentence each, the worst first. */
+    public List<String> reasons()
+    {
+        final List<String> reasons = new ArrayList<>();
+        markets.stream().filter((market) -> Verdict.WELL != market.verdict())
+            .sorted(Comparator.comparing(MarketView::verdict).reversed())
+            .collect(Collectors.groupingBy(MarketView::advice, LinkedHashMap::new, Collectors.toList()))
+            .forEach((advice, like) -> reasons.add((like.size() > 2 ? like.size() + " markets" :
+                like.stream().map(MarketView::name).collect(Collectors.joining(", "))) + ": " + advice));
+        nodes.stream().filter((node) -> !node.isUp()).forEach((node) -> reasons.add("node " + node.name() + ": " +
+            (null != node.report() ? node.state().toLowerCase(Locale.ROOT) + "; look at 'belay status' there" :
+            node.isOldVersion() ? "runs an earlier version, which cannot report its state; run 'belay status' on its machine" :
+            "dead, cut off, or with another secret")));
+        if (!coordinators.isEmpty() && !isDecided(coordinators))
+        {
+            reasons.add("no coordinator leads: no market can go on alone until most of them run");
+        }
+
+        coordinators.stream().filter((each) -> !each.takesPart())
+            .forEach((each) -> reasons.add("coordinator " + each.name + ": " + each.state.toLowerCase(Locale.ROOT)));
+        reasons.addAll(BackupProblem.sentences(backups));
+
+        return reasons;
+    }
+
+    /** One object on one line. */
+    public String json()
+    {
+        return json(new ClusterSecrets(List.of()));
+    }
+
+    /** The same with the members' secrets. */
+    public String json(final ClusterSecrets secrets)
+    {
+        final JsonLine line = new JsonLine();
+        line.text("time", time.toString());
+        line.text("verdict", verdict().word());
+        line.beginList("reasons");
+        reasons().forEach((reason) -> line.text(null, reason));
+        line.endList();
+        list(line, "nodes", nodes, (node) -> node(line, node));
+        list(line, "coordinators", coordinators, (each) ->
+        {
+            line.text("coordinator", each.name);
+            line.text("address", each.address);
+            line.text("state", each.state);
+        });
+        list(line, "markets", markets, (market) -> market(line, market));
+        secrets.writeTo(line);
+
+        return line.take();
+    }
+
+    private static <T> void list(final JsonLine line, final String name, final List<T> list, final Consumer<T> members)
+    {
+        line.beginList(name);
+        for (final T each : list)
+        {
+            line.beginObject(null);
+            members.accept(each);
+            line.endObject();
+        }
+
+        line.endList();
+    }
+
+    private static void node(final JsonLine line, final NodeView node)
+    {
+        line.text("node", node.name());
+        line.text("endpoint", node.endpoint());
+        line.text("state", node.state());
+        if (null != node.report())
+        {
+            line.number("startMs", node.report().startMs());
+            line.number("owns", node.ownedCount());
+            for (final NodeField field : List.of(NodeField.CLIENTS, NodeField.ACKS, NodeField.ACK_P50_NS, NodeField.ACK_P99_NS,
+                NodeField.FORCE_P99_NS, NodeField.ERRORS))
+            {
+                line.number(Figure.of(field).name().replace("journal.", ""), node.report().value(field));
+            }
+        }
+    }
+
+    private void market(final JsonLine line, final MarketView market)
+    {
+        line.text("market", market.name());
+        line.text("verdict", market.verdict().word());
+        line.text("state", market.state());
+        line.lead("owner", market.owner().isEmpty() ? null : market.owner());
+        line.lead("standby", market.standby().isEmpty() ? null : market.standby());
+        line.lead("oneMoreLoss", market.loss().isEmpty() ? null : market.loss());
+        if (null != market.row())
+        {
+            for (final MarketField field : List.of(MarketField.W, MarketField.EPOCH, MarketField.COMMITTED_TXID,
+                MarketField.STANDBY_LAG, MarketField.STANDBY_LAG_NS, MarketField.ACK_P99_NS))
+            {
+                if (Figure.of(field).value().apply(market.row()) instanceof Long value)
+                {
+                    line.number(Figure.of(field).name(), value);
+                }
+            }
+        }
+
+        if (backups.containsKey(market.name()))
+        {
+            backups.get(market.name()).writeTo(line);
+        }
+    }
+}

@@ -1,0 +1,86 @@
+package io.belay.cli.watch;
+
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+import io.belay.node.NodeConfig;
+import io.belay.node.NodeStatus;
+import io.belay.node.Settings;
+
+/**
+ * The nodes, markets and readers that the cluster should have, so that alerts can detect their absence. They come from the
+ * configuration and from the running nodes. Thread-safe.
+ */
+public final class Expectations
+{
+    /** A driver that is stopping deletes the readers' files, possibly in the middle of one scrape. */
+    private static final int MISSES_TO_FORGET = 2;
+
+    private final Collection<String> nodes;
+    private final List<String> markets;
+    private final List<String> readers;
+    /** A restart of the media driver erases its record of readers, so they are also remembered here, by name. */
+    private final Map<String, Sighting> seenReaders = new TreeMap<>();
+
+    private record Sighting(String node, long driverStartMs, int misses)
+    {
+    }
+
+    public Expectations(final Settings settings)
+    {
+        nodes = settings.between("belay.node.", ".id");
+        markets = nodes.isEmpty() ? List.of() : namesIn(settings, "belay.markets");
+        readers = namesIn(settings, NodeConfig.EXPECTED_READERS);
+    }
+
+    private static List<String> namesIn(final Settings settings, final String key)
+    {
+        return Stream.of(settings.text(key, "").split(",", -1)).map(String::strip).filter((name) -> !name.isEmpty()).toList();
+    }
+
+    synchronized void write(final List<NodeStatus> running, final MetricWriter out)
+    {
+        final Set<String> allNodes = new TreeSet<>(nodes);
+        final Set<String> allMarkets = new TreeSet<>(markets);
+        for (final NodeStatus node : running)
+        {
+            node.markets().forEach((market) -> allMarkets.add(market.name()));
+            allNodes.addAll(MachineNodes.configuredAt(node).keySet());
+            rememberReaders(node);
+        }
+
+        final Set<String> allReaders = new TreeSet<>(readers);
+        allReaders.addAll(seenReaders.keySet());
+        family("node", "a node of the cluster's configuration", allNodes, out);
+        family("market", "a market of the cluster's configuration", allMarkets, out);
+        family("reader", "a reader that is configured, or was seen here and not forgotten", allReaders, out);
+    }
+
+    private void rememberReaders(final NodeStatus node)
+    {
+        final DriverCounters driver = DriverCounters.read(Path.of(node.aeronDirectory()));
+        if (null == driver)
+        {
+            return;
+        }
+
+        // A reader that disappears while its driver keeps running was removed by 'belay readers forget'.
+        seenReaders.replaceAll((name, last) -> last.node.equals(node.nodeName()) && last.driverStartMs == driver.startMs() ?
+            new Sighting(last.node, last.driverStartMs, last.misses + 1) : last);
+        node.readers().stream().filter((reader) -> !reader.name().equals(Long.toString(reader.pid())))
+            .forEach((reader) -> seenReaders.put(reader.name(), new Sighting(node.nodeName(), driver.startMs(), 0)));
+        seenReaders.values().removeIf((last) -> last.misses >= MISSES_TO_FORGET);
+    }
+
+    private static void family(final String label, final String help, final Set<String> names, final MetricWriter out)
+    {
+        out.begin("belay_expected_" + label, "gauge", "always 1: " + help);
+        names.forEach((name) -> out.sample(MetricWriter.labels(label, name), 1));
+    }
+}

@@ -1,0 +1,291 @@
+package io.belay.cli.watch;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.EnumSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
+
+import io.belay.node.Figure;
+import io.belay.node.MarketField;
+import io.belay.node.NodeCounters.NodeField;
+import io.belay.node.NodeStatus;
+import io.belay.node.status.NodeTotals;
+import io.belay.node.status.ProductVersion;
+import io.belay.sbe.client.RefusalCode;
+
+/**
+ * The metrics of a machine's nodes. Each {@link Figure} that is a number is one, named after it: so none is declared twice. A
+ * node that is not alive has no figures, since old ones would hide that.
+ */
+public final class Metrics
+{
+    /** Each is a label, and errors that differ by a number are distinct. */
+    private static final int ERRORS_MAX = 10;
+    private static final int ERROR_LENGTH_MAX = 200;
+
+    private final MetricWriter out;
+    private final List<Labelled<MachineNodes.Seen>> all;
+    private final List<Labelled<NodeStatus>> nodes = new ArrayList<>();
+    private final List<Labelled<long[]>> totals = new ArrayList<>();
+    private final List<Labelled<NodeStatus.Market>> markets = new ArrayList<>();
+    private final List<Labelled<NodeStatus.Reader>> readers = new ArrayList<>();
+    private final List<Labelled<Long>> readerBytes = new ArrayList<>();
+
+    private record Labelled<T>(String labels, T seen)
+    {
+        <U> Labelled<U> and(final String label, final String value, final U part)
+        {
+            return new Labelled<>(labels + ',' + MetricWriter.labels(label, value), part);
+        }
+    }
+
+    private Metrics(final List<MachineNodes.Seen> seen, final MetricWriter out)
+    {
+        this.out = out;
+        all = seen.stream().map((node) -> new Labelled<>(MetricWriter.labels("node", node.name()), node)).toList();
+        all.stream().filter((node) -> isUp(node.seen)).forEach(this::add);
+    }
+
+    private static boolean isUp(final MachineNodes.Seen node)
+    {
+        return null != node.status() && node.status().alive() && !node.status().starting();
+    }
+
+    private void add(final Labelled<MachineNodes.Seen> node)
+    {
+        final NodeStatus status = node.seen.status();
+        nodes.add(new Labelled<>(node.labels, status));
+        final long[] shown = NodeTotals.read(node.seen.directory());
+        if (null != shown)
+        {
+            totals.add(new Labelled<>(node.labels, shown));
+        }
+
+        status.markets().stream().filter((market) -> !"-".equals(market.role()))
+            .forEach((market) -> markets.add(node.and("market", market.name(), market)));
+        // Readers without a name are called by their pid: of several in one process the one furthest behind counts.
+        final Map<String, NodeStatus.Reader> byName = new TreeMap<>();
+        status.readers().forEach((reader) ->
+            byName.merge(reader.name(), reader, (one, other) -> one.lagFrames() >= other.lagFrames() ? one : other));
+        final long meanBytes = null == shown ? 0 :
+            status.value(NodeField.JOURNAL_BYTES) / Math.max(1, status.journalSequence() - shown[NodeTotals.FIRST_SEQUENCE]);
+        byName.forEach((name, reader) ->
+        {
+            readers.add(node.and("reader", name, reader));
+            readerBytes.add(node.and("reader", name, reader.lagFrames() * meanBytes));
+        });
+    }
+
+    /** @param isOpenMetrics else the text of Prometheus, version 0.0.4. */
+    public static String of(
+        final List<MachineNodes.Seen> nodes,
+        final Expectations expected,
+        final CoordinatorMetrics coordinators,
+        final boolean isOpenMetrics)
+    {
+        final Metrics metrics = new Metrics(nodes, new MetricWriter(isOpenMetrics));
+        final List<NodeStatus> running = metrics.nodes.stream().map(Labelled::seen).toList();
+        metrics.versions();
+        expected.write(running, metrics.out);
+        metrics.nodes();
+        metrics.totals();
+        metrics.markets();
+        metrics.readers();
+        DriverMetrics.write(running, metrics.out);
+        coordinators.write(metrics.out);
+        BackupMetrics.write(running, metrics.out);
+        PullerMetrics.write(nodes, metrics.out);
+
+        return metrics.out.end();
+    }
+
+    /** After an upgrade, a node keeps its version until it is restarted. */
+    private void versions()
+    {
+        out.begin("belay_build_info", "gauge", "always 1: the label is the version of this exporter");
+        out.sample(MetricWriter.labels("version", ProductVersion.TEXT), 1);
+        out.begin("belay_node_info", "gauge", "always 1: the label is the version of the running node");
+        for (final Labelled<long[]> node : totals)
+        {
+            out.sample(node.and("version", ProductVersion.decode(node.seen[NodeTotals.VERSION]), node).labels, 1);
+        }
+    }
+
+    private void nodes()
+    {
+        flag("belay_node_up", "the node runs and shows its markets", all, Metrics::isUp);
+        number("belay_disk_free_bytes", "room on the disk of the node's directory", all,
+            (node) -> node.directory().toFile().getUsableSpace());
+        number("belay_disk_size_bytes", "size of that disk", all, (node) -> node.directory().toFile().getTotalSpace());
+        flag("belay_node_stalled", "a thread of the node has not run for 2 s, as when its disk stands still", nodes,
+            NodeStatus::isStalled);
+        number("belay_node_start_time_seconds", "when the node was started", nodes, (node) -> node.startMs() / 1000);
+        for (final NodeField field : NodeField.values())
+        {
+            figure("belay_", Figure.of(field), nodes);
+        }
+
+        number("belay_coordinators", "coordinators that are configured", nodes, (node) -> node.coordinators().names().size());
+        number("belay_coordinators_away", "coordinators that take no part while the others decide", nodes,
+            (node) -> node.coordinators().away().size());
+        flag("belay_coordinators_silent", "no leader of the coordinators answers", nodes,
+            (node) -> node.coordinators().isSilent());
+        number("belay_distinct_errors", "errors with different words since the node was started", nodes,
+            (node) -> errorsOf(node).count());
+        out.begin("belay_error_last_time_seconds", "gauge", "when an error was last seen, of the ten latest");
+        for (final Labelled<NodeStatus> node : nodes)
+        {
+            final Map<String, Long> latest = new LinkedHashMap<>();
+            errorsOf(node.seen).sorted(Comparator.comparingLong(NodeStatus.ObservedError::lastMs).reversed())
+                .limit(ERRORS_MAX).forEach((error) -> latest.putIfAbsent(shortened(error.firstLine()), error.lastMs() / 1000));
+            for (final Map.Entry<String, Long> error : latest.entrySet())
+            {
+                out.sample(node.and("error", error.getKey(), error).labels, error.getValue());
+            }
+        }
+    }
+
+    private static Stream<NodeStatus.ObservedError> errorsOf(final NodeStatus node)
+    {
+        return node.errors().stream().filter((error) -> !error.isNotice());
+    }
+
+    private static String shortened(final String text)
+    {
+        return text.substring(0, Math.min(text.length(), ERROR_LENGTH_MAX));
+    }
+
+    private void totals()
+    {
+        number("belay_failovers_total", "markets that the node has taken over by itself from a silent owner", totals,
+            (shown) -> shown[NodeTotals.FAILOVERS]);
+        number("belay_takeovers_total", "markets that the node has taken over in any way", totals,
+            (shown) -> shown[NodeTotals.TAKEOVERS]);
+        number("belay_link_encryption_required", "the node is configured with belay.link=sealed",
+            totals.stream().filter((node) -> 0 != node.seen[NodeTotals.VERSION]).toList(),
+            (shown) -> shown[NodeTotals.ENCRYPTION_REQUIRED]);
+        out.begin("belay_refusals_total", "counter", "appends refused, by the code that the client was told");
+        for (final Labelled<long[]> node : totals)
+        {
+            for (final RefusalCode code : EnumSet.complementOf(EnumSet.of(RefusalCode.NONE, RefusalCode.NULL_VAL)))
+            {
+                out.sample(node.and("code", code.name(), code).labels, node.seen[NodeTotals.REFUSALS + code.value()]);
+            }
+        }
+
+        histogram("belay_ack_duration_seconds", "from an append's arrival at its owner to DURABLE", NodeTotals.ACKS);
+        histogram("belay_sync_duration_seconds", "of the journal's syncs", NodeTotals.SYNCS);
+    }
+
+    private void histogram(final String name, final String help, final int first)
+    {
+        out.begin(name, "histogram", help);
+        for (final Labelled<long[]> node : totals)
+        {
+            out.histogram(node.labels, node.seen, first);
+        }
+    }
+
+    private void markets()
+    {
+        out.begin("belay_market_info", "gauge", "always 1: the labels say how the node keeps the market");
+        for (final Labelled<NodeStatus.Market> market : markets)
+        {
+            final NodeStatus.Market row = market.seen;
+            out.sample(market.labels + ',' + MetricWriter.labels("role", row.role(), "state", row.state(), "owner", row.owner(),
+                "standby", row.standby(), "may_go_alone", row.mayGoAlone().toString()), 1);
+        }
+
+        final List<Labelled<NodeStatus.Market>> owned = markets.stream().filter((market) -> market.seen.isOwner()).toList();
+        flag("belay_market_well", "the owner takes appends, or the standby hears its owner and holds all", markets,
+            NodeStatus.Market::isWell);
+        flag("belay_market_short_of_disks", "the market goes on with fewer disks than configured", owned,
+            NodeStatus.Market::isShortOfDisks);
+        for (final MarketField field : MarketField.values())
+        {
+            // A spare has no series for a market, so that figure would always be 0.
+            final Figure<NodeStatus.Market> figure = MarketField.SPARE == field ? null : Figure.of(field);
+            // A standby has zeros for what only an owner knows.
+            final boolean isOwners = null != figure && figure.name().matches("w|.*Lag.*|ack.*|standby.*");
+            figure("belay_market_", figure, isOwners ? owned : markets);
+        }
+    }
+
+    private void readers()
+    {
+        flag("belay_reader_up", "the reader's process runs", readers, (reader) -> NodeStatus.ReaderState.GONE != reader.state());
+        number("belay_reader_lag_entries", "committed frames that the reader has not taken", readers,
+            NodeStatus.Reader::lagFrames);
+        number("belay_reader_lag_bytes", "an estimate: those frames at the mean length of the node's entries", readerBytes,
+            Long::longValue);
+        number("belay_reader_lag_seconds", "for how long the reader has lacked frames", readers, NodeStatus.Reader::lagNs);
+        number("belay_reader_kept_bytes", "old files that retention keeps for the reader", readers, NodeStatus.Reader::keptBytes);
+        number("belay_reader_reconnects_total", "how often the reader went on at another node", readers,
+            NodeStatus.Reader::reconnectCount);
+    }
+
+    /** journal.forceP50Ns is journal_force_p50_seconds, errorCount errors_total, and standbyLag standby_lag_entries. */
+    static String nameOf(final Figure<?> figure)
+    {
+        final String name = figure.name().replaceFirst("Count$", "s").replaceFirst("Ns$", "Seconds")
+            .replaceFirst("Lag$", "LagEntries").replace('.', '_').replaceAll("(?=[A-Z])", "_").toLowerCase(Locale.ROOT);
+
+        return Figure.Unit.TOTAL == figure.unit() ? name + "_total" : name;
+    }
+
+    private <T> void figure(final String prefix, final Figure<T> figure, final List<Labelled<T>> list)
+    {
+        if (null == figure || Figure.Unit.TEXT == figure.unit())
+        {
+            return;
+        }
+
+        out.begin(prefix + nameOf(figure), Figure.Unit.TOTAL == figure.unit() ? "counter" : "gauge", figure.help());
+        for (final Labelled<T> each : list)
+        {
+            final Object value = figure.value().apply(each.seen);
+            if (value instanceof Boolean isSo)
+            {
+                out.sample(each.labels, isSo ? 1 : 0);
+            }
+            else if (value instanceof Long number)
+            {
+                write(each.labels, number, Figure.Unit.NS == figure.unit());
+            }
+        }
+    }
+
+    private <T> void flag(final String name, final String help, final List<Labelled<T>> list, final Predicate<T> isSo)
+    {
+        number(name, help, list, (seen) -> isSo.test(seen) ? 1 : 0);
+    }
+
+    /** @param value in nanoseconds where the name says a duration. */
+    private <T> void number(final String name, final String help, final List<Labelled<T>> list, final ToLongFunction<T> value)
+    {
+        out.begin(name, name.endsWith("_total") ? "counter" : "gauge", help);
+        for (final Labelled<T> each : list)
+        {
+            write(each.labels, value.applyAsLong(each.seen), name.endsWith("_seconds") && !name.endsWith("_time_seconds"));
+        }
+    }
+
+    private void write(final String labels, final long value, final boolean isNs)
+    {
+        if (isNs)
+        {
+            out.seconds(labels, value);
+        }
+        else
+        {
+            out.sample(labels, value);
+        }
+    }
+}

@@ -1,0 +1,80 @@
+package io.belay.cli.watch;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+import io.belay.files.FilesFolder;
+import io.belay.files.pull.AnnouncementLog;
+import io.belay.files.pull.PullCount;
+
+/** The metrics of the puller of announced files on each node's machine. A puller that is not running has no counts. */
+final class PullerMetrics
+{
+    private static final String UP = "up";
+
+    private final MetricWriter out;
+    /** The state of each puller, by its labels. */
+    private final Map<String, Map<String, Long>> states = new LinkedHashMap<>();
+
+    private PullerMetrics(final MetricWriter out)
+    {
+        this.out = out;
+    }
+
+    static void write(final List<MachineNodes.Seen> nodes, final MetricWriter out)
+    {
+        final PullerMetrics metrics = new PullerMetrics(out);
+        nodes.forEach(metrics::read);
+        if (metrics.states.isEmpty())
+        {
+            return;
+        }
+
+        metrics.family("belay_files_puller_up", UP, "the puller of announced files is running, and its state can be read");
+        metrics.family("belay_files_caught_up", FilesFolder.CAUGHT_UP, "the puller has examined all earlier announcements");
+        metrics.family("belay_files_complete", FilesFolder.COMPLETE, "every announced file is on this machine");
+        metrics.family("belay_files_queue_depth", FilesFolder.QUEUE_DEPTH, "files that wait for a worker");
+        for (final PullCount count : PullCount.values())
+        {
+            metrics.family("belay_files_" + count.key() + "_total", count.key(), count.help());
+        }
+    }
+
+    private void read(final MachineNodes.Seen node)
+    {
+        final Map<String, Long> state = new HashMap<>();
+        try
+        {
+            final FilesFolder folder = FilesFolder.ofNode(node.directory());
+            if (Files.notExists(AnnouncementLog.fileIn(folder.path())))
+            {
+                return; // No puller has ever run here.
+            }
+
+            state.putAll(folder.isTaken() ? folder.state() : Map.of());
+        }
+        catch (final IOException ignore)
+        {
+            // A state that cannot be read is reported as down.
+        }
+
+        state.put(UP, state.isEmpty() ? 0L : 1L);
+        states.put(MetricWriter.labels("node", node.name()), state);
+    }
+
+    private void family(final String name, final String key, final String help)
+    {
+        out.begin(name, name.endsWith("_total") ? "counter" : "gauge", help);
+        states.forEach((labels, state) ->
+        {
+            if (state.containsKey(key))
+            {
+                out.sample(labels, state.get(key));
+            }
+        });
+    }
+}

@@ -1,0 +1,118 @@
+package io.belay.cli.watch;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+import io.belay.node.MarketField;
+import io.belay.node.MayGoAlone;
+import io.belay.node.NodeStatus;
+
+/**
+ * Decides whether a node is ready, which means that its peer may be stopped now: the node runs, and holds every acknowledged
+ * entry of its markets. Rolling updates and disruption budgets act on the result.
+ * <p>
+ * Readiness is not the health of the cluster. An owner that runs alone is ready, so that its broken standby can be replaced, and
+ * a missing minority of coordinators changes nothing.
+ */
+public final class Readiness
+{
+    private static final int MARKETS_LISTED_MAX = 10;
+
+    private Readiness()
+    {
+    }
+
+    /** Returns why the node is not ready, one sentence for each reason; an empty list if it is ready. */
+    public static List<String> problems(final MachineNodes.Seen node)
+    {
+        if (null == node.status())
+        {
+            return List.of(node.trouble());
+        }
+
+        final List<String> problems = nodeProblem(node.status()).map(List::of).orElseGet(() -> marketProblems(node.status()));
+
+        return problems.stream()
+            .map((problem) -> "node " + node.name() + " " + problem + ": belay status " + node.directory()).toList();
+    }
+
+    private static Optional<String> nodeProblem(final NodeStatus status)
+    {
+        if (status.starting())
+        {
+            return Optional.of("is starting");
+        }
+
+        if (!status.alive())
+        {
+            return Optional.of("does not run");
+        }
+
+        if (status.isStalled())
+        {
+            return Optional.of("is stalled");
+        }
+
+        if (status.journalFailed() || status.isJournalWaiting())
+        {
+            return Optional.of("cannot write its journal");
+        }
+
+        // Every node has a market, so its table could not be read.
+        return status.markets().isEmpty() ? Optional.of("shows no markets") : Optional.empty();
+    }
+
+    private static List<String> marketProblems(final NodeStatus status)
+    {
+        final List<String> all = status.markets().stream().flatMap((market) -> marketProblem(status, market).stream()).toList();
+        final List<String> listed = new ArrayList<>(all.subList(0, Math.min(all.size(), MARKETS_LISTED_MAX)));
+        if (all.size() > listed.size())
+        {
+            listed.add("is not ready for " + (all.size() - listed.size()) + " more markets");
+        }
+
+        if (status.coordinators().isSilent() && status.markets().stream().anyMatch(Readiness::needsCoordinators))
+        {
+            listed.add("reaches no majority of the coordinators, so it could not fail over");
+        }
+
+        return listed;
+    }
+
+    private static Optional<String> marketProblem(final NodeStatus status, final NodeStatus.Market market)
+    {
+        final String name = market.name();
+        if (market.isOwner())
+        {
+            return unless(market.isWell(), "owns " + name + ", which takes no appends (" + market.state() + ")");
+        }
+
+        final long configuredW = market.values().getOrDefault(MarketField.CONFIGURED_W, 2L);
+        if (market.isConfirmedSpare())
+        {
+            return unless(market.w() >= configuredW, "is a spare for " + name + ", whose only replica is on " + market.owner());
+        }
+
+        if ("-".equals(market.role()))
+        {
+            // A market that is configured without a standby has no second replica to wait for.
+            return unless(1 == configuredW, "has not heard from the owner of " + name + " whether it is a spare or the standby");
+        }
+
+        // The owner names a standby in an epoch with W=2 only once that has all entries. From then on each commit needs it.
+        return unless(market.isWell() && 2 == market.w() && status.nodeName().equals(market.standby()),
+            "may lack entries of " + name + " (" + market.state() + ", W=" + market.w() + ")");
+    }
+
+    /** An owner at W=1 has its permission already. */
+    private static boolean needsCoordinators(final NodeStatus.Market market)
+    {
+        return !"-".equals(market.role()) && 2 == market.w() && MayGoAlone.COORDINATORS == market.mayGoAlone();
+    }
+
+    private static Optional<String> unless(final boolean isReady, final String problem)
+    {
+        return isReady ? Optional.empty() : Optional.of(problem);
+    }
+}

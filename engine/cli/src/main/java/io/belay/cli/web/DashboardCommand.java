@@ -1,0 +1,103 @@
+package io.belay.cli.web;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.Callable;
+
+import io.belay.cli.common.InputPath;
+import io.belay.cli.common.MachineOptions;
+import io.belay.cli.journal.output.Stop;
+import io.belay.journal.OutputFile;
+import io.belay.node.Settings;
+import io.belay.node.cli.ExitCodes;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** Serves one page about the cluster. */
+@Command(
+    name = "dashboard",
+    header = "Serves one live page: nodes, markets, readers, files, events.",
+    hidden = true, // The list of commands fills a screen: its last line names this one.
+    description = "Shows what 'belay cluster status' shows, over time, and of this machine's nodes also readers, files, errors " +
+        "and events. The page loads nothing from elsewhere, and changes nothing.",
+    footer = {"Exit codes: 0 with --out, 2 wrong command line, configuration or saved status,",
+        "6 cannot listen there, 143 terminated."},
+    mixinStandardHelpOptions = true)
+public final class DashboardCommand implements Callable<Integer>
+{
+    private static final String HTML = "text/html; charset=utf-8";
+
+    @Option(names = "--listen", paramLabel = "HOST:PORT", defaultValue = "127.0.0.1:9465",
+        description = "Whoever reaches it can see all (default: ${DEFAULT-VALUE}).")
+    private String listen;
+
+    @Option(names = "--from", paramLabel = "FILE", converter = InputPath.class,
+        description = "Shows what 'status' or 'cluster status' has written with --format json, also with --watch. Needs no node.")
+    private Path saved;
+
+    @Option(names = "--out", paramLabel = "FILE", description = "Writes the page with its data into one file, and ends.")
+    private Path out;
+
+    @Mixin
+    private AllowedHosts hosts;
+
+    @Mixin
+    private MachineOptions options;
+
+    @Spec
+    private CommandSpec spec;
+
+    @Override
+    public Integer call() throws IOException
+    {
+        try (Stop stop = new Stop())
+        {
+            return run(stop);
+        }
+    }
+
+    private int run(final Stop stop) throws IOException
+    {
+        final OutputFile file = null == out ? null : OutputFile.of(out);
+        final WebServer server = new WebServer(spec, listen, hosts);
+        if (null != saved)
+        {
+            return show(DashboardPage.of(DashboardPage.samplesIn(saved)), file, server, stop);
+        }
+
+        final Settings settings = options.settings();
+        try (DashboardData data = new DashboardData(settings, options.nodes(settings)))
+        {
+            server.with("/data.json", (accepted) ->
+            {
+                final String json = data.json();
+
+                return new WebServer.Answer(HttpURLConnection.HTTP_OK, "application/json", json);
+            });
+
+            return show(DashboardPage.of(null == file ? List.of() : List.of(data.json())), file, server, stop);
+        }
+    }
+
+    private static int show(final String page, final OutputFile file, final WebServer server, final Stop stop)
+        throws IOException
+    {
+        if (null == file)
+        {
+            server.with("/", (accepted) -> new WebServer.Answer(HttpURLConnection.HTTP_OK, HTML, page)).run("/", stop);
+        }
+        else
+        {
+            file.write((stream) -> stream.write(page.getBytes(UTF_8)));
+        }
+
+        return ExitCodes.OK;
+    }
+}

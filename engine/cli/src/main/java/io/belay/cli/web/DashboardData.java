@@ -1,0 +1,110 @@
+package io.belay.cli.web;
+
+import java.io.File;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+import io.belay.cli.status.StatusJson;
+import io.belay.cli.watch.ClusterLook;
+import io.belay.cli.watch.MachineNodes;
+import io.belay.files.FilesFolder;
+import io.belay.node.Settings;
+import io.belay.node.config.FilesKeys;
+import io.belay.node.history.Event;
+import io.belay.node.history.EventFile;
+import io.belay.support.text.JsonLine;
+import org.agrona.CloseHelper;
+
+/** What the dashboard shows, as JSON. Nothing is asked while nobody looks, and no more for several who do. */
+final class DashboardData implements AutoCloseable
+{
+    private static final long FRESH_NS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final int EVENTS_MAX = 50;
+
+    private final Settings settings;
+    private final MachineNodes nodes;
+    /** Null where no node is configured: then those of this machine are shown alone. */
+    private final ClusterLook cluster;
+    private String json;
+    private long madeNs;
+
+    DashboardData(final Settings settings, final MachineNodes nodes)
+    {
+        this.settings = settings;
+        this.nodes = nodes;
+        cluster = settings.between("belay.node.", ".endpoint").isEmpty() ? null : new ClusterLook(settings);
+    }
+
+    synchronized String json() throws IOException
+    {
+        if (null == json || System.nanoTime() - madeNs >= FRESH_NS)
+        {
+            final String view = null == cluster ? "null" : cluster.look().json();
+            final List<String> statuses = new ArrayList<>();
+            final List<String> files = new ArrayList<>();
+            final List<Event> events = new ArrayList<>();
+            for (final MachineNodes.Seen node : nodes.look().stream().filter((each) -> null != each.status()).toList())
+            {
+                statuses.add(StatusJson.of(node.status(), node.status().markets(), null));
+                files.add(files(node));
+                events.addAll(new EventFile(node.directory()).newest());
+            }
+
+            json = "{\"timeMs\":" + System.currentTimeMillis() + ",\"cluster\":" + view + ",\"statuses\":[" +
+                String.join(",", statuses) + "],\"files\":[" + String.join(",", files) + "],\"events\":[" + events.stream()
+                .sorted(Comparator.comparingLong(Event::timeMs)).skip(Math.max(0, events.size() - EVENTS_MAX)).map(Event::json)
+                .collect(Collectors.joining(",")) + "]}";
+            madeNs = System.nanoTime();
+        }
+
+        return json;
+    }
+
+    private String files(final MachineNodes.Seen node)
+    {
+        final JsonLine line = new JsonLine();
+        line.text("node", node.name());
+        line.number("journalBytes", bytesOf(node.directory().resolve("journal").toFile()));
+        line.number("freeBytes", node.directory().toFile().getUsableSpace());
+        line.number("diskBytes", node.directory().toFile().getTotalSpace());
+        if (settings.has(FilesKeys.MARKET))
+        {
+            line.text("announced", announced(new FilesFolder(
+                settings.has("belay.files.dir") ? settings.path("belay.files.dir") : node.directory().resolve("files"))));
+        }
+
+        return line.take();
+    }
+
+    private static long bytesOf(final File file)
+    {
+        final File[] parts = file.listFiles();
+
+        return null == parts ? file.length() : Stream.of(parts).mapToLong(DashboardData::bytesOf).sum();
+    }
+
+    private static String announced(final FilesFolder folder)
+    {
+        try
+        {
+            return !folder.isTaken() ? "no puller runs" :
+                Objects.equals(1L, folder.state().get(FilesFolder.COMPLETE)) ? "all here" : "some are missing";
+        }
+        catch (final IOException ex)
+        {
+            return "cannot be seen";
+        }
+    }
+
+    @Override
+    public synchronized void close()
+    {
+        CloseHelper.close(cluster);
+    }
+}

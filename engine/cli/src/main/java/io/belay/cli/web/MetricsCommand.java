@@ -1,0 +1,127 @@
+package io.belay.cli.web;
+
+import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+import io.belay.cli.common.FilesAction;
+import io.belay.cli.common.MachineOptions;
+import io.belay.cli.journal.output.Stop;
+import io.belay.cli.watch.CoordinatorMetrics;
+import io.belay.cli.watch.Expectations;
+import io.belay.cli.watch.MachineNodes;
+import io.belay.cli.watch.Metrics;
+import io.belay.cli.watch.Readiness;
+import io.belay.node.NodeStatus;
+import io.belay.node.Settings;
+import io.belay.node.cli.ExitCodes;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** Serves the metrics of this machine's nodes. */
+@Command(
+    name = "metrics",
+    header = "Serves the figures of this machine's nodes to Prometheus.",
+    hidden = true, // The list of commands fills a screen: its last line names this one.
+    description = {
+        "Reads shared memory when it is asked, so no node notices it. It goes on while nodes and driver come and go.",
+        "  /metrics  as Prometheus' text, or OpenMetrics where that is accepted",
+        "  /healthz  200 while each node runs, else 503",
+        "  /readyz   200 while the peer of each node may be stopped, else 503"},
+    footer = {"Exit codes: 0 with --once, 2 wrong command line or configuration, 6 cannot", "listen there, 143 terminated."},
+    mixinStandardHelpOptions = true)
+public final class MetricsCommand implements Callable<Integer>
+{
+    private static final String OPEN_METRICS = "application/openmetrics-text";
+
+    @Option(names = "--listen", paramLabel = "HOST:PORT", defaultValue = "127.0.0.1:9464",
+        description = "Whoever reaches it can read all figures and names (default: ${DEFAULT-VALUE}).")
+    private String listen;
+
+    @Option(names = "--once", description = "Prints the metrics, and ends.")
+    private boolean isOnce;
+
+    @Option(names = "--coordinator", paramLabel = "DIR",
+        description = "Directory of a standalone coordinator; may be repeated (default: belay.coordination.directory, else " +
+            "those in /var/lib/belay).")
+    private List<Path> coordinatorDirectories = List.of();
+
+    @Mixin
+    private AllowedHosts hosts;
+
+    @Mixin
+    private MachineOptions options;
+
+    @Spec
+    private CommandSpec spec;
+
+    @Override
+    public Integer call() throws IOException
+    {
+        final Settings settings = options.settings();
+        final MachineNodes nodes = options.nodes(settings);
+        final Expectations expected = new Expectations(settings);
+        final CoordinatorMetrics coordinators = new CoordinatorMetrics(coordinatorDirectories, settings);
+        final Function<Boolean, String> scrape = (isOpen) -> Metrics.of(nodes.look(), expected, coordinators, isOpen);
+        if (nodes.directories().isEmpty() && coordinators.directories().isEmpty())
+        {
+            FilesAction.warn(spec.commandLine().getErr(), "so far " + nodes.whyNone());
+        }
+
+        if (isOnce)
+        {
+            spec.commandLine().getOut().print(scrape.apply(false));
+            spec.commandLine().getOut().flush();
+            return ExitCodes.OK;
+        }
+
+        final WebServer server = new WebServer(spec, listen, hosts)
+            .with("/metrics", (accepted) -> metrics(scrape, accepted.contains(OPEN_METRICS)))
+            .with("/healthz", (accepted) -> probe(nodes, (status) -> status.alive() && !status.isStalled()))
+            .with("/readyz", (accepted) -> readiness(nodes));
+        try (Stop stop = new Stop())
+        {
+            server.run("/metrics", stop);
+        }
+
+        return ExitCodes.OK;
+    }
+
+    private static WebServer.Answer metrics(final Function<Boolean, String> scrape, final boolean isOpenMetrics)
+    {
+        return new WebServer.Answer(HttpURLConnection.HTTP_OK,
+            (isOpenMetrics ? OPEN_METRICS + "; version=1.0.0" : "text/plain; version=0.0.4") + "; charset=utf-8",
+            scrape.apply(isOpenMetrics));
+    }
+
+    private static WebServer.Answer readiness(final MachineNodes nodes)
+    {
+        final List<MachineNodes.Seen> all = nodes.look();
+        final List<String> problems =
+            all.isEmpty() ? List.of(nodes.whyNone()) : all.stream().map(Readiness::problems).flatMap(List::stream).toList();
+
+        return problems.isEmpty() ? WebServer.Answer.text(HttpURLConnection.HTTP_OK, "ok") :
+            WebServer.Answer.text(HttpURLConnection.HTTP_UNAVAILABLE, String.join("\n", problems));
+    }
+
+    private static WebServer.Answer probe(final MachineNodes nodes, final Predicate<NodeStatus> isWell)
+    {
+        final List<MachineNodes.Seen> all = nodes.look();
+        final String troubles = all.isEmpty() ? nodes.whyNone() : all.stream()
+            .filter((node) -> null == node.status() || !isWell.test(node.status()))
+            .map((node) -> null == node.status() ? node.trouble() : "node " + node.name() +
+                (node.status().alive() ? " is not well" : " does not run") + ": belay status " + node.directory())
+            .collect(Collectors.joining("\n"));
+
+        return troubles.isEmpty() ? WebServer.Answer.text(HttpURLConnection.HTTP_OK, "ok") :
+            WebServer.Answer.text(HttpURLConnection.HTTP_UNAVAILABLE, troubles);
+    }
+}

@@ -1,0 +1,215 @@
+package io.belay.cli.web;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.net.HttpURLConnection;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.locks.ReentrantLock;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import io.belay.cli.common.FilesAction;
+import io.belay.cli.journal.output.Stop;
+import io.belay.support.process.ServiceManager;
+import io.belay.transport.HostAddress;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
+
+/** Answers GET and HEAD for a few paths, until the process is told to stop. It knows no users, and changes nothing. */
+final class WebServer
+{
+    static final String TEXT = "text/plain; charset=utf-8";
+
+    private static final int BACKLOG = 256;
+    /** The JDK's server copies each write into a buffer that it keeps for the connection. */
+    private static final int WRITE_BYTES = 64 << 10;
+    private static final long LOOK_NS = TimeUnit.MILLISECONDS.toNanos(200);
+
+    private final CommandSpec spec;
+    private final InetSocketAddress address;
+    private final AllowedHosts hosts;
+    private final Map<String, Page> pages = new TreeMap<>();
+    /** One response is built at a time for each path. That limits memory, and keeps scrapes from delaying probes. */
+    private final Map<String, Lock> locks = new TreeMap<>();
+    private final RequestThreads threads = new RequestThreads();
+
+    /** Answers one path. */
+    @FunctionalInterface
+    interface Page
+    {
+        Answer answer(String accepted) throws IOException;
+    }
+
+    /** A response. */
+    static final class Answer
+    {
+        private final int code;
+        private final String type;
+        private final byte[] body;
+
+        Answer(final int code, final String type, final String body)
+        {
+            this.code = code;
+            this.type = type;
+            this.body = body.getBytes(UTF_8);
+        }
+
+        static Answer text(final int code, final String words)
+        {
+            return new Answer(code, TEXT, words + '\n');
+        }
+    }
+
+    WebServer(final CommandSpec spec, final String listen, final AllowedHosts hosts)
+    {
+        this.spec = spec;
+        this.hosts = hosts;
+        final int colon = listen.lastIndexOf(':');
+        if (!listen.matches(".+:\\d{1,5}") || !HostAddress.isEndpoint(listen.replaceFirst(":0$", ":1")))
+        {
+            throw new ParameterException(
+                spec.commandLine(), "--listen wants HOST:PORT, as in 0.0.0.0:9464, not '" + listen + "'");
+        }
+
+        address = new InetSocketAddress(listen.substring(0, colon), Integer.parseInt(listen.substring(colon + 1)));
+    }
+
+    WebServer with(final String path, final Page page)
+    {
+        pages.put(path, page);
+        locks.put(path, new ReentrantLock(true));
+        return this;
+    }
+
+    /**
+     * @param path that the READY line names.
+     * @param stop of the caller, so that a signal waits for what that has to close.
+     */
+    void run(final String path, final Stop stop) throws IOException
+    {
+        // Else a client that sends or reads nothing would keep a thread for ever.
+        System.getProperties().putIfAbsent("sun.net.httpserver.maxReqTime", "10");
+        System.getProperties().putIfAbsent("sun.net.httpserver.maxRspTime", "30");
+        System.getProperties().putIfAbsent("sun.net.httpserver.nodelay", "true");
+        final HttpServer server = listen();
+        try
+        {
+            server.setExecutor(threads);
+            server.createContext("/", this::handle);
+            server.start();
+            spec.commandLine().getOut().println("READY " + spec.name() + " url=http://" +
+                (address.getHostString().contains(":") ? '[' + address.getHostString() + ']' : address.getHostString()) + ':' +
+                server.getAddress().getPort() + path);
+            spec.commandLine().getOut().flush();
+            ServiceManager.tellReady(System.getenv(), spec.commandLine().getErr());
+            while (!stop.isAsked() && !Thread.currentThread().isInterrupted())
+            {
+                LockSupport.parkNanos(LOOK_NS);
+            }
+        }
+        finally
+        {
+            server.stop(0);
+            threads.close();
+        }
+    }
+
+    private HttpServer listen() throws IOException
+    {
+        try
+        {
+            return HttpServer.create(address, BACKLOG);
+        }
+        catch (final IOException ex)
+        {
+            throw new IOException("cannot listen at " + address.getHostString() + ':' + address.getPort() + ": " +
+                ex.getMessage() + "; name another place by --listen", ex);
+        }
+    }
+
+    private void handle(final HttpExchange exchange) throws IOException
+    {
+        try (exchange)
+        {
+            final Answer answer = answer(exchange);
+            final boolean isHead = "HEAD".equals(exchange.getRequestMethod());
+            exchange.getResponseHeaders().set("Content-Type", answer.type);
+            exchange.getResponseHeaders().set("Cache-Control", "no-store");
+            exchange.getResponseHeaders().set("X-Content-Type-Options", "nosniff");
+            // With its length, since chunks are of 4 KiB, and each wakes the client.
+            exchange.sendResponseHeaders(answer.code, isHead ? -1 : answer.body.length);
+            for (int offset = 0; !isHead && offset < answer.body.length; offset += WRITE_BYTES)
+            {
+                exchange.getResponseBody().write(answer.body, offset, Math.min(WRITE_BYTES, answer.body.length - offset));
+            }
+        }
+    }
+
+    private Answer answer(final HttpExchange exchange) throws InterruptedIOException
+    {
+        final String path = Objects.toString(exchange.getRequestURI().getPath(), "");
+        final Page page = pages.get(path);
+        final String host = exchange.getRequestHeaders().getFirst("Host");
+        if (!hosts.allows(host, address))
+        {
+            return Answer.text(HttpURLConnection.HTTP_FORBIDDEN, "the Host header of this request is not allowed: use " +
+                "localhost, or start 'belay " + spec.name() + "' with " + AllowedHosts.OPTION + " and that host name");
+        }
+
+        if (null == page || !List.of("GET", "HEAD").contains(exchange.getRequestMethod()))
+        {
+            return Answer.text(null == page ? HttpURLConnection.HTTP_NOT_FOUND : HttpURLConnection.HTTP_BAD_METHOD,
+                "here are GET " + String.join(", ", pages.keySet()));
+        }
+
+        return build(page, locks.get(path), String.join(",", exchange.getRequestHeaders().getOrDefault("Accept", List.of())));
+    }
+
+    private Answer build(final Page page, final Lock lock, final String accepted) throws InterruptedIOException
+    {
+        try
+        {
+            lock.lockInterruptibly();
+        }
+        catch (final InterruptedException ex)
+        {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("disconnected while waiting for earlier requests");
+        }
+
+        try
+        {
+            threads.preventDisconnect();
+            final Answer answer = answerOf(page, accepted);
+            threads.allowDisconnect(answer.body.length);
+
+            return answer;
+        }
+        finally
+        {
+            lock.unlock();
+        }
+    }
+
+    private Answer answerOf(final Page page, final String accepted)
+    {
+        try
+        {
+            return page.answer(accepted);
+        }
+        catch (final IOException | RuntimeException ex)
+        {
+            FilesAction.warn(spec.commandLine().getErr(), "cannot answer: " + ex);
+            return Answer.text(HttpURLConnection.HTTP_INTERNAL_ERROR, ex.toString());
+        }
+    }
+}

@@ -1,0 +1,334 @@
+package io.belay.cli;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintWriter;
+import java.io.StringReader;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Properties;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+import io.belay.node.cli.ExitCodes;
+import io.belay.system.CommandRun;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * The command line as a shell sees it, as far as no node is needed.
+ */
+class BelayTest
+{
+    @TempDir
+    private Path folder;
+
+    private static void assertRefusal(final int code, final String text, final String... args)
+    {
+        final CommandRun run = CommandRun.of(args);
+        assertEquals(code, run.code(), run.err());
+        assertTrue(run.err().contains(text), run::err);
+        assertFalse(run.err().contains("\tat "), run::err);
+        assertEquals("", run.out());
+    }
+
+    /** What Maven is told with -Dbelay.test.rounds=7 is a property of this process too, and no node knows such a key. */
+    private static CommandRun runWithoutKeysOfTheBuild(final String... args)
+    {
+        final Properties all = System.getProperties();
+        final Properties others = new Properties();
+        others.putAll(all);
+        others.keySet().removeIf((key) -> key.toString().startsWith("belay."));
+        System.setProperties(others);
+        try
+        {
+            return CommandRun.of(args);
+        }
+        finally
+        {
+            System.setProperties(all);
+        }
+    }
+
+    @Test
+    void shouldAnswerUsageWhenNothingIsAskedFor()
+    {
+        assertRefusal(ExitCodes.USAGE, "Usage: belay");
+    }
+
+    @Test
+    void shouldSuggestWhatWasMeantWhenACommandIsUnknown()
+    {
+        assertRefusal(ExitCodes.USAGE, "belay node", "nod", "alpha.properties");
+    }
+
+    /** Also those that the list of commands has no room for. */
+    @Test
+    void shouldCompleteAllCommands()
+    {
+        final String script = CommandRun.of("completion").out();
+        List.of("node", "status", "cluster", "coordinator").forEach((name) ->
+            assertTrue(script.contains("function _picocli_belay_" + name + "()"), name));
+    }
+
+    @Test
+    void shouldAnswerUsageWhenAnArgumentIsMissingOrWrong()
+    {
+        assertRefusal(ExitCodes.USAGE, "FILE", "node");
+        assertRefusal(ExitCodes.USAGE, "--market", "append");
+        assertRefusal(ExitCodes.USAGE, "--formt", "status", "--formt", "json", folder.toString());
+        assertRefusal(ExitCodes.USAGE, "xml", "status", "--format", "xml", folder.toString());
+        for (final String timeout : new String[]{"soon", "5", "-1s", "", "1w", "s"})
+        {
+            assertRefusal(ExitCodes.USAGE, "--timeout=" + timeout + " is not a number with a unit: ns, us, ms, s, m, h or d",
+                "append", "--market", "A", "--timeout", timeout);
+        }
+
+        for (final String timeout : new String[]{"0", "0s"})
+        {
+            assertRefusal(ExitCodes.USAGE, "--timeout=" + timeout + " leaves no time for an outcome",
+                "append", "--market", "A", "--timeout", timeout);
+        }
+
+        assertRefusal(ExitCodes.USAGE, "'--limit': '5/s' is no whole number", "read", "--limit", "5/s");
+        assertRefusal(ExitCodes.USAGE, "'--rows': 'all' is no whole number", "status", "--rows", "all", folder.toString());
+        assertRefusal(ExitCodes.USAGE, "--market: market name 'A B'", "append", "--market", "A B");
+        assertRefusal(ExitCodes.USAGE, "--standby is empty", "assign", "--market", "A", "--standby", "");
+    }
+
+    @Test
+    void shouldAnswerUsageWhenNoNodeCanHaveAName()
+    {
+        final String name = "n".repeat(100_000);
+        for (final String[] args : new String[][]{
+            {"handover", "--market", "A", "--to", name}, {"assign", "--market", "A", "--standby", name},
+            {"promote", "--all-of", name}, {"promote", "--market", "A", "--node", name}})
+        {
+            assertRefusal(
+                ExitCodes.USAGE, args[args.length - 2] + ": a node's name is 1 to 64 letters, digits or ._-", args);
+        }
+    }
+
+    @Test
+    @Timeout(value = 25, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void shouldSaySoonThatNoDriverIsThereThoughAChangeMayTakeLonger()
+    {
+        for (final String[] command : new String[][]{
+            {"promote", "--market", "A"}, {"handover", "--market", "A", "--to", "beta"},
+            {"assign", "--market", "A", "--standby", "none"}, {"rebalance"}})
+        {
+            final String[] args = Arrays.copyOf(command, command.length + 2);
+            args[command.length] = "--aeron-dir";
+            args[command.length + 1] = folder.toString();
+            assertRefusal(ExitCodes.UNREACHABLE, "no media driver runs in " + folder, args);
+        }
+    }
+
+    @Test
+    void shouldHelpWithACommandThoughOnlyOneIsLoaded()
+    {
+        final StringWriter out = new StringWriter();
+        final String[] args = {"help", "append"};
+        assertEquals(0, Belay.commandLineFor(args).setOut(new PrintWriter(out)).execute(args));
+        assertTrue(out.toString().contains("Usage: belay append"), out::toString);
+    }
+
+    @Test
+    void shouldAnswerUsageWhenTheConfigurationIsWrong() throws IOException
+    {
+        final Path file = Files.writeString(
+            folder.resolve("alpha.properties"), "belay.node=alpha\nbelay.node.alpha.id=0");
+        assertRefusal(ExitCodes.USAGE, "belay: 'belay.node.alpha.id=0' (" + file + ") is not between 1 and 65534",
+            "node", file.toString());
+        assertRefusal(ExitCodes.USAGE, "belay: 'belay.node.alpha.id=x' (-D) is not a whole number",
+            "node", file.toString(), "-Dbelay.node.alpha.id=x");
+        assertRefusal(ExitCodes.USAGE, "is not between 1 and 65534", "status", file.toString());
+        assertRefusal(ExitCodes.USAGE, "there is no such file", "node", folder.resolve("other").toString());
+    }
+
+    @Test
+    void shouldAnswerUnreachableWhenNoNodeHasRunThere()
+    {
+        assertRefusal(ExitCodes.UNREACHABLE, "belay: no node has run in " + folder, "status", folder.toString());
+        final String none = folder.resolve("none").toString();
+        assertRefusal(ExitCodes.UNREACHABLE, "belay: no node has run in " + none + ": there is no such ",
+            "status", none);
+    }
+
+    @Test
+    void shouldAnswerPreconditionWhenTheLinesAreNotThere()
+    {
+        final Path file = folder.resolve("lines");
+        assertRefusal(ExitCodes.PRECONDITION, "belay: there is no " + file,
+            "append", "--market", "A", "--aeron-dir", folder.toString(), file.toString());
+    }
+
+    @Test
+    void shouldAnswerPreconditionWhenTheLinesAreAFolder()
+    {
+        assertRefusal(ExitCodes.PRECONDITION, folder + ": is a directory",
+            "append", "--market", "A", "--aeron-dir", folder.toString(), folder.toString());
+    }
+
+    /** Whoever goes to other machines alone brings its own driver where none runs. That it cannot start, no retry mends. */
+    @Test
+    void shouldAnswerPreconditionWhenItsOwnDriverIsRefused() throws IOException
+    {
+        final byte[] ofAnotherAeron = new byte[1 << 20];
+        ofAnotherAeron[2] = 7;
+        Files.write(folder.resolve("cnc.dat"), ofAnotherAeron);
+        System.setProperty("aeron.dir", folder.toString());
+        try
+        {
+            assertRefusal(ExitCodes.PRECONDITION, "another generation of Aeron", "read", "--from", "127.0.0.1:40500");
+            assertRefusal(ExitCodes.PRECONDITION, "another generation of Aeron",
+                "append", "--market", "A", "--to", "beta=127.0.0.1:20125");
+        }
+        finally
+        {
+            System.clearProperty("aeron.dir");
+        }
+    }
+
+    /** It is the process's, which may read from it later. */
+    @Test
+    void shouldLeaveStandardInputOpen()
+    {
+        final AtomicBoolean isClosed = new AtomicBoolean();
+        final InputStream before = System.in;
+        System.setIn(new ByteArrayInputStream(new byte[0]) // Also where a file is named "-".
+        {
+            @Override
+            public void close()
+            {
+                isClosed.set(true);
+            }
+        });
+        try
+        {
+            final String none = folder.resolve("none").toString();
+            assertRefusal(
+                ExitCodes.UNREACHABLE, "no media driver runs in " + none, "append", "--market", "A", "--aeron-dir", none, "-");
+        }
+        finally
+        {
+            System.setIn(before);
+        }
+
+        assertFalse(isClosed.get());
+    }
+
+    @Test
+    void shouldAnswerUsageWhenTheConfigurationIsAFolderOrHoldsAKeyTwice() throws IOException
+    {
+        assertRefusal(ExitCodes.USAGE,
+            "cannot read the property file " + folder + ": it is a directory", "node", folder.toString());
+        final Path file = Files.writeString(folder.resolve("alpha.properties"), "belay.dir=/a\nbelay.dir=/b\n");
+        assertRefusal(ExitCodes.USAGE, "'belay.dir' stands there twice, with '/a' and with '/b'; remove one",
+            "node", file.toString());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"node", "append", "read", "status", "driver", "dump", "tail", "replay", "diff", "export", "verify"})
+    void shouldTellEachCommandsUsageWhenAsked(final String command)
+    {
+        for (final String[] args : List.of(new String[]{command, "--help"}, new String[]{"help", command}))
+        {
+            final CommandRun run = CommandRun.of(args);
+            assertEquals(ExitCodes.OK, run.code(), run.err());
+            assertTrue(run.out().startsWith("Usage: belay " + command), run::out);
+            assertEquals("", run.err());
+        }
+    }
+
+    @Test
+    void shouldEndWithWhoeverReadsItsOutputOnlyWhenThatIsWhatItIsFor()
+    {
+        assertFalse(Belay.isStream());
+        assertFalse(Belay.isStream("node", "alpha.properties"));
+        assertTrue(Belay.isStream("replay", "journal"));
+        assertTrue(Belay.isStream("cluster", "status", "--watch"));
+        assertFalse(Belay.isStream("cluster", "status"));
+        assertFalse(Belay.isStream("replay", "journal", "--target", "aeron:ipc"));
+        assertFalse(Belay.isStream("replay", "--target=aeron:ipc", "journal"));
+    }
+
+    @Test
+    void shouldListExitCodesWhenAskedForHelpOnThem()
+    {
+        final CommandRun run = CommandRun.of("help", "exit-codes");
+        assertEquals(ExitCodes.OK, run.code(), run.err());
+        assertEquals(ExitCodes.HELP, run.out());
+        assertEquals(run, CommandRun.of("exit-codes"));
+        assertEquals(run, CommandRun.of("exit-codes", "--help"));
+        for (final int code : new int[]{0, 1, 2, 3, 4, 5, 6, 70, 74, 130, 141, 143})
+        {
+            assertTrue(run.out().lines().anyMatch((line) -> line.strip().startsWith(code + " ")), () -> "" + code);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"node,'0 2 3 4 6 70 130 143'", "append,'0 2 4 5 6 70 130'", "status,'0 1 2 4 70'"})
+    void shouldNameTheExitCodesOfACommandInItsHelp(final String command, final String codes)
+    {
+        final String help = CommandRun.of(command, "--help").out();
+        final String list = help.substring(help.indexOf("Exit codes:"));
+        for (final String code : codes.split(" ", -1))
+        {
+            assertTrue(list.matches("(?s).*[ ,]" + code + " .*"), () -> code + " is not in " + list);
+        }
+    }
+
+    @Test
+    void shouldPrintEachKeyWithWhereItCameFromInTheFormOfAPropertyFile() throws IOException
+    {
+        final Path file = Files.writeString(folder.resolve("alpha.properties"), """
+            belay.node.alpha.id=1
+            belay.node.alpha.endpoint=localhost:9001
+            belay.markets=SOLO
+            belay.market.owner=alpha
+            belay.market.w=1
+            belay.dir=/nowhere
+            belay.driver.profile=frugal
+            aeron.dir=/nowhere/aeron
+            """);
+        final CommandRun run = runWithoutKeysOfTheBuild("node", "--print-config", "-Dbelay.node=alpha", file.toString());
+        assertEquals(ExitCodes.OK, run.code(), run.err());
+        for (final String line : List.of(
+            "belay.node=alpha +# -D", "belay.dir=/nowhere +# " + file, "aeron.dir=/nowhere/aeron +# " + file,
+            "belay.idle.strategy=WAKE +# profile frugal", "belay.append.gather=500us +# profile frugal",
+            "belay.threading=SHARED +# profile frugal", "belay.retry.interval=1s +# default",
+            "belay.driver.embedded=false +# default"))
+        {
+            assertTrue(run.out().lines().anyMatch((text) -> text.matches(line)), () -> line + " in " + run.out());
+        }
+
+        final Properties again = new Properties();
+        for (final String line : run.out().lines().toList())
+        {
+            again.load(new StringReader(line.substring(0, line.indexOf("  # ")).strip()));
+        }
+
+        assertEquals("localhost:9001", again.getProperty("belay.node.alpha.endpoint"));
+    }
+
+    @Test
+    void shouldTellItsVersion()
+    {
+        final CommandRun run = CommandRun.of("--version");
+        assertEquals(ExitCodes.OK, run.code());
+        assertTrue(run.out().matches("belay \\d+\\.\\d+\\.\\d+\\R"), run::out);
+    }
+}

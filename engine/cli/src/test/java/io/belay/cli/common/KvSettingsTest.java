@@ -1,0 +1,95 @@
+package io.belay.cli.common;
+
+import static io.belay.node.Cluster.ALPHA;
+import static io.belay.system.KvSite.assertRefused;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Properties;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+import io.belay.kv.serve.ProcessConfig;
+import io.belay.kv.serve.StoreConfig;
+import io.belay.node.Cluster;
+import io.belay.node.ConfigException;
+import io.belay.node.NodeConfig;
+import io.belay.node.Settings;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The keys of stores, as a node and as their process reads them. */
+class KvSettingsTest
+{
+    @TempDir
+    private Path directory;
+
+    /** Each of them is KEY=VALUE, without "belay.". */
+    private Settings settings(final String lines)
+    {
+        final Properties properties = new Cluster(directory).with("belay.markets", "BTC-USD,limits,other").properties(ALPHA);
+        Stream.of(lines.split(" +")).map((line) -> line.split("=", 2))
+            .forEach((pair) -> properties.setProperty("belay." + pair[0], pair[1]));
+
+        return Settings.of(properties);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', value = {
+        "kv.a.markets=unknown                                           | is not in belay.markets",
+        "kv.a.markets=                                                  | belay.kv.a.markets",
+        "kv.a.markets=limits,other                                      | name only one",
+        "kv.a.markets=limits kv.b.markets=limits                        | give each one of its own",
+        "kv.a.markets=limits files.market=limits                        | give each one of its own",
+        "kv.a/b.markets=limits                                          | 1 to 32 letters",
+        "kv.a.b.markets=limits                                          | belay.kv.a.b.markets",
+        "kv.a.size=1g                                                   | belay.kv.a.markets",
+        "kv.a.markets=limits kv.a.size=63m                              | belay.kv.a.size",
+        "kv.a.markets=limits kv.a.size=large                            | is not a size",
+        "kv.a.markets=limits kv.a.history=999ms                         | belay.kv.a.history",
+        "kv.a.markets=limits kv.a.history=30                            | belay.kv.a.history",
+        "kv.a.markets=limits kv.a.snapshot.interval=0s                  | belay.kv.a.snapshot.interval",
+        "node.alpha.kv=20130                                            | is not host:port",
+        "node.alpha.kv=127.0.0.1:20130 node.beta.kv=127.0.0.1:20130     | a port of its own",
+        "node.alpha.kv=127.0.0.1:20130 node.alpha.clients=127.0.0.1:20130 | a port of its own"})
+    void shouldBeRefusedByTheNodeAndByTheProcess(final String lines, final String words)
+    {
+        assertRefused(ConfigException.class, words, () -> new KvSettings(settings(lines)));
+        assertRefused(ConfigException.class, words, () -> NodeConfig.from(settings(lines)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"kv.a.histroy=1m", "kv.a.market=limits", "kv.directory=there"})
+    void shouldRefuseAKeyThatIsNotKnown(final String line)
+    {
+        final String key = "belay." + line.split("=", 2)[0];
+
+        assertRefused(ConfigException.class, key, () -> NodeConfig.from(settings("kv.a.markets=limits " + line)));
+        assertRefused(ConfigException.class, key, () -> new KvSettings(settings("kv.a.markets=limits " + line)).process());
+    }
+
+    @Test
+    void shouldRefuseToServeNothing()
+    {
+        assertRefused(ConfigException.class, "there is nothing to serve", () -> new KvSettings(settings("kv.dir=kv")).process());
+    }
+
+    @Test
+    void shouldReadEachStoreWithItsDefaults()
+    {
+        final ProcessConfig process = new KvSettings(settings("kv.a.markets=limits kv.b.markets=other kv.b.size=64m " +
+            "kv.b.history=1s kv.b.snapshot.interval=2s node.alpha.kv=127.0.0.1:20130")).process();
+
+        assertEquals(
+            List.of(
+                new StoreConfig("a", "limits", 1 << 30, TimeUnit.MINUTES.toNanos(30), TimeUnit.MINUTES.toNanos(10)),
+                new StoreConfig("b", "other", 64 << 20, TimeUnit.SECONDS.toNanos(1), TimeUnit.SECONDS.toNanos(2))),
+            process.stores());
+        assertEquals(directory.resolve("alpha/kv"), process.folder());
+        assertEquals("127.0.0.1:20130", process.address());
+        assertEquals(Path.of("/srv/kv"), new KvSettings(settings("kv.a.markets=limits kv.dir=/srv/kv")).process().folder());
+    }
+}

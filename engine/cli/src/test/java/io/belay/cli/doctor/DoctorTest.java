@@ -1,0 +1,240 @@
+package io.belay.cli.doctor;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.Set;
+
+import io.belay.coordination.CoordinationState;
+import io.belay.coordination.cluster.GroupMembers;
+import io.belay.coordination.server.CoordinatorInquiry;
+import io.belay.driver.Check;
+import io.belay.driver.SecretFile;
+import io.belay.journal.ChronicleJournal;
+import io.belay.journal.JournalConfig;
+import io.belay.node.Settings;
+import io.belay.transport.UdpPorts;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class DoctorTest
+{
+    private final Properties properties = new Properties();
+    private final List<String> progress = new ArrayList<>();
+    private final int port = UdpPorts.free();
+    @TempDir
+    private Path directory;
+    private FakeMachine machine;
+    private long probeNs;
+
+    @BeforeEach
+    void configure()
+    {
+        machine = new FakeMachine(directory.resolve("root")).on("ext4", "rw");
+        properties.putAll(Map.of(
+            "belay.dir", directory.resolve("disk/alpha").toString(), "aeron.dir", directory.resolve("driver").toString(),
+            "belay.node.alpha.id", "1", "belay.node.alpha.endpoint", "here:" + port,
+            "belay.node.beta.id", "2", "belay.node.beta.endpoint", "there:" + port,
+            "belay.markets", "M", "belay.market.owner", "alpha", "belay.market.standby", "beta"));
+    }
+
+    private List<Check> examine()
+    {
+        return Doctor.examine(Settings.of(properties), machine.root(), machine, probeNs, progress::add);
+    }
+
+    private Check assertRow(final String title, final String expected)
+    {
+        final List<Check> checks = examine();
+        final Check check = checks.stream().filter((each) -> each.title().equals(title)).findFirst()
+            .orElseThrow(() -> new AssertionError(checks.stream().map(Check::title).toList()));
+        assertEquals(expected, check.is() + ": " + check.result(), check::toString);
+
+        return check;
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', value = {
+        "tmpfs|rw|tmpfs: failure", "ext4|rw,nobarrier|ext4, nobarrier: failure", "nfs4|rw|nfs4: warning",
+        "overlay|rw|overlay: warning", "ext4|rw,discard|ext4, discard: warning", "xfs|rw,nodiscard|xfs: ok"})
+    void shouldJudgeTheFileSystemOfAJournal(final String type, final String options, final String expected)
+    {
+        machine.on(type, options);
+
+        assertRow("file system alpha", expected);
+    }
+
+    @Test
+    void shouldWarnWhenFallocateIsMissingOrNotExecutable() throws IOException
+    {
+        assertRow("fallocate alpha", "missing: warning");
+
+        final Path program = machine.install("fallocate");
+        assertRow("fallocate alpha", "installed: ok");
+
+        Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rw-------"));
+        assertRow("fallocate alpha", "missing: warning");
+    }
+
+    @Test
+    void shouldFailWhenAFileStandsInTheWayOfTheDirectory() throws IOException
+    {
+        Files.createFile(directory.resolve("disk"));
+
+        assertRow("directory alpha", "a file: failure");
+    }
+
+    @Test
+    void shouldFailWhenAPortIsTakenAndNoNodeRuns() throws IOException
+    {
+        assertRow("endpoint port alpha", port + " free: ok");
+        try (DatagramSocket socket = new DatagramSocket(port, InetAddress.getLoopbackAddress()))
+        {
+            assertRow("endpoint port alpha", socket.getLocalPort() + " in use: failure");
+
+            machine.answers.put("alpha", true);
+            assertRow("endpoint port alpha", port + " of the node: ok");
+
+            machine.answers.clear();
+            final ChronicleJournal journal = ChronicleJournal.open(
+                JournalConfig.of(directory.resolve("disk/alpha/journal")).withCycleBytes(4 << 20), () -> 0);
+            try (journal)
+            {
+                assertRow("endpoint port alpha", port + " of the node: ok");
+            }
+        }
+    }
+
+    @Test
+    void shouldTryAllPortsOfACoordinatorInsideAndNotKnowWhoHasThoseOfOtherProcesses() throws IOException
+    {
+        final int first = UdpPorts.free(GroupMembers.PORT_COUNT);
+        final int last = first + GroupMembers.PORT_COUNT - 1;
+        properties.putAll(Map.of("belay.coordination.members", "c@here:" + first, "belay.coordination.member", "c"));
+        try (DatagramSocket socket = new DatagramSocket(last, InetAddress.getLoopbackAddress()))
+        {
+            assertRow("member port alpha", socket.getLocalPort() + " in use: failure");
+
+            properties.keySet().removeIf((key) -> key.toString().startsWith("belay.coordination"));
+            properties.put("belay.node.alpha.files", "here:" + last);
+            assertRow("files port alpha", last + " in use: unknown");
+        }
+    }
+
+    @Test
+    void shouldCheckTheNodesOfThisMachineAndTheLinksToTheOthers()
+    {
+        assertTrue(assertRow("host names", "1 not known: failure").why().endsWith("does not know there"));
+        assertRow("link beta", "-: unknown");
+
+        machine.answers.put("beta", false);
+        assertRow("link beta", "no answer: warning");
+
+        machine.answers.put("beta", true);
+        assertRow("link beta", "answers: ok");
+        assertEquals(List.of("link"), examine().stream().filter((row) -> "beta".equals(row.subject())).map(Check::name).toList());
+
+        properties.put("belay.node.alpha.endpoint", "elsewhere:" + port);
+        assertRow("node", "-: unknown");
+    }
+
+    @Test
+    void shouldWantASecretThatADriverTakes() throws IOException
+    {
+        assertRow("secret file", "none: warning");
+
+        properties.put("belay.link", "network");
+        assertRow("secret file", "none: ok");
+
+        properties.put("belay.link", "sealed");
+        assertRow("secret file", "refused: failure");
+
+        final Path file = Files.writeString(directory.resolve("secret"), SecretFile.newSecret());
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
+        properties.put("belay.link.secret.file", file.toString());
+        assertEquals(List.of(List.of("chmod", "o=", file.toString())), assertRow("secret file", "refused: failure").commands());
+
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r-----"));
+        assertTrue(examine().stream().anyMatch((row) -> row.is().startsWith("seals with ") && !row.isTrouble()));
+    }
+
+    @Test
+    void shouldFailWithoutALeaderOnlyWhileANodeRuns()
+    {
+        final String members = "c1@one:9100,c2@two:9100,c3@three:9100";
+        final GroupMembers.Member leader = GroupMembers.parse(members).named("c1");
+        properties.put("belay.coordination.members", members);
+        assertRow("coordinators", "-: unknown");
+
+        machine.findings = new CoordinatorInquiry.Findings(Set.of("c1"), null, null, null, null);
+        assertRow("coordinators", "1 of 3, no leader: warning");
+
+        machine.answers.put("alpha", true);
+        assertRow("coordinators", "1 of 3, no leader: failure");
+
+        machine.findings = new CoordinatorInquiry.Findings(Set.of("c1", "c2"), leader, new CoordinationState(3), leader, null);
+        assertEquals("away or behind: c3@three:9100", assertRow("coordinators", "2 of 3: warning").why());
+
+        machine.findings =
+            new CoordinatorInquiry.Findings(Set.of("c1", "c2", "c3"), leader, new CoordinationState(3), leader, null);
+        assertRow("coordinators", "3 of 3: ok");
+    }
+
+    @Test
+    void shouldProbeADiskOnceInTheNearestFolderAndLeaveNothing()
+    {
+        properties.put("belay.node.beta.endpoint", "here:" + UdpPorts.free());
+        assertFalse(examine().stream().anyMatch((row) -> row.name().startsWith("sync")));
+        assertEquals(List.of(), progress);
+
+        probeNs = 1;
+        assertEquals(2, examine().stream().filter((row) -> "sync p99".equals(row.name())).count());
+        assertEquals(1, progress.size());
+        assertTrue(progress.get(0).contains("competes with a node"), progress::toString);
+        assertEquals(List.of("root"), List.of(directory.toFile().list()));
+    }
+
+    @Test
+    void shouldCheckADiskOrTheMachineAloneWhenNoNodeIsConfigured()
+    {
+        properties.keySet().removeIf((key) -> !key.toString().endsWith(".dir"));
+        assertRow("file system", "ext4: ok");
+
+        properties.remove("belay.dir");
+        assertRow("node", "-: unknown");
+        assertRow("driver threads", "SHARED: ok");
+    }
+
+    @Test
+    void shouldWriteAScriptInWhichNoValueBecomesACommand() throws IOException, InterruptedException
+    {
+        final String odd = "it's $(touch one) `touch two`;\ntouch three\n*";
+        final Check mended = Check.of("odd", "", "").about(odd).failure(odd, odd).mendedBy("printf", "%s", odd);
+        final Path script = Files.writeString(directory.resolve("fix.sh"), FixScript.of(List.of(
+            Check.of("passed", "", "").mendedBy("touch", "four"), Check.of("first", "", "").warning("", "").mendedBy("false"),
+            mended, mended, Check.of("by hand", "", "").warning(odd, odd))));
+        final Path work = Files.createDirectory(directory.resolve("work"));
+        final Path out = directory.resolve("out");
+
+        final Process sh = new ProcessBuilder("sh", script.toString()).directory(work.toFile()).redirectErrorStream(true)
+            .redirectOutput(out.toFile()).start();
+
+        assertEquals(1, sh.waitFor(), "a command has failed");
+        assertEquals(odd, Files.readString(out));
+        assertEquals(List.of(), List.of(work.toFile().list()));
+    }
+}

@@ -1,0 +1,94 @@
+package io.belay.cli.doctor;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.HashMap;
+import java.util.Map;
+
+import io.belay.coordination.cluster.GroupMembers;
+import io.belay.coordination.server.CoordinatorInquiry;
+import io.belay.driver.DriverRefusedException;
+import io.belay.driver.LinkConfig;
+import io.belay.node.NodeConfig;
+
+/** The kernel's files and the network of a machine that shows nothing until a test says so. Only the host "here" is known. */
+public final class FakeMachine implements Network
+{
+    final Map<String, Boolean> answers = new HashMap<>();
+    CoordinatorInquiry.Findings findings;
+    private final Path root;
+
+    public FakeMachine(final Path root)
+    {
+        this.root = root;
+    }
+
+    public FakeMachine with(final String name, final String text)
+    {
+        try
+        {
+            final Path file = root.resolve(name.substring(1));
+            Files.createDirectories(file.getParent());
+            Files.writeString(file, text + "\n");
+
+            return this;
+        }
+        catch (final IOException ex)
+        {
+            throw new UncheckedIOException(ex);
+        }
+    }
+
+    /** All lies on one file system. */
+    public FakeMachine on(final String type, final String options)
+    {
+        return with("/proc/self/mountinfo", "32 2 254:0 / / rw,relatime shared:1 - " + type + " /dev/vda " + options);
+    }
+
+    /** Puts an executable file on the PATH, and returns it. */
+    public Path install(final String program) throws IOException
+    {
+        final String name = Path.of(System.getenv("PATH").split(":", 2)[0], program).toAbsolutePath().toString();
+        with(name, "");
+
+        return Files.setPosixFilePermissions(root.resolve(name.substring(1)), PosixFilePermissions.fromString("rwx------"));
+    }
+
+    public Path root()
+    {
+        return root;
+    }
+
+    @Override
+    public InetAddress resolve(final String host) throws UnknownHostException
+    {
+        if (!"here".equals(host))
+        {
+            throw new UnknownHostException(host);
+        }
+
+        return InetAddress.getLoopbackAddress();
+    }
+
+    @Override
+    public Map<String, Boolean> answers(final NodeConfig config)
+    {
+        return answers;
+    }
+
+    @Override
+    public CoordinatorInquiry.Findings coordinators(final GroupMembers members, final LinkConfig link)
+    {
+        if (null == findings)
+        {
+            throw new DriverRefusedException("no room");
+        }
+
+        return findings;
+    }
+}

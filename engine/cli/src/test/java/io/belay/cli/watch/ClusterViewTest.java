@@ -1,0 +1,153 @@
+package io.belay.cli.watch;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+
+import io.belay.node.MarketField;
+import io.belay.node.NodeBackups;
+import io.belay.node.NodeCounters.NodeField;
+import io.belay.node.NodeStatus;
+import io.belay.node.runtime.NodeReport;
+import io.belay.replication.log.OwnerState;
+import io.belay.sbe.wal.Alone;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Test;
+
+class ClusterViewTest
+{
+    private static final Map<Integer, String> NAMES = Map.of(1, "alpha", 2, "beta");
+    private static final long FOLLOWING = 2;
+    private static final long OWNER_SILENT = 5;
+    private static final List<ClusterView.Coordinator> DECIDING = List.of(new ClusterView.Coordinator("c1", "h:1", "LEADS"));
+
+    private static NodeStatus.Market row(
+        final boolean isOwner, final long state, final long w, final Alone alone, final long failoverAfterNs)
+    {
+        return new NodeStatus.Market("M", 1, Map.of(
+            MarketField.ROLE, isOwner ? 1L : 2L, MarketField.STATE, state, MarketField.W, w, MarketField.CONFIGURED_W, 2L,
+            MarketField.OWNER_NODE, 1L, MarketField.STANDBY_NODE, 2L, MarketField.ALONE, (long)alone.value(),
+            MarketField.FAILOVER_AFTER_NS, failoverAfterNs), NAMES);
+    }
+
+    private static NodeStatus.Market live(final long w, final Alone alone)
+    {
+        return row(true, OwnerState.LIVE.code(), w, alone, 0);
+    }
+
+    private static NodeView node(final String name, final NodeStatus.Market row, final long silentMs)
+    {
+        return new NodeView(name, "h:1",
+            null == row ? null : new NodeReport(0, silentMs, Map.of(NodeField.STARTED, 1L), List.of(row), NodeBackups.NONE));
+    }
+
+    private static ClusterView view(
+        final NodeStatus.Market alpha, final NodeStatus.Market beta, final List<ClusterView.Coordinator> coordinators)
+    {
+        return ClusterView.of(Instant.EPOCH, List.of(node("alpha", alpha, 0), node("beta", beta, 0)), coordinators, List.of("M"));
+    }
+
+    private static String summary(final ClusterView view)
+    {
+        return view.verdict() + " " + view.markets().get(0).state() + " " + view.markets().get(0).loss();
+    }
+
+    @Test
+    void shouldHaveRowsWhereNobodyAnswers()
+    {
+        final ClusterView view = view(null, null, List.of());
+
+        assertEquals("DOWN UNKNOWN ", summary(view));
+        assertEquals(List.of("NO ANSWER", "NO ANSWER"), view.nodes().stream().map(NodeView::state).toList());
+        assertEquals(3, view.reasons().size());
+    }
+
+    @Test
+    void shouldBeDownWhileAMarketTakesNoAppends()
+    {
+        final ClusterView orphan = view(null, row(false, OWNER_SILENT, 2, Alone.STANDBY, 0), List.of());
+
+        assertEquals("DOWN NO OWNER ", summary(orphan));
+        assertEquals("M: no appends: start alpha, or 'belay promote' beta", orphan.reasons().get(0));
+        assertEquals("DOWN REPAIRING ",
+            summary(view(row(true, OwnerState.REPAIRING.code(), 2, Alone.STANDBY, 0), null, List.of())));
+    }
+
+    @Test
+    void shouldReportNeitherDownNorHealthyWhileANodeOfAnEarlierVersionMayOwnAMarket()
+    {
+        final NodeStatus.Market orphan = row(false, OWNER_SILENT, 2, Alone.STANDBY, 0);
+
+        assertEquals("AT_RISK UNKNOWN ", summary(withOldNode("alpha", null)));
+        assertEquals("AT_RISK UNSURE ", summary(withOldNode("alpha", row(false, FOLLOWING, 2, Alone.STANDBY, 0))));
+        assertEquals("AT_RISK UNKNOWN ", summary(withOldNode("alpha", orphan)));
+        assertEquals("M: may be owned by a node of an earlier version; check 'belay status' of alpha",
+            withOldNode("alpha", orphan).reasons().get(0));
+        assertEquals("DOWN NO OWNER ", summary(withOldNode("gamma", orphan)), "gamma holds no replica of the market");
+    }
+
+    private static ClusterView withOldNode(final String name, final NodeStatus.Market beta)
+    {
+        return ClusterView.of(
+            Instant.EPOCH, List.of(new NodeView(name, "h:1", null, true), node("beta", beta, 0)), List.of(), List.of("M"));
+    }
+
+    @Test
+    void shouldNotBelieveANodeThatStandsStill()
+    {
+        final ClusterView view =
+            ClusterView.of(Instant.EPOCH, List.of(node("alpha", live(1, Alone.OWNER), 5_000)), List.of(), List.of("M"));
+
+        assertEquals("DOWN UNKNOWN ", summary(view));
+        assertEquals("STALLED", view.nodes().get(0).state());
+    }
+
+    @Test
+    void shouldBeAtRiskWhileAllTakeAppendsAndSomethingIsAway()
+    {
+        final NodeStatus.Market following = row(false, FOLLOWING, 2, Alone.ARBITER, 1);
+
+        assertEquals("AT_RISK LIVE loses data", summary(view(live(1, Alone.OWNER), null, List.of())));
+        assertEquals("AT_RISK UNSURE ", summary(view(null, following, List.of())));
+        assertEquals("AT_RISK 2 OWNERS loses data", summary(view(live(1, Alone.OWNER), live(1, Alone.OWNER), List.of())));
+        assertEquals("AT_RISK LIVE may stop", summary(view(live(2, Alone.ARBITER), following,
+            List.of(DECIDING.get(0), new ClusterView.Coordinator("c2", "h:2", "AWAY")))));
+    }
+
+    @Test
+    void shouldSayWhatOneMoreLossWouldMean()
+    {
+        final NodeStatus.Market heir = row(false, FOLLOWING, 2, Alone.STANDBY, 1);
+
+        assertEquals("WELL LIVE goes on", summary(view(live(2, Alone.ARBITER), heir, DECIDING)));
+        assertEquals("DOWN LIVE stops",
+            summary(view(live(2, Alone.ARBITER), heir, List.of(new ClusterView.Coordinator("c1", "h:1", "THERE")))));
+        assertEquals("WELL LIVE stops if alpha", summary(view(live(2, Alone.OWNER), heir, List.of())));
+        assertEquals("WELL LIVE stops if beta", summary(view(live(2, Alone.STANDBY), heir, List.of())));
+        assertEquals("WELL LIVE stops",
+            summary(view(live(2, Alone.STANDBY), row(false, FOLLOWING, 2, Alone.STANDBY, 0), List.of())));
+    }
+
+    @Test
+    void shouldTakeAnyBytesForAReportOrForNone()
+    {
+        final long seed = Long.getLong("belay.test.seed", 1);
+        final Random random = new Random(seed);
+        for (int i = 0; i < 20_000; i++)
+        {
+            final UnsafeBuffer bytes = new UnsafeBuffer(new byte[84 + random.nextInt(300)]);
+            bytes.putInt(20, 1); // Behind no counters a table of this version begins.
+            for (int offset = 24; offset + Integer.BYTES <= bytes.capacity(); offset += Integer.BYTES)
+            {
+                bytes.putInt(offset, 0 == random.nextInt(20) ? random.nextInt() : random.nextInt(1 << random.nextInt(8)));
+            }
+
+            final NodeReport report = NodeReport.decode(bytes.byteArray(), bytes.capacity());
+            assertTrue(null == report || report.markets().size() < 10, "seed " + seed);
+        }
+    }
+}

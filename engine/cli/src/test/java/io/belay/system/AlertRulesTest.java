@@ -1,0 +1,111 @@
+package io.belay.system;
+
+import static io.belay.system.Programs.MONITORING;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+import org.junit.jupiter.api.Test;
+
+/** The shipped alert rules, and the completeness of their cases in {@code alerts-test.yml}. */
+class AlertRulesTest
+{
+    private static final Path CASES = Path.of("src/test/resources/alerts-test.yml");
+    private static final String METRIC = "\\b(belay_\\w+|up(?=[{ \\[]))";
+
+    private static List<String> matches(final String text, final String pattern)
+    {
+        return Pattern.compile(pattern).matcher(text).results().map((match) -> match.group(1)).toList();
+    }
+
+    private static String rules() throws IOException
+    {
+        return Files.readString(MONITORING.resolve("belay-alerts.yml"));
+    }
+
+    /** A case in which an alert must not fire counts only if it supplies one of the alert's metrics. */
+    private static List<String> missingCases(final String rules, final String tests)
+    {
+        final List<String> missing = new ArrayList<>();
+        final List<String> cases = List.of(tests.split("\n  - ", -1));
+        for (final String rule : matches(rules, "(?s)- alert: (.*?)\n +for: "))
+        {
+            final String name = rule.lines().findFirst().orElseThrow();
+            final String check = Pattern.quote("count(ALERTS{alertname=\"" + name + "\",alertstate=\"firing\"})") +
+                "\n +eval_time: \\w+";
+            if (matches(tests, "(" + check + ")\n +exp_samples: \\[\\{ value: [1-9]").isEmpty())
+            {
+                missing.add(name + " fires");
+            }
+
+            if (cases.stream().noneMatch((each) -> !matches(each, "(" + check + ")\\b(?!\n +exp_samples)").isEmpty() &&
+                !Collections.disjoint(matches(each, METRIC), matches(rule, METRIC))))
+            {
+                missing.add(name + " does not fire");
+            }
+        }
+
+        return missing;
+    }
+
+    private static void promtool(final String... args)
+    {
+        try (Child child = Child.start(
+            new ProcessBuilder(Stream.concat(Stream.of("promtool"), Stream.of(args)).toList()).redirectErrorStream(true)))
+        {
+            assertEquals(0, child.awaitExit(), child::output);
+        }
+    }
+
+    @Test
+    void shouldNoticeARuleThatLacksACase() throws IOException
+    {
+        final String cases = Files.readString(CASES);
+
+        assertEquals(List.of("BelayNew fires", "BelayNew does not fire"),
+            missingCases(rules().replace("alert: BelayFailover", "alert: BelayNew"), cases));
+        assertEquals(List.of("BelayStandbyLags does not fire"),
+            missingCases(rules(), cases.replace("belay_market_standby_lag_seconds", "belay_other")));
+    }
+
+    @Test
+    void shouldHaveForEachRuleACaseThatFiresAndOneThatDoesNot() throws IOException
+    {
+        assertEquals(matches(rules(), "- (alert): ").size(), matches(rules(), "\n +(for): ").size(), "each rule needs 'for'");
+        assertEquals(List.of(), missingCases(rules(), Files.readString(CASES)));
+    }
+
+    @Test
+    void shouldHaveAdviceInTheManualForEachRule() throws IOException
+    {
+        assertEquals(matches(rules(), "alert: (\\w+)"),
+            matches(Files.readString(Path.of("../MONITORING.md")), "\n\\| `(Belay\\w+)` \\|"));
+    }
+
+    @Test
+    void shouldScrapeThePodsUnderTheJobNameThatTheRulesExpect() throws IOException
+    {
+        final String monitor = Files.readString(MONITORING.resolve("belay-podmonitor.yaml"));
+        final String pods = Files.readString(MONITORING.resolve("../kubernetes/node.yaml"));
+
+        assertEquals(matches(rules(), "absent\\(up\\{job=\"(\\w+)"), matches(monitor, "targetLabel: job, replacement: (\\w+)"));
+        assertTrue(pods.contains("{name: " + matches(monitor, "- port: (\\w+)").get(0) + ", containerPort: 9464}"));
+        assertTrue(pods.contains(" labels: {" + matches(monitor, "matchLabels: \\{(.*)}").get(0) + ','));
+    }
+
+    @Test
+    void shouldPassAllCasesInPromtool()
+    {
+        Programs.assumeInstalled("promtool");
+        promtool("check", "config", MONITORING.resolve("prometheus.yml").toString());
+        promtool("test", "rules", CASES.toString());
+    }
+}

@@ -1,0 +1,84 @@
+package io.belay.system;
+
+import static io.belay.node.Cluster.ALPHA;
+import static io.belay.node.Cluster.BETA;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+
+import io.belay.client.Market;
+import io.belay.client.Outcome;
+import io.belay.coordination.cluster.GroupMembers;
+import io.belay.coordination.server.Coordinator;
+import io.belay.node.Cluster;
+import io.belay.node.RunningNode;
+import io.belay.transport.Await;
+import org.agrona.CloseHelper;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A market on two nodes of which one goes on alone when a coordinator lets it, and a third node to be started. */
+abstract class ArbitratedPair
+{
+    static final String BTC = "BTC-USD";
+
+    @TempDir
+    Path directory;
+    Cluster cluster;
+    Coordinator coordinator;
+    RunningNode alpha;
+    RunningNode beta;
+
+    @BeforeEach
+    void start()
+    {
+        cluster = Cluster.withDriver(directory).withCoordinators(1).withGamma()
+            .with("belay.market.standby.lost", "ARBITER").with("belay.market.degrade.after", "300ms");
+        startCoordinator();
+        alpha = cluster.start(ALPHA);
+        beta = cluster.start(BETA);
+        awaitPair(alpha, beta);
+        append(ALPHA, 2);
+        Await.until("both have told the group", () -> group("keepers").out().endsWith("alpha        beta\n"),
+            () -> group("keepers").out());
+    }
+
+    @AfterEach
+    void stop()
+    {
+        CloseHelper.closeAll(cluster, coordinator);
+    }
+
+    void startCoordinator()
+    {
+        coordinator = Cluster.coordinator(
+            GroupMembers.parse(cluster.get("belay.coordination.members")), "c1", directory.resolve("c1"));
+    }
+
+    void append(final String node, final int w)
+    {
+        final Market market = cluster.connect(node).market(BTC);
+        final byte[] bytes = node.getBytes(StandardCharsets.UTF_8);
+        final Outcome outcome = market.appendAndAwait(new UnsafeBuffer(bytes), 0, bytes.length);
+        assertTrue(outcome.isDurable(), outcome::toString);
+        assertEquals(w, outcome.w(), outcome::toString);
+    }
+
+    static void awaitPair(final RunningNode owner, final RunningNode standby)
+    {
+        owner.awaitOwner(BTC, 2);
+        standby.awaitState(BTC, "FOLLOWING");
+        Await.until("the standby knows", () -> 2 == standby.market(BTC).w(), () -> standby.status().markets().toString());
+    }
+
+    CommandRun group(final String... command)
+    {
+        return CommandRun.of(Stream.concat(Stream.of("cluster"), Stream.concat(
+            Stream.of(command), Stream.of("--config", cluster.file(ALPHA).toString()))).toArray(String[]::new));
+    }
+}

@@ -1,0 +1,59 @@
+package io.belay.system;
+
+import static io.belay.node.Cluster.ALPHA;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+
+import io.belay.client.BelayClient;
+import io.belay.node.Cluster;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A program that does not close its client. */
+@Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class ForgottenClientTest
+{
+    @TempDir
+    private Path directory;
+
+    /** The program. */
+    static final class Forgetful
+    {
+        private Forgetful()
+        {
+        }
+
+        /**
+         * @param args directory of the driver.
+         */
+        public static void main(final String[] args)
+        {
+            final BelayClient client = BelayClient.connect(
+                new BelayClient.Context().aeronDirectoryName(args[0]).connectTimeoutNs(TimeUnit.SECONDS.toNanos(20)));
+            System.out.println(client.nodeName());
+        }
+    }
+
+    @Test
+    void shouldEndWhenItsOwnThreadsHaveEnded() throws Exception
+    {
+        try (Cluster cluster = Cluster.withDriver(directory))
+        {
+            cluster.start(ALPHA);
+            final Process program = Child.java(Forgetful.class.getName(), cluster.aeronDirectory()).inheritIO().start();
+            try
+            {
+                assertTrue(program.waitFor(30, TimeUnit.SECONDS), "it goes on for good");
+                assertEquals(0, program.exitValue());
+            }
+            finally
+            {
+                program.destroyForcibly();
+            }
+        }
+    }
+}

@@ -1,0 +1,64 @@
+package io.belay.system;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.lang.management.ManagementFactory;
+import java.util.concurrent.TimeUnit;
+
+import com.sun.management.ThreadMXBean;
+import io.belay.kv.BelayStore;
+import io.belay.kv.Range;
+import io.belay.kv.View;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/** A user's program, in a process of its own: says how much its best round of puts and of reads has allocated. */
+public final class KvProgram
+{
+    private static final int ROUNDS = 150;
+
+    /** Few, because a round must fit between two status probes, which allocate. A call that waits 50 ms causes one. */
+    private static final int CALLS = 20;
+
+    private KvProgram()
+    {
+    }
+
+    /**
+     * @param args directory of the media driver, and name of the store.
+     */
+    public static void main(final String[] args)
+    {
+        final long timeoutNs = TimeUnit.SECONDS.toNanos(60);
+        try (BelayStore store = BelayStore.connect(
+            new BelayStore.Context(args[1]).aeronDirectoryName(args[0]).timeoutNs(timeoutNs).connectTimeoutNs(timeoutNs)))
+        {
+            final byte[] key = "program".getBytes(UTF_8);
+            final byte[] value = new byte[100];
+            final UnsafeBuffer buffer = new UnsafeBuffer(new byte[100]);
+            final View view = store.applied();
+
+            System.out.println("put " + leastAllocated(() -> store.put(key, value)));
+            System.out.println("get " + leastAllocated(() -> view.renew().get(key, buffer)));
+            store.transaction((transaction) -> transaction.put("program", "keys " + transaction.scan(Range.prefix(key)).size()));
+            System.out.println(store.get(key));
+        }
+    }
+
+    private static long leastAllocated(final Runnable call)
+    {
+        final ThreadMXBean threads = (ThreadMXBean)ManagementFactory.getThreadMXBean();
+        long least = Long.MAX_VALUE;
+        for (int round = 0; round < ROUNDS && least > 0; round++)
+        {
+            final long before = threads.getCurrentThreadAllocatedBytes();
+            for (int i = 0; i < CALLS; i++)
+            {
+                call.run();
+            }
+
+            least = Math.min(least, threads.getCurrentThreadAllocatedBytes() - before);
+        }
+
+        return least;
+    }
+}

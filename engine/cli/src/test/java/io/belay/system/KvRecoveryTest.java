@@ -1,0 +1,362 @@
+package io.belay.system;
+
+import static io.belay.node.Cluster.ALPHA;
+import static io.belay.node.Cluster.BETA;
+import static io.belay.system.KvSite.STORE;
+import static io.belay.system.KvSite.assertFails;
+import static io.belay.system.KvSite.awaitEqual;
+import static io.belay.system.KvSite.awaitFailure;
+import static io.belay.system.KvSite.bytes;
+import static io.belay.system.Site.BTC;
+import static io.belay.system.Site.expect;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+import java.util.function.ObjIntConsumer;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+import io.belay.kv.Answer;
+import io.belay.kv.Batch;
+import io.belay.kv.BelayStore;
+import io.belay.kv.Result;
+import io.belay.kv.lmdb.LmdbStore;
+import io.belay.node.JournalContent;
+import io.belay.transport.Await;
+import org.agrona.CloseHelper;
+import org.agrona.IoUtil;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Copies of a store whose node, driver, log or file is not as it should be. */
+@Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class KvRecoveryTest
+{
+    private static final long BRIEF_NS = TimeUnit.SECONDS.toNanos(1);
+    private static final String MARK = "a value to be found in the file";
+    private static final int PAGE_BYTES = 4096;
+    private static final int PAGE_HEAD_BYTES = 16;
+    private static final int FREE_ROOT_OFFSET = 80;
+
+    @TempDir
+    private Path directory;
+    private KvSite kv;
+
+    @AfterEach
+    void stop()
+    {
+        kv.close();
+    }
+
+    @Test
+    void shouldRefuseAMarketThatHoldsOrdersAndAppendNothingToIt() throws IOException
+    {
+        kv = new KvSite(directory, STORE);
+        kv.cluster.with("belay.kv.limits.markets", BTC);
+        kv.site.startNodes();
+        final long txid = kv.site.append(ALPHA, 3, 100);
+
+        for (final String node : List.of(ALPHA, BETA))
+        {
+            expect(6, "market 'BTC-USD' holds other frames", Site.belay("kv", "serve", "--config", kv.cluster.file(node)));
+        }
+
+        assertEquals(txid + 1, kv.site.append(ALPHA, 1, 100));
+        try (Stream<Path> files = Files.walk(directory))
+        {
+            assertEquals(List.of(), files.filter((file) -> file.endsWith(LmdbStore.DATA_FILE)).toList());
+        }
+    }
+
+    @Test
+    void shouldRefuseASecondProcessAndSayWhereNativeCodeCannotRun()
+    {
+        kv = new KvSite(directory, STORE).start();
+        final Path config = kv.cluster.file(ALPHA);
+        final String elsewhere = "-Dbelay.kv.dir=" + directory.resolve("elsewhere");
+        final ProcessBuilder java = serving(ALPHA, "-Dlmdbjava.extract.dir=" + directory.resolve("none"));
+        java.command().add(elsewhere);
+
+        try (Child unloadable = Child.start(java); Child second = kv.serveInChild(ALPHA))
+        {
+            assertEquals(6, unloadable.awaitExit(), unloadable::output);
+            assertTrue(unloadable.output().contains("Name a folder that allows it"), unloadable::output);
+            assertEquals(6, second.awaitExit(), second::output);
+            assertTrue(second.output().contains("another 'belay kv serve' uses"), second::output);
+        }
+
+        expect(6, "another process serves store 'limits'", Site.belay("kv", "serve", "--config", config, elsewhere));
+        kv.connect(kv.context(STORE).copy(ALPHA)).put("the first", "goes on");
+    }
+
+    private ProcessBuilder serving(final String node, final String... flags)
+    {
+        final ProcessBuilder java =
+            Child.java(ChildMain.class.getName(), ChildMain.BELAY, "kv", "serve", "--config", kv.cluster.file(node).toString());
+        java.command().addAll(1, List.of(flags));
+
+        return java.directory(directory.toFile()).redirectErrorStream(true);
+    }
+
+    @Test
+    void shouldSayWhatIsMissingAndGoOnWhenItComes()
+    {
+        kv = new KvSite(directory, STORE);
+        awaitFailure(Result.NO_STORE, "Start 'belay kv serve'",
+            () -> kv.connect(kv.context(STORE).connectTimeoutNs(BRIEF_NS / 5)));
+        kv.serve(BETA);
+        final BelayStore hasty = kv.connect(kv.context(STORE).timeoutNs(BRIEF_NS));
+        awaitFailure(Result.NO_STORE, "the copy at node 'beta' waits for its node", () -> hasty.put("a", "0"));
+
+        kv.site.startNodes();
+        Await.until("it has its node", () -> String.valueOf(hasty.status()).contains("waits for the first frame"), hasty::status);
+        kv.serve(ALPHA);
+        final BelayStore store = kv.connect(STORE);
+        store.put("a", "1");
+        Await.until("both have a snapshot", () -> awaitEqual(store).snapshotTxid() > 0 &&
+            store.status().values().stream().allMatch((copy) -> null != copy && copy.snapshotTxid() > 0), store::status);
+
+        kv.site.alpha.close();
+        kv.stopServing(ALPHA);
+        awaitFailure(Result.NO_OWNER, "market 'limits'", () -> hasty.get("a"));
+        awaitFailure(Result.NO_OWNER, "no node has taken appends to market 'limits'", () -> hasty.put("a", "2"));
+        assertEquals("1", store.applied().get("a").text());
+
+        kv.cluster.start(ALPHA);
+        assertEquals("1", store.get("a").text(), "by the standby's copy alone");
+        store.put("a", "3");
+
+        kv.serve(ALPHA);
+        kv.site.beta.close();
+        awaitFailure(Result.NO_OWNER, "NO_QUORUM", () -> hasty.put("a", "4"));
+        awaitFailure(Result.NO_OWNER, "NO_QUORUM", () -> kv.connect(kv.context(STORE).timeoutNs(BRIEF_NS))
+            .transaction((writes) -> writes.put("a", writes.get("a").text() + "5")));
+    }
+
+    /** Answers the command, which is on its way when its client ends. */
+    private byte[] abandon(final Batch batch)
+    {
+        final List<Answer> answers = new ArrayList<>();
+        try (BelayStore client = kv.connect(kv.context(STORE).answerHandler((answer) -> answers.add(answer.copy()))))
+        {
+            client.put("the way", "is open");
+            client.submit(batch);
+            client.await(0);
+            final BelayStore other = kv.connect(STORE);
+            Await.until("it is applied", () -> other.exists("sent"));
+        }
+
+        assertEquals(List.of(Result.UNKNOWN), answers.stream().map(Answer::result).toList());
+
+        return answers.get(0).command();
+    }
+
+    @Test
+    void shouldGiveACommandItsFirstAnswerAfterAllHasRestartedTheDriverToo()
+    {
+        kv = new KvSite(directory, STORE);
+        kv.site.startNodes();
+        final Child process = kv.serveInChild(ALPHA);
+        final byte[] command = abandon(new Batch().expect(bytes("sent"), 0).put("sent", "first"));
+        final BelayStore old = kv.connect(STORE);
+        final long timestamp = old.get("sent").timestamp();
+        old.put("sent", "second");
+
+        CloseHelper.closeAll(kv.site.alpha, kv.site.beta);
+        kv.cluster.restartDriver();
+        assertFails(Result.NO_DRIVER, "connect again", () -> old.get("sent"));
+        assertFails(Result.NO_DRIVER, "connect again", () -> old.put("sent", "third"));
+        kv.site.startNodes();
+        kv.serve(BETA);
+
+        for (final String node : List.of(ALPHA, BETA))
+        {
+            final BelayStore store = kv.connect(kv.context(STORE).copy(node));
+            final Answer answer = store.resend(command);
+
+            assertEquals(List.of(Result.DONE, timestamp, 1L), List.of(answer.result(), answer.timestamp(), answer.count()));
+            assertEquals("second", store.get("sent").text());
+        }
+
+        assertTrue(process.output().contains("waits for its media driver"), process::output);
+        assertEquals(143, process.terminate(), process::output);
+        final BelayStore store = kv.connect(STORE);
+        assertEquals(timestamp, store.resend(command).timestamp());
+        store.compact(Long.MAX_VALUE);
+        assertFails(Result.UNKNOWN, "compaction has removed its answer", () -> store.resend(command));
+        assertEquals("second", store.get("sent").text());
+    }
+
+    private CommandRun belayKv(final String command, final Object... args)
+    {
+        return Site.belay(Stream.concat(Stream.of("kv", command, "--config", kv.cluster.file(ALPHA)), Stream.of(args)).toArray());
+    }
+
+    @Test
+    void shouldSettleATransactionOfTheCommandLineOnceWhoseEndWasNotKnown() throws IOException
+    {
+        kv = new KvSite(directory, STORE);
+        kv.cluster.with("belay.replica.timeout", "1m"); // An owner that misses its standby refuses, which leaves no doubt.
+        awaitEqual(kv.start().connect(STORE));
+        kv.site.beta.close();
+        final List<Path> kept = new ArrayList<>();
+        Await.until("a write is in doubt", () -> Stream.of(belayKv("txn", "add cash 5", "--timeout", "2s", "--json"))
+            .filter((run) -> 5 == run.code() && run.err().contains("belay kv resend --store limits /"))
+            .anyMatch((run) -> kept.add(Path.of(run.out().strip().replaceFirst(".*\"resend\":\"(.*)\"}", "$1")))));
+        final Path file = Files.move(kept.get(0), directory.resolve("doubt"));
+        final String content = Files.readString(file, ISO_8859_1);
+        kv.cluster.start(BETA);
+
+        for (final String wrong : List.of("", "other" + content.substring(STORE.length()), content.substring(0, 60)))
+        {
+            expect(2, "no command of", belayKv("resend", Files.writeString(directory.resolve("wrong"), wrong, ISO_8859_1)));
+        }
+
+        final String first = expect(0, "timestamp=", belayKv("resend", file, "--timeout", "60s")).out();
+        assertEquals(first, belayKv("resend", file, "--timeout", "60s").out());
+        assertEquals("5", kv.connect(STORE).get("cash").text());
+    }
+
+    @Test
+    void shouldLetRetentionPassAQuietStoreAndBeginALateOrNewCopyWithTheSnapshot()
+    {
+        kv = new KvSite(directory, STORE);
+        kv.cluster.with("belay.journal.retention.bytes", "4m").with("belay.kv.limits.snapshot.interval", "1s");
+        final BelayStore store = kv.start().connect(STORE);
+        final long early = store.put("a", "early");
+        awaitEqual(store);
+        kv.stopServing(BETA);
+        store.put("a", "missed");
+        final long txid = store.status().get(ALPHA).txid();
+
+        Await.until("retention has passed the store", () ->
+        {
+            kv.site.append(ALPHA, 2, 900_000);
+
+            return JournalContent.of(kv.site.beta.directory()).frames(STORE).stream().noneMatch((frame) -> frame.txid() <= txid);
+        }, kv::said);
+        kv.serve(BETA);
+
+        awaitEqual(store);
+        kv.awaitSaid("beta: store limits: comes too late");
+        kv.awaitSaid("beta: store limits: begins with the snapshot");
+        assertEquals("early", kv.connect(kv.context(STORE).copy(BETA)).at(early).get("a").text());
+
+        kv.stopServing(ALPHA);
+        IoUtil.delete(kv.folderOf(ALPHA, STORE).toFile(), false);
+        kv.serve(ALPHA);
+        store.put("b", "new");
+
+        assertEquals(2, awaitEqual(store).keys());
+        kv.awaitSaid("alpha: store limits: begins with the snapshot");
+    }
+
+    /** Each page that holds the mark. */
+    private void damage(final String store, final ObjIntConsumer<byte[]> harm) throws IOException
+    {
+        try (RandomAccessFile file = new RandomAccessFile(kv.folderOf(BETA, store).resolve("data.mdb").toFile(), "rw"))
+        {
+            final byte[] page = new byte[PAGE_BYTES];
+            for (long position = 0; position < 1 << 20; position += PAGE_BYTES)
+            {
+                file.readFully(page);
+                final int offset = new String(page, ISO_8859_1).indexOf(MARK);
+                if (offset >= 0)
+                {
+                    harm.accept(page, offset);
+                    file.seek(position);
+                    file.write(page);
+                }
+            }
+        }
+    }
+
+    /** Their list, which no read comes by. The checkpoint begins with LMDB's meta page. */
+    private void zeroFreePages(final String store) throws IOException
+    {
+        final byte[] meta = Files.readAllBytes(kv.folderOf(BETA, store).resolve("checkpoint"));
+        try (RandomAccessFile file = new RandomAccessFile(kv.folderOf(BETA, store).resolve("data.mdb").toFile(), "rw"))
+        {
+            file.seek(new UnsafeBuffer(meta).getLong(FREE_ROOT_OFFSET) * PAGE_BYTES);
+            file.write(new byte[PAGE_BYTES]);
+        }
+    }
+
+    @Test
+    void shouldServeTheRightValueThoughItIsDamagedInTheFileOfARunningCopy() throws IOException
+    {
+        kv = new KvSite(directory, STORE).start();
+        final BelayStore store = kv.connect(STORE);
+        store.put("limit", MARK);
+        awaitEqual(store);
+        damage(STORE, (page, offset) -> page[offset] ^= 1);
+
+        assertEquals(MARK, kv.connect(kv.context(STORE).copy(BETA)).get("limit").text());
+        kv.awaitSaid("a value does not match its checksum");
+        awaitEqual(store);
+    }
+
+    /** Damage may crash LMDB: so it runs in another process, which is started again as a service would be. */
+    @Test
+    void shouldSetADamagedFileAsideAndMakeItAnew() throws IOException
+    {
+        final List<String> stores = List.of("cut", "flipped", "free", "random", "zeroed");
+        kv = new KvSite(directory, stores.toArray(String[]::new)).start();
+        final Batch batch = new Batch();
+        IntStream.range(0, 200).forEach((i) -> batch.put("key" + i, MARK));
+        final List<BelayStore> clients = stores.stream().map(kv::connect).toList();
+        clients.forEach((client) -> client.commit(batch));
+        clients.forEach(KvSite::awaitEqual);
+        kv.stopServing(BETA);
+        kv.serve(BETA); // A second commit frees pages.
+        kv.stopServing(BETA);
+
+        final long seed = Long.getLong("belay.test.seed", 1);
+        final Random random = new Random(seed);
+        damage("flipped", (page, offset) -> page[offset] ^= 1);
+        damage("zeroed", (page, offset) -> Arrays.fill(page, (byte)0));
+        damage("random",
+            (page, offset) -> IntStream.range(PAGE_HEAD_BYTES, PAGE_BYTES).forEach((i) -> page[i] = (byte)random.nextInt()));
+        try (RandomAccessFile file = new RandomAccessFile(kv.folderOf(BETA, "cut").resolve("data.mdb").toFile(), "rw"))
+        {
+            file.setLength(3 * PAGE_BYTES);
+        }
+
+        zeroFreePages("free");
+
+        final StringBuilder said = new StringBuilder("seed " + seed + "\n");
+        for (int start = 0; said.indexOf("READY") < 0; start++)
+        {
+            assertTrue(start < 5, said::toString);
+            try (Child process = Child.start(serving(BETA, "-XX:-CreateCoredumpOnCrash", "-XX:+SuppressFatalErrorMessage")))
+            {
+                Await.until("it serves or ends", () -> !process.isAlive() || process.output().contains("READY"), process::output);
+                if (process.isAlive())
+                {
+                    clients.forEach((client) -> assertEquals(200, awaitEqual(client).keys()));
+                }
+
+                said.append(process.output()).append('\n');
+            }
+        }
+
+        for (final String store : stores)
+        {
+            assertTrue(said.indexOf(kv.folderOf(BETA, store) + " is damaged") >= 0, said::toString);
+            assertTrue(Files.exists(kv.folderOf(BETA, store + ".aside").resolve("data.mdb")), store);
+        }
+    }
+}

@@ -1,0 +1,458 @@
+package io.belay.system;
+
+import static io.belay.node.Cluster.ALPHA;
+import static io.belay.node.Cluster.BETA;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+import io.aeron.Aeron;
+import io.belay.client.BelayClient;
+import io.belay.journal.JournalFiles;
+import io.belay.node.Cluster;
+import io.belay.node.JournalContent;
+import io.belay.node.NodeConfig;
+import io.belay.node.NodeStatus;
+import io.belay.node.RefusingKernel;
+import io.belay.node.status.NodeMarkFile;
+import io.belay.transport.Await;
+import io.belay.transport.NodeCounter;
+import org.agrona.CloseHelper;
+import org.agrona.IoUtil;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+
+/**
+ * The commands as processes, as a supervisor sees them: ready lines, exit codes, and last words.
+ */
+@Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Execution(ExecutionMode.CONCURRENT) // Most of the time they wait for what a driver or a node misses.
+class ProcessTest
+{
+    private static final String SOLO = "SOLO";
+    private static final String BTC = "BTC-USD";
+    /** A process that is told to end may leave something behind when it gets no processor for so long. */
+    private static final long FAREWELL_NS = 1_500_000_000L;
+    private static final String WAITS = "belay: waits for the media driver in ";
+
+    private final Deque<AutoCloseable> closeables = new ArrayDeque<>();
+    @TempDir
+    private Path directory;
+
+    @AfterEach
+    void stop()
+    {
+        CloseHelper.closeAll(closeables);
+    }
+
+    private Child belay(final String... args)
+    {
+        final Child child = Child.belay(args);
+        closeables.push(child);
+
+        return child;
+    }
+
+    /** One node that needs no other. */
+    private Cluster solo()
+    {
+        final Cluster cluster = new Cluster(directory)
+            .with("belay.markets", SOLO).with("belay.market.w", "1").with("belay.market.standby", "")
+            .with("aeron.dir", directory.resolve("aeron").toString());
+        closeables.push(cluster);
+
+        return cluster;
+    }
+
+    private String lines(final int count) throws IOException
+    {
+        return Files.writeString(directory.resolve("lines"), "line\n".repeat(count)).toString();
+    }
+
+    @Test
+    void shouldRefuseASecondNodeOnTheSameDirectoryAndNameTheFirst()
+    {
+        final Cluster cluster = solo().with("belay.driver.embedded", "true");
+        final Child first = belay("node", cluster.file(ALPHA).toString()).awaitLine("READY");
+        final Child second = belay("node", cluster.file(ALPHA).toString(), "-Daeron.dir=" + directory.resolve("other"));
+        assertEquals(6, second.awaitExit(), second::output);
+        assertTrue(second.output().contains("in use by process " + first.pid()), second::output);
+        assertFalse(second.output().contains("\tat "), second::output);
+
+        assertTrue(first.isAlive());
+        assertEquals(143, first.terminate(), first::output);
+    }
+
+    @Test
+    void shouldWaitWhenTheDriverIsKilledAndGoOnWithTheNextOne() throws IOException
+    {
+        final Cluster cluster = solo().with("belay.driver.timeout", "1h"); // It was killed, which is seen at once.
+        final String aeronDirectory = cluster.get("aeron.dir");
+        final Child driver = belay("driver", "--dir", aeronDirectory).awaitLine("READY");
+        final Child node = belay("node", cluster.file(ALPHA).toString()).awaitLine("READY");
+        final Child append = belay("append", "--market", SOLO, "--aeron-dir", aeronDirectory, lines(20));
+        assertEquals(0, append.awaitExit(), append::output);
+        assertEquals(20, append.output().lines().filter((line) -> line.startsWith("DURABLE txid=")).count());
+
+        final long instance = NodeMarkFile.instanceIn(cluster.directoryOf(ALPHA));
+        driver.kill();
+        while (instance == NodeMarkFile.instanceIn(cluster.directoryOf(ALPHA)))
+        {
+            assertEquals(node.pid(), JournalFiles.writerPid(NodeConfig.journalIn(cluster.directoryOf(ALPHA))),
+                "its journal is never free, and so it is never taken for dead");
+        }
+
+        node.awaitLine(
+            "belay: the media driver in " + aeronDirectory + " is gone or stands still; the node begins again by itself");
+        Await.until("it is said", () -> NodeStatus.read(cluster.directoryOf(ALPHA)).starting());
+        final CommandRun status = CommandRun.of("status", cluster.directoryOf(ALPHA).toString());
+        assertEquals(1, status.code(), status::toString);
+        assertTrue(status.out().contains("waits for its media driver"), status::toString);
+        final CommandRun promote = CommandRun.of("promote", "--market", SOLO, "--aeron-dir", aeronDirectory);
+        assertEquals(4, promote.code(), promote::toString);
+        assertTrue(promote.err().contains("belay: no media driver runs in " + aeronDirectory), promote::toString);
+
+        belay("driver", "--dir", aeronDirectory).awaitLine("READY");
+        node.awaitLines("READY", 2);
+        final Child again = belay("append", "--market", SOLO, "--aeron-dir", aeronDirectory, lines(1));
+        assertEquals(0, again.awaitExit(), again::output);
+        assertTrue(again.output().startsWith("DURABLE txid=21 w=1"), again::output);
+        assertEquals(143, node.terminate(), node::output);
+        assertFalse(node.output().contains("\tat "), node::output);
+        assertFalse(node.output().contains(WAITS), "it has said so in other words: " + node.output());
+    }
+
+    /** As systemd does when the driver's user logs out. */
+    @Test
+    void shouldGoOnWithTheNextDriverWhenTheDirectoryOfTheFirstWasDeleted()
+    {
+        final Cluster cluster = solo().with("belay.driver.timeout", "1h");
+        final String aeronDirectory = cluster.get("aeron.dir");
+        final Child driver = belay("driver", "--dir", aeronDirectory).awaitLine("READY");
+        final Child node = belay("node", cluster.file(ALPHA).toString()).awaitLine("READY");
+        IoUtil.delete(new File(aeronDirectory), false);
+        assertEquals(6, driver.awaitExit(), driver::output);
+        assertTrue(driver.output().contains(
+            "belay driver: the directory " + aeronDirectory + " was deleted while this driver ran"), driver::output);
+
+        belay("driver", "--dir", aeronDirectory).awaitLine("READY");
+        node.awaitLines("READY", 2);
+        assertFalse(node.output().contains("\tat "), node::output);
+    }
+
+    /** It goes by Aeron's own timeout, which is 10 s. */
+    @Test
+    void shouldTellATradingProcessAtOnceThatTheDriverWasKilled()
+    {
+        final Cluster cluster = solo();
+        final Child driver = driver(cluster);
+        belay("node", cluster.file(ALPHA).toString()).awaitLine("READY");
+        try (BelayClient client = BelayClient.connect(new BelayClient.Context()
+            .aeronDirectoryName(cluster.get("aeron.dir")).connectTimeoutNs(TimeUnit.SECONDS.toNanos(20))))
+        {
+            driver.kill();
+            final long startNs = System.nanoTime();
+            Await.until("the loss", () -> 0 == client.poll() && !client.isUsable());
+            final long lossMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs);
+            assertTrue(lossMs < 8_000, () -> lossMs + " ms");
+        }
+    }
+
+    @Test
+    void shouldSaySoonAndOnceWhatItWaitsForWhenItsFirstDriverIsMissing()
+    {
+        final Cluster cluster = solo().with("belay.driver.timeout", "1h");
+        final String aeronDirectory = cluster.get("aeron.dir");
+        final Child node = belay("node", cluster.file(ALPHA).toString()).awaitLine(
+            WAITS + aeronDirectory + "; where none runs, 'belay driver --dir " + aeronDirectory + "' starts one");
+        belay("driver", "--dir", aeronDirectory).awaitLine("READY");
+        node.awaitLine("READY");
+        assertEquals(1, node.output().lines().filter((line) -> line.startsWith(WAITS)).count(), node::output);
+    }
+
+    @Test
+    void shouldSaySoonWhatItWaitsForWhenItsFirstDriverWasKilledAMomentBefore()
+    {
+        final Cluster cluster = solo().with("belay.driver.timeout", "1h");
+        belay("driver", "--dir", cluster.get("aeron.dir")).awaitLine("READY").kill();
+        belay("node", cluster.file(ALPHA).toString()).awaitLine(WAITS + cluster.get("aeron.dir"));
+    }
+
+    @Test
+    void shouldEndInPlaceOfWaitingWhenTheJournalFailsAfterTheDriverWasKilled() throws Exception
+    {
+        final Cluster cluster = solo().with("belay.driver.timeout", "1h");
+        final Child driver = belay("driver", "--dir", cluster.get("aeron.dir")).awaitLine("READY");
+        final Child node = belay("node", cluster.file(ALPHA).toString()).awaitLine("READY");
+        try (RefusingKernel refusing = RefusingKernel.of(node.pid(), directory))
+        {
+            driver.kill();
+            assertEquals(70, node.awaitExit(), refusing::toString);
+        }
+
+        assertTrue(node.output().endsWith("belay: the journal in " + cluster.directoryOf(ALPHA) + " has failed; " +
+            "start the node again, it then verifies and recovers it"), node::output);
+        assertFalse(node.output().contains("\tat "), node::output);
+    }
+
+    @Test
+    void shouldEndWhenItIsToldToWhileItWaitsForItsFirstDriver()
+    {
+        final Cluster cluster = solo().with("belay.driver.timeout", "1h");
+        final Child node = belay("node", cluster.file(ALPHA).toString());
+        Await.until("it waits", () -> Files.exists(cluster.directoryOf(ALPHA).resolve(NodeMarkFile.FILE_NAME)));
+        assertEquals(143, node.terminate(), node::output);
+        assertFalse(node.output().contains("no media driver"), node::output);
+    }
+
+    @Test
+    void shouldStopAppendingAndCountWhenTheNodeIsKilled() throws IOException
+    {
+        final Cluster cluster = solo();
+        driver(cluster);
+        final Child node = belay("node", cluster.file(ALPHA).toString()).awaitLine("READY");
+        final Child append = belay("append", "--market", SOLO, "--aeron-dir", cluster.get("aeron.dir"),
+            "--timeout", "1s", lines(1_000_000)).awaitLine("DURABLE");
+        node.kill();
+        assertEquals(4, append.awaitExit(), append::output);
+        final List<String> said = append.output().lines().toList();
+        final Matcher last = Pattern.compile(
+            "belay: (\\d+) DURABLE, (\\d+) UNKNOWN, 0 REFUSED; nothing from line (\\d+) on was sent\\. An UNKNOWN line may be .*")
+            .matcher(said.get(said.size() - 1));
+        assertTrue(last.matches(), () -> said.get(said.size() - 1));
+        final long durable = said.stream().filter((line) -> line.startsWith("DURABLE ")).count();
+        final long unknown = said.stream()
+            .filter((line) -> line.matches("UNKNOWN (timeout|node gone) line=\\d+")).count();
+        assertEquals(durable, Long.parseLong(last.group(1)));
+        assertEquals(unknown, Long.parseLong(last.group(2)));
+        assertTrue(unknown >= 1);
+        assertEquals(durable + unknown + 1, Long.parseLong(last.group(3)));
+        // Whether its market or the whole node is missed first is a matter of microseconds.
+        assertTrue(Pattern.compile("^belay: .*node 'alpha' (or its media driver )?is gone")
+            .matcher(said.get(said.size() - 2)).find(), () -> said.get(said.size() - 2));
+        assertFalse(append.output().contains("connect again"));
+    }
+
+    @Test
+    void shouldStoreEachLineOnceWhenTheNodeIsKilledAndThereIsTimeToStartItAgain() throws IOException
+    {
+        final Cluster cluster = solo();
+        driver(cluster);
+        final Child node = belay("node", cluster.file(ALPHA).toString()).awaitLine("READY");
+        final int count = 5_000;
+        final Child append = belay("append", "--market", SOLO, "--aeron-dir", cluster.get("aeron.dir"),
+            "--timeout", "1m", lines(count)).awaitLine("DURABLE");
+        node.kill();
+        belay("node", cluster.file(ALPHA).toString()).awaitLine("READY");
+
+        assertEquals(0, append.awaitExit(), append::output);
+        assertEquals(count, JournalContent.of(cluster.directoryOf(ALPHA)).frames(SOLO).size());
+    }
+
+    /** The driver misses the owner much later than its standby does. */
+    @Test
+    void shouldStoreEachLineOnceWhenTheStandbyGoesOnInPlaceOfTheKilledOwner() throws IOException
+    {
+        final Cluster cluster = new Cluster(directory)
+            .with("aeron.dir", directory.resolve("aeron").toString()).with("belay.market.failover.after", "500ms");
+        closeables.push(cluster);
+        driver(cluster, "14s");
+        final Child owner = belay("node", cluster.file(ALPHA).toString()).awaitLine("READY");
+        final Child standby = belay("node", cluster.file(BETA).toString()).awaitLine("READY");
+        awaitStandby("FOLLOWING", cluster);
+        final int count = 5_000;
+        final Child append = belay("append", "--market", BTC, "--aeron-dir", cluster.get("aeron.dir"), "--node", ALPHA,
+            "--timeout", "10s", lines(count)).awaitLine("DURABLE");
+        owner.kill();
+
+        assertEquals(0, append.awaitExit(), append::output);
+        assertEquals(143, standby.terminate(), standby::output);
+        assertEquals(count, JournalContent.of(cluster.directoryOf(BETA)).frames(BTC).size());
+        assertTrue(Pattern.compile("us=\\d{6,}").matcher(append.output()).find(), "one line has waited for the new owner");
+    }
+
+    /** A driver that misses a client after two seconds. */
+    private Child driver(final Cluster cluster)
+    {
+        return driver(cluster, "2s");
+    }
+
+    private Child driver(final Cluster cluster, final String clientTimeout)
+    {
+        return belay("driver", "--dir", cluster.get("aeron.dir"), "-D", "aeron.client.liveness.timeout=" + clientTimeout)
+            .awaitLine("READY");
+    }
+
+    @Test
+    void shouldSayThatItWasNotRunAndGoOnWhenItIsContinuedAfterTheDriverGaveItUp()
+    {
+        final Cluster cluster = solo();
+        final Child driver = driver(cluster, "10s"); // Longer than a busy machine keeps a node waiting that nobody has stopped.
+        final Child node = belay("node", cluster.file(ALPHA).toString()).awaitLine("READY");
+        node.signal("STOP");
+        Await.until("it is seen", () -> NodeStatus.read(cluster.directoryOf(ALPHA)).isStalled());
+        Await.until("the driver misses it", () -> !NodeStatus.read(cluster.directoryOf(ALPHA)).alive());
+        final CommandRun status = CommandRun.of("status", cluster.directoryOf(ALPHA).toString());
+        assertEquals(4, status.code(), status::toString);
+        assertTrue(status.out().contains("STALLED: not run for "), status::toString);
+        node.signal("CONT");
+        node.awaitLines("READY", 2);
+        assertTrue(Pattern.compile("belay: this process was not run for \\d+ s, .*; the node begins again by itself")
+            .matcher(node.output()).find(), node::output);
+        assertFalse(node.output().contains("is gone"), node::output);
+        assertFalse(node.output().contains("AgentTermination"), node::output);
+        assertFalse(node.output().contains("\tat "), node::output);
+        assertTrue(driver.isAlive());
+    }
+
+    @Test
+    void shouldGoOnWithTheSameDriverWhenThatWasNotRunWhileClientsComeAndGo() throws IOException
+    {
+        final Cluster cluster = new Cluster(directory)
+            .with("aeron.dir", directory.resolve("aeron").toString()).with("belay.driver.timeout", "2s");
+        closeables.push(cluster);
+        final Child driver = driver(cluster);
+        final Child alpha = belay("node", cluster.file(ALPHA).toString()).awaitLine("READY");
+        final Child beta = belay("node", cluster.file(BETA).toString()).awaitLine("READY");
+        // Each of them asks for a session, for which the owner asks the driver for a stream.
+        for (int i = 0; i < 3; i++)
+        {
+            final Child appender = Child.appender(cluster.get("aeron.dir"), ALPHA, "BTC-USD",
+                Files.createDirectory(directory.resolve("appender-" + i)).toString(), "1");
+            closeables.push(appender);
+        }
+
+        Await.until("appends", () -> Files.exists(directory.resolve("appender-0/acknowledged")));
+        driver.signal("STOP");
+        for (final Child node : List.of(alpha, beta))
+        {
+            node.awaitLine("belay: the media driver in " + cluster.get("aeron.dir") + " is gone or stands still; ");
+        }
+
+        driver.signal("CONT");
+        for (final Child node : List.of(alpha, beta))
+        {
+            node.awaitLines("READY", 2);
+            assertFalse(node.output().contains("AgentTermination"), node::output);
+            assertFalse(node.output().contains("\tat "), node::output);
+        }
+
+        Await.until("its market is live", () ->
+            "LIVE".equals(NodeStatus.read(cluster.directoryOf(ALPHA)).markets().get(0).state()), alpha::output);
+    }
+
+    @Test
+    void shouldNotWaitForTheDriverToMissItsPredecessorWhenItWasKilled()
+    {
+        final Cluster cluster = solo();
+        belay("driver", "--dir", cluster.get("aeron.dir"), "-D", "aeron.client.liveness.timeout=60s",
+            "-D", "aeron.publication.unblock.timeout=90s").awaitLine("READY");
+        final Child killed = belay("node", cluster.file(ALPHA).toString()).awaitLine("READY");
+        killed.kill();
+        final Child node = belay("node", cluster.file(ALPHA).toString()).awaitLine("READY");
+        assertFalse(node.output().contains("waiting"), node::output);
+
+        // What the dead one had open is gone too: it would hold up all who send to the same streams.
+        try (Aeron aeron = Aeron.connect(new Aeron.Context().aeronDirectoryName(cluster.get("aeron.dir"))))
+        {
+            Await.until("one node is left", () -> 1 == NodeCounter.find(aeron.countersReader()).size());
+        }
+    }
+
+    @Test
+    void shouldSayThatTheOwnerIsSilentLongBeforeTheDriverMissesIt()
+    {
+        final Cluster cluster = new Cluster(directory).with("aeron.dir", directory.resolve("aeron").toString());
+        closeables.push(cluster);
+        belay("driver", "--dir", cluster.get("aeron.dir"), "-D", "aeron.client.liveness.timeout=60s",
+            "-D", "aeron.publication.unblock.timeout=90s").awaitLine("READY");
+        final Child owner = belay("node", cluster.file(ALPHA).toString()).awaitLine("READY");
+        belay("node", cluster.file(BETA).toString()).awaitLine("READY");
+        awaitStandby("FOLLOWING", cluster);
+        owner.kill();
+
+        awaitStandby("OWNER_SILENT", cluster);
+        final CommandRun status = CommandRun.of("status", cluster.directoryOf(BETA).toString());
+        assertEquals(1, status.code(), status::toString);
+        assertTrue(status.out().contains("owner alpha is silent"), status::toString);
+
+        belay("node", cluster.file(ALPHA).toString()).awaitLine("READY");
+        awaitStandby("FOLLOWING", cluster);
+    }
+
+    private static void awaitStandby(final String state, final Cluster cluster)
+    {
+        Await.until("the standby is " + state,
+            () -> state.equals(NodeStatus.read(cluster.directoryOf(BETA)).markets().get(0).state()),
+            () -> NodeStatus.read(cluster.directoryOf(BETA)));
+    }
+
+    @Test
+    void shouldWaitForTheDriverToMissANamesakeThatWasKilledElsewhere()
+    {
+        final Cluster cluster = solo();
+        // Longer than a process takes to start on a busy machine.
+        belay("driver", "--dir", cluster.get("aeron.dir"), "-D", "aeron.client.liveness.timeout=15s",
+            "-D", "aeron.publication.unblock.timeout=30s").awaitLine("READY");
+        belay("node", cluster.file(ALPHA).toString()).awaitLine("READY").kill();
+        final String elsewhere = "-Dbelay.dir=" + directory.resolve("elsewhere");
+        final Child stopped = belay("node", cluster.file(ALPHA).toString(), elsewhere).awaitLine("belay: node alpha with id 1 " +
+            "has used this media driver and is silent: waiting until the driver has given it up");
+        assertEquals(143, stopped.terminate(), stopped::output);
+        belay("node", cluster.file(ALPHA).toString(), elsewhere).awaitLine("READY");
+    }
+
+    @Test
+    void shouldRefuseANamesakeThatRunsElsewhere()
+    {
+        final Cluster cluster = solo();
+        driver(cluster);
+        final Child first = belay("node", cluster.file(ALPHA).toString()).awaitLine("READY");
+        final String elsewhere = "-Dbelay.dir=" + directory.resolve("elsewhere");
+        for (final String difference : new String[]{"-Dbelay.market.w=1", "-Dbelay.node.alpha.id=7"})
+        {
+            final Child second = belay("node", cluster.file(ALPHA).toString(), elsewhere, difference);
+            assertEquals(6, second.awaitExit(), second::output);
+            assertTrue(second.output().contains("belay: node alpha with id 1 runs on this media driver already, with " +
+                "another belay.dir; "), second::output);
+            assertFalse(second.output().contains("\tat "), second::output);
+        }
+
+        assertTrue(first.isAlive());
+        assertEquals(143, first.terminate(), first::output);
+    }
+
+    @Test
+    void shouldReplaceTheEmbeddedDriverThatAKilledNodeHasLeft()
+    {
+        final Cluster cluster = solo().with("belay.driver.embedded", "true");
+        cluster.common().remove("aeron.dir");
+        final Child killed = belay("node", cluster.file(ALPHA).toString()).awaitLine("READY");
+        final String aeronDirectory = NodeStatus.read(cluster.directoryOf(ALPHA)).aeronDirectory();
+        killed.kill();
+        assertTrue(Files.exists(Path.of(aeronDirectory)));
+
+        final Child node = belay("node", cluster.file(ALPHA).toString()).awaitLine("READY");
+        assertEquals(aeronDirectory, NodeStatus.read(cluster.directoryOf(ALPHA)).aeronDirectory());
+        final long startNs = System.nanoTime();
+        assertEquals(143, node.terminate(), node::output);
+        final boolean isLate = System.nanoTime() - startNs > FAREWELL_NS;
+        assertTrue(isLate || !Files.exists(Path.of(aeronDirectory)), "left behind: " + aeronDirectory);
+        IoUtil.delete(new File(aeronDirectory), true);
+    }
+}

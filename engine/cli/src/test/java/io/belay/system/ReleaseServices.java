@@ -1,0 +1,142 @@
+package io.belay.system;
+
+import static io.belay.node.Cluster.ALPHA;
+import static io.belay.node.Cluster.BETA;
+import static io.belay.system.KvSite.STORE;
+import static io.belay.system.Site.BTC;
+import static io.belay.system.Site.belay;
+import static io.belay.system.Site.expect;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+import io.belay.kv.BelayStore;
+import io.belay.kv.Range;
+import io.belay.kv.Reads;
+import io.belay.node.JournalContent;
+import io.belay.transport.Await;
+
+/** The site in a {@link Release}'s {@code services.zip.xz}: two nodes with a store, a cold tier and announced files. */
+final class ReleaseServices
+{
+    static final String ARCHIVE = "services.zip.xz";
+    static final String COLD = "cold";
+    /** The announced files and their contents. */
+    static final Map<String, String> FILES =
+        Map.of("rates/eur rates.csv", "1.08", "rates/empty", "", "rates/2026/ticks", "1.0825\n".repeat(300_000));
+    static final String REMOVED_FILE = "rates/withdrawn";
+    static final long SNAPSHOT_TXID = 20;
+
+    private ReleaseServices()
+    {
+    }
+
+    /** Configures the site; only its media driver is started. */
+    static KvSite site(final Path directory)
+    {
+        final KvSite kv = new KvSite(directory, STORE);
+        kv.cluster.with("belay.markets", String.join(",", BTC, STORE, "files"))
+            .with("belay.kv.limits.history", "8784h")
+            .with("belay.kv.limits.snapshot.interval", "8784h")
+            .with("belay.files.market", "files")
+            .with("belay.files.cold", directory.resolve(COLD).toString())
+            .with("belay.files.cold.snapshots", "0");
+
+        return kv;
+    }
+
+    /** Returns every key with its value, version and expiry, on one line. */
+    static String content(final Reads view)
+    {
+        return view.scan(Range.all()).stream()
+            .map((item) -> item.keyText() + "=" + item.text() + "@" + item.timestamp() + "/" + item.expiry())
+            .collect(Collectors.joining(" "));
+    }
+
+    /** Waits until the cold tier has a market up to a txid. */
+    static void awaitUploaded(final Path directory, final String market, final long txid)
+    {
+        final Supplier<CommandRun> plan = () ->
+            belay("rebuild", directory.resolve("none"), "--from", directory.resolve(COLD), "--market", market, "--dry-run");
+        Await.until("the upload of " + market, () -> plan.get().out().contains("storedTxid=" + txid + " "), plan::get);
+    }
+
+    /** Fills the directory, and writes what later versions must find in it. */
+    static void record(final Release release, final Path directory) throws IOException
+    {
+        Files.createDirectories(directory.resolve(COLD));
+        try (KvSite kv = site(directory))
+        {
+            kv.site.startNodes();
+            Files.write(release.file("store.txt"), fillStore(kv));
+            final List<Child> processes = List.of(kv.site.runFiles(ALPHA), kv.site.runFiles(BETA));
+            announceFiles(kv.site, directory.resolveSibling("announced"));
+            kv.site.snapshot(kv.site.append(ALPHA, (int)SNAPSHOT_TXID, Release.LARGE_BYTES));
+            kv.site.append(ALPHA, 10, 100);
+            for (final String market : List.of(BTC, STORE, "files"))
+            {
+                awaitUploaded(directory, market, JournalContent.of(directory.resolve(ALPHA)).frames(market).size());
+            }
+
+            processes.forEach(Child::terminate);
+        }
+
+        Files.write(release.file("frames-cold.txt"), Release.frames(directory.resolve(ALPHA)));
+    }
+
+    /** Returns a line for each write: its timestamp and the store's content. The last writes are in no snapshot. */
+    private static List<String> fillStore(final KvSite kv)
+    {
+        final List<String> history = new ArrayList<>();
+        for (final String interval : List.of("1s", "8784h"))
+        {
+            kv.cluster.with("belay.kv.limits.snapshot.interval", interval);
+            List.of(ALPHA, BETA).forEach(kv::serve);
+            final BelayStore store = kv.connect(STORE);
+            List.of(
+                store.put("limit/anna", "10" + history.size()),
+                store.put(KvSite.bytes("session/" + history.size()), KvSite.bytes("open"), Duration.ofDays(1)),
+                store.transaction((t) ->
+                {
+                    t.put("limit/ben", t.get("limit/anna").text());
+                    t.delete("limit/anna");
+                })).forEach((timestamp) -> history.add(timestamp + " " + content(store.at(timestamp))));
+            final long txid = KvSite.awaitEqual(store).txid();
+            if ("1s".equals(interval))
+            {
+                Await.until("a snapshot at both nodes", () -> store.status().values().stream()
+                    .allMatch((copy) -> null != copy && copy.snapshotTxid() >= txid), store::status);
+            }
+
+            kv.closeClients();
+            List.of(ALPHA, BETA).forEach(kv::stopServing);
+        }
+
+        return history;
+    }
+
+    private static void announceFiles(final Site site, final Path source) throws IOException
+    {
+        for (final Map.Entry<String, String> file : FILES.entrySet())
+        {
+            Files.createDirectories(source.resolve(file.getKey()).getParent());
+            Files.writeString(source.resolve(file.getKey()), file.getValue());
+        }
+
+        Files.writeString(source.resolve(REMOVED_FILE), "0.99");
+        expect(0, "added", site.files(ALPHA, "add", source.resolve("rates")));
+        expect(0, "files=4 missing=0", site.files(ALPHA, "pull"));
+        expect(0, "removed", site.files(ALPHA, "rm", REMOVED_FILE));
+        for (final String node : List.of(ALPHA, BETA))
+        {
+            Await.until(node + " has the files", () -> site.files(node, "pull").out().contains("files=3 missing=0"), site::said);
+        }
+    }
+}

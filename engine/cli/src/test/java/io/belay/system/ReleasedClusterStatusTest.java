@@ -1,0 +1,66 @@
+package io.belay.system;
+
+import static io.belay.node.Cluster.ALPHA;
+import static io.belay.node.Cluster.BETA;
+
+import java.io.IOException;
+import java.net.URISyntaxException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+
+import io.belay.node.Cluster;
+import io.belay.node.CoordinatorConfig;
+import io.belay.node.config.ClusterStatusMode;
+import io.belay.transport.Await;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Compares {@code belay.cluster.status=coordinators} with the command of 77afd287, character by character. */
+@Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class ReleasedClusterStatusTest
+{
+    private static final String LONG_MARKET = "XETR.DE000BASF111.CONTINUOUS";
+    private static final String LONG_MEMBER = "coordinator-of-frankfurt";
+
+    @TempDir
+    private Path directory;
+    private String oldClassPath;
+
+    @Test
+    void shouldPrintAndExitAsTheSecondRelease() throws IOException, URISyntaxException
+    {
+        oldClassPath = ReleasePrograms.classPath(Release.SECOND, directory);
+        try (Cluster cluster = Cluster.withDriver(directory).withCoordinators(3))
+        {
+            cluster.with(CoordinatorConfig.MEMBERS, cluster.get(CoordinatorConfig.MEMBERS).replace("c3@", LONG_MEMBER + "@"))
+                .with("belay.markets", LONG_MARKET).with("belay.market.standby.lost", "ARBITER")
+                .with(ClusterStatusMode.KEY, "coordinators");
+            final String file = cluster.file(ALPHA).toString();
+            awaitSame(file, 4, "no leader answers");
+
+            List.of("c1", "c2").forEach(cluster::startCoordinator);
+            List.of(ALPHA, BETA).forEach(cluster::start);
+            awaitSame(file, 1, LONG_MARKET);
+        }
+    }
+
+    /** The two commands do not ask at the same instant, so they may differ while the coordinators' state changes. */
+    private void awaitSame(final String file, final int code, final String text)
+    {
+        final AtomicReference<String> both = new AtomicReference<>();
+        Await.until("both versions exit with " + code + " and print the same", () ->
+        {
+            try (Child old = Child.belayOn(oldClassPath, "cluster", "status", "--config", file))
+            {
+                final CommandRun today = CommandRun.of("cluster", "status", "--config", file);
+                final CommandRun released = new CommandRun(old.awaitExit(), old.output() + "\n", "");
+                both.set(released + "\n" + today);
+
+                return released.equals(today) && code == today.code() && today.out().contains(text);
+            }
+        }, both::get);
+    }
+}

@@ -1,0 +1,137 @@
+package io.belay.system;
+
+import static io.belay.node.Cluster.ALPHA;
+import static io.belay.node.Cluster.BETA;
+import static io.belay.system.Release.BTC;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.net.URISyntaxException;
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+import io.belay.cli.watch.ClusterLook;
+import io.belay.cli.watch.ClusterView;
+import io.belay.cli.watch.NodeView;
+import io.belay.client.BelayClient;
+import io.belay.client.Outcome;
+import io.belay.node.Cluster;
+import io.belay.node.CoordinatorConfig;
+import io.belay.node.JournalContent;
+import io.belay.node.RunningNode;
+import io.belay.node.Settings;
+import io.belay.transport.Await;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** While a pair is upgraded, a node of a released version and one of this one keep a market together, and decide together. */
+@Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class ReleasedNodesTest
+{
+    private static final Pattern GROUP_KNOWS = Pattern.compile("BTC-USD .* beta +alpha\\n");
+
+    @TempDir
+    private Path directory;
+
+    private Child startOld(final Cluster cluster, final String classPath)
+    {
+        return Child.belayOn(classPath, "node", cluster.file(ALPHA).toString(), "-D" + CoordinatorConfig.MEMBER + "=c1")
+            .awaitLine("READY");
+    }
+
+    private static void append(final Cluster cluster, final int w)
+    {
+        try (BelayClient client = BelayClient.connect(cluster.context(BETA)))
+        {
+            Await.until("W=" + w, () ->
+            {
+                final Outcome outcome = client.market(BTC).appendAndAwait(new UnsafeBuffer(new byte[8]), 0, 8);
+                assertTrue(outcome.isDurable(), outcome::toString);
+
+                return w == outcome.w();
+            });
+
+            // Longer than an eighth of this version's terms, which is the most that released versions send.
+            final UnsafeBuffer longest = new UnsafeBuffer(new byte[Cluster.FRAME_LENGTH_MAX]);
+            final Outcome outcome = client.market(BTC).appendAndAwait(longest, 0, longest.capacity());
+            assertTrue(outcome.isDurable(), outcome::toString);
+        }
+    }
+
+    private static void handOver(final Cluster cluster, final String from, final String to)
+    {
+        final CommandRun change = CommandRun.of(
+            "handover", "--aeron-dir", cluster.aeronDirectory(), "--node", from, "--market", BTC, "--to", to);
+        assertEquals(0, change.code(), change::toString);
+    }
+
+    private static CommandRun group(final Cluster cluster)
+    {
+        return CommandRun.of("cluster", "keepers", "--config", cluster.file(BETA).toString());
+    }
+
+    @ParameterizedTest
+    @EnumSource(from = "SECOND")
+    void shouldWorkWithAnOldNode(final Release release) throws IOException, URISyntaxException
+    {
+        final String old = ReleasePrograms.classPath(release, directory);
+        try (Cluster cluster = release.cluster(directory); Child alpha = startOld(cluster, old))
+        {
+            final RunningNode beta = release.start(cluster, BETA);
+            beta.awaitState(BTC, "FOLLOWING");
+            append(cluster, 2);
+            handOver(cluster, ALPHA, BETA);
+            append(cluster, 2);
+
+            Await.until("both have told the coordinators", () -> GROUP_KNOWS.matcher(group(cluster).out()).find(),
+                () -> group(cluster));
+            alpha.kill();
+            beta.awaitOwner(BTC, 1);
+            append(cluster, 1);
+            try (Child again = startOld(cluster, old))
+            {
+                beta.awaitOwner(BTC, 2);
+                handOver(cluster, BETA, ALPHA);
+                append(cluster, 2);
+                again.terminate();
+            }
+        }
+
+        assertEquals(
+            JournalContent.of(directory.resolve(ALPHA)).frames(BTC), JournalContent.of(directory.resolve(BETA)).frames(BTC));
+    }
+
+    @Test
+    void shouldShowANodeThatCannotReportAsAnOldVersionUntilItDies() throws IOException, URISyntaxException
+    {
+        try (Cluster cluster = new Cluster(directory))
+        {
+            cluster.with("belay.market.w", "1").with("belay.market.standby", "")
+                .with("belay.driver.embedded", "true").with("belay.driver.profile", "frugal")
+                .with("aeron.dir", directory.resolve("aeron").toString());
+            final String file = cluster.file(ALPHA).toString();
+            try (Child alpha = Child.belayOn(ReleasePrograms.classPath(Release.SECOND, directory), "node", file);
+                ClusterLook look = new ClusterLook(Settings.of(cluster.properties(ALPHA))))
+            {
+                alpha.awaitLine("READY");
+                Await.until("alpha is recognized", () -> "OLD VERSION, NO ANSWER: AT_RISK".equals(summary(look.look())),
+                    () -> look.look().json());
+
+                alpha.kill();
+                assertEquals("NO ANSWER, NO ANSWER: DOWN", summary(look.look()));
+            }
+        }
+    }
+
+    private static String summary(final ClusterView view)
+    {
+        return view.nodes().stream().map(NodeView::state).collect(Collectors.joining(", ")) + ": " + view.verdict();
+    }
+}

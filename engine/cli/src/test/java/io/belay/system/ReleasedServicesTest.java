@@ -1,0 +1,127 @@
+package io.belay.system;
+
+import static io.belay.node.Cluster.ALPHA;
+import static io.belay.node.Cluster.BETA;
+import static io.belay.system.KvSite.STORE;
+import static io.belay.system.Site.BTC;
+import static io.belay.system.Site.belay;
+import static io.belay.system.Site.expect;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+import io.belay.kv.BelayStore;
+import org.agrona.IoUtil;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The key-value store, cold tier, announced files and link secret of a released version work with this one. */
+@Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class ReleasedServicesTest
+{
+    private static final Release RELEASE = Release.THIRD;
+
+    @TempDir
+    private Path directory;
+
+    private KvSite unpack() throws IOException
+    {
+        RELEASE.unpack(ReleaseServices.ARCHIVE, directory);
+
+        return ReleaseServices.site(directory);
+    }
+
+    /** The owner's replica starts last, because it compacts the history once the record is a year old. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldReadTheHistoryOfAStoreAndWriteToIt(final boolean isRestoredFromSnapshot) throws IOException
+    {
+        try (KvSite kv = unpack())
+        {
+            if (isRestoredFromSnapshot)
+            {
+                IoUtil.delete(kv.folderOf(BETA, STORE).toFile(), false);
+            }
+
+            kv.site.startNodes();
+            kv.serve(BETA);
+            final BelayStore store = kv.connect(STORE);
+            for (final String line : RELEASE.lines("store.txt"))
+            {
+                final String[] version = line.split(" ", 2);
+                assertEquals(version[1], ReleaseServices.content(store.at(Long.parseLong(version[0]))));
+            }
+
+            kv.serve(ALPHA);
+            store.transaction((t) -> t.put("limit/anna", t.get("limit/ben").text()));
+            assertEquals("103", store.get("limit/anna").text());
+            KvSite.awaitEqual(store);
+            assertEquals(isRestoredFromSnapshot, kv.said().contains("snapshot"), kv::said);
+            List.of(ALPHA, BETA).forEach((node) -> assertFalse(Files.exists(kv.folderOf(node, STORE + ".aside")), kv::said));
+        }
+    }
+
+    @Test
+    void shouldRebuildFromAColdTierAndContinueIt() throws IOException
+    {
+        try (KvSite kv = unpack())
+        {
+            final Path before = rebuild("before");
+            assertEquals(RELEASE.lines("frames-cold.txt"), Release.frames(before));
+            expect(0, "", belay("restore", before, "--market", BTC, "--out", directory.resolve("state")));
+            assertEquals("as of " + ReleaseServices.SNAPSHOT_TXID, Files.readString(directory.resolve("state")));
+
+            kv.site.startNodes();
+            kv.site.runFiles(ALPHA);
+            ReleaseServices.awaitUploaded(directory, BTC, kv.site.append(ALPHA, 100, 100));
+            assertEquals(Release.frames(directory.resolve(ALPHA)), Release.frames(rebuild("after")));
+        }
+    }
+
+    private Path rebuild(final String name)
+    {
+        final Path target = directory.resolve(name);
+        expect(0, "rebuilt " + STORE, belay("rebuild", target, "--from", directory.resolve(ReleaseServices.COLD)));
+        expect(0, "", belay("verify", target));
+
+        return target;
+    }
+
+    @Test
+    void shouldServeAnnouncedFilesToAMachineThatLostThem() throws IOException
+    {
+        try (KvSite kv = unpack())
+        {
+            final Path lost = directory.resolve(BETA).resolve("files");
+            IoUtil.delete(lost.toFile(), false);
+            kv.site.startNodes();
+            kv.site.runFiles(ALPHA);
+            expect(0, "files=3 missing=0", kv.site.files(ALPHA, "pull"));
+            expect(0, "good=3", kv.site.files(ALPHA, "verify"));
+            expect(0, "files=3 missing=0", kv.site.files(BETA, "pull"));
+            for (final Map.Entry<String, String> file : ReleaseServices.FILES.entrySet())
+            {
+                assertEquals(file.getValue(), Files.readString(lost.resolve(file.getKey())));
+            }
+
+            assertFalse(Files.exists(lost.resolve(ReleaseServices.REMOVED_FILE)));
+        }
+    }
+
+    @Test
+    void shouldDeriveTheSameIdFromALinkSecret() throws IOException
+    {
+        final List<String> link = RELEASE.lines("link.txt");
+        final Path file = Files.writeString(Files.createTempFile(directory, "secret", ""), link.get(0));
+        expect(0, link.get(1), belay("link", "check", file));
+    }
+}

@@ -1,0 +1,244 @@
+package io.belay.system;
+
+import static io.belay.node.Cluster.ALPHA;
+import static io.belay.node.Cluster.BETA;
+import static io.belay.system.Release.BTC;
+import static io.belay.system.Release.ETH;
+import static io.belay.system.Release.SOLO;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import java.util.stream.LongStream;
+
+import io.belay.client.BelayClient;
+import io.belay.client.Market;
+import io.belay.client.Outcome;
+import io.belay.node.Cluster;
+import io.belay.node.RunningNode;
+import io.belay.transport.Await;
+import org.agrona.IoUtil;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** What users stored with a released version opens whole, and goes on. */
+@Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Execution(ExecutionMode.CONCURRENT) // Most of the time they wait for nodes that begin.
+class ReleasedStateTest
+{
+    private static final Pattern TXID = Pattern.compile(" txid=(\\d+)");
+
+    @TempDir
+    private Path directory;
+
+    private static List<String> framesOf(final Release release, final String node) throws IOException
+    {
+        return release.lines("frames-" + node + ".txt");
+    }
+
+    private static CommandRun succeeds(final String... command)
+    {
+        final CommandRun run = CommandRun.of(command);
+        assertEquals(0, run.code(), run::toString);
+
+        return run;
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void shouldFindEveryFrameAndTheStateOfApplicationsAndNoDamage(final Release release) throws IOException
+    {
+        release.unpackNodes(directory);
+        for (final String node : List.of(ALPHA, BETA))
+        {
+            succeeds("verify", directory.resolve(node).toString());
+            assertEquals(framesOf(release, node), Release.frames(directory.resolve(node)));
+        }
+
+        for (final String line : release.lines("snapshots.txt"))
+        {
+            final String[] snapshot = line.split(" ", -1);
+            assertRestored(snapshot[0], snapshot[1], Long.parseLong(snapshot[2]));
+        }
+    }
+
+    private void assertRestored(final String node, final String market, final long txid) throws IOException
+    {
+        final Path file = directory.resolve("state");
+        final CommandRun restore =
+            succeeds("restore", directory.resolve(node).toString(), "--market", market, "--out", file.toString());
+        assertTrue(restore.out().contains("replay=txid:" + (txid + 1)), restore::out);
+        assertArrayEquals(Release.state(market, txid), Files.readAllBytes(file));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void shouldGoOnWhereItEndedAndKnowWhatClientsAppended(final Release release) throws IOException
+    {
+        release.unpackNodes(directory);
+        final List<String> appends = release.lines("appends.txt");
+        try (Cluster cluster = release.cluster(directory))
+        {
+            final Map<String, RunningNode> nodes =
+                Map.of(ALPHA, release.start(cluster, ALPHA), BETA, release.start(cluster, BETA));
+            nodes.get(release.owner()).awaitOwner(BTC, 2);
+            nodes.get(release.owner()).awaitOwner(ETH, 2);
+            nodes.get(ALPHA).awaitLive(SOLO);
+
+            final BelayClient client =
+                BelayClient.connect(cluster.context(release.owner()).clientId(Release.CLIENT_ID).outcomeHandler(this::keep));
+            try (client)
+            {
+                for (final String line : appends)
+                {
+                    assertKnown(client, line.split(" ", -1));
+                }
+
+                final Outcome next = client.market(BTC).appendAndAwait(new UnsafeBuffer(new byte[10]), 0, 10);
+                assertTrue(next.isDurable(), next::toString);
+                assertEquals(1 + lastTxid(release), next.txid());
+                assertEquals(2, next.w());
+            }
+        }
+
+        assertTrue(Release.frames(directory.resolve(ALPHA)).containsAll(framesOf(release, ALPHA)));
+    }
+
+    private static long lastTxid(final Release release) throws IOException
+    {
+        return framesOf(release, release.owner()).stream().filter((line) -> line.startsWith(BTC))
+            .mapToLong(ReleasedStateTest::txid).max().orElseThrow();
+    }
+
+    private static long txid(final String frame)
+    {
+        return Long.parseLong(frame.split(" ", -1)[2]);
+    }
+
+    private Outcome kept;
+
+    private void keep(final Outcome outcome)
+    {
+        kept = outcome.copy();
+    }
+
+    /** Sent again, it is answered with what it was numbered. */
+    private void assertKnown(final BelayClient client, final String... append)
+    {
+        final Market market = client.market(append[0]);
+        final byte[] bytes = append[3].getBytes(StandardCharsets.UTF_8);
+        kept = null;
+        Await.until("an outcome of " + append[3], () ->
+        {
+            if (null == kept)
+            {
+                retry(market, Long.parseLong(append[1]), bytes);
+                client.poll();
+            }
+
+            return null != kept;
+        });
+        assertTrue(kept.isDurable() && kept.isRepeated(), kept::toString);
+        assertEquals(append[2], Long.toString(kept.txid()), kept::toString);
+    }
+
+    private static void retry(final Market market, final long sequence, final byte[] bytes)
+    {
+        try
+        {
+            market.retry(sequence, new UnsafeBuffer(bytes), 0, bytes.length);
+        }
+        catch (final IllegalArgumentException ignore)
+        {
+            // It is on its way.
+        }
+    }
+
+    /** The one that did not own the markets last. */
+    @ParameterizedTest
+    @EnumSource
+    void shouldFillAnEmptyNodeFromWhatAnOldOneHolds(final Release release) throws IOException
+    {
+        release.unpackNodes(directory);
+        final String empty = ALPHA.equals(release.owner()) ? BETA : ALPHA;
+        IoUtil.delete(directory.resolve(empty).toFile(), false);
+        try (Cluster cluster = release.cluster(directory))
+        {
+            final RunningNode owner = release.start(cluster, release.owner());
+            release.start(cluster, empty);
+            owner.awaitOwner(BTC, 2);
+            owner.awaitOwner(ETH, 2);
+        }
+
+        final long snapshot = release.lines("snapshots.txt").stream().filter((line) -> line.startsWith(empty + " " + BTC))
+            .mapToLong(ReleasedStateTest::txid).max().orElseThrow();
+        final List<String> behindTheSnapshot = framesOf(release, release.owner()).stream()
+            .filter((line) -> line.startsWith(BTC) && txid(line) > snapshot)
+            .toList();
+        final List<String> filled = Release.frames(directory.resolve(empty));
+        assertTrue(filled.containsAll(behindTheSnapshot), filled::toString);
+        assertEquals(lastTxid(release) - snapshot, behindTheSnapshot.size());
+    }
+
+    /** Alpha went on alone and has what beta lacks. Beta's journal does not say so. */
+    @ParameterizedTest
+    @EnumSource(names = "SECOND") // In later records beta is the standby, and knows of the decision.
+    void shouldKnowWhatTheCoordinatorsHaveDecided(final Release release) throws IOException
+    {
+        release.unpackNodes(directory);
+        try (Cluster cluster = release.cluster(directory))
+        {
+            final RunningNode beta = release.start(cluster, BETA);
+            Await.until("it misses the other one", () -> beta.market(BTC).isOwner(), beta::err);
+            final String config = cluster.file(BETA).toString();
+            Await.until("the coordinators answer", () -> CommandRun.of("cluster", "status", "--config", config).out()
+                .contains("alpha        none: beta is away"), () -> CommandRun.of("cluster", "status", "--config", config));
+            final CommandRun files = CommandRun.of("cluster", "files", "--config", config);
+            assertEquals(4, files.out().lines().filter((line) -> line.contains("alpha, beta")).count(), files::toString);
+
+            final CommandRun promoted = CommandRun.of("promote", "--aeron-dir", cluster.aeronDirectory(), "--node", BETA,
+                "--market", BTC);
+            assertEquals(1, promoted.code(), promoted::toString);
+            assertTrue(promoted.out().contains("'belay cluster status' shows who keeps it"), promoted::out);
+
+            release.start(cluster, ALPHA).awaitOwner(BTC, 2);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(from = "SECOND")
+    void shouldGoOnBehindWhatReadersHadTaken(final Release release) throws IOException
+    {
+        release.unpackNodes(directory);
+        succeeds("verify", directory.resolve(Release.COPY).toString());
+        final long last = lastTxid(release);
+        try (Cluster cluster = release.cluster(directory))
+        {
+            release.start(cluster, ALPHA).awaitOwner(BTC, 1);
+            for (final String line : release.lines("readers.txt"))
+            {
+                final String[] reader = line.split(" ", -1);
+                final long taken = Long.parseLong(reader[1]);
+                final CommandRun read = succeeds("read", "--aeron-dir", cluster.aeronDirectory(), "--market", BTC,
+                    Release.COPY.equals(reader[0]) ? "--journal" : "--resume", directory.resolve(reader[0]).toString(),
+                    "--payload", "none", "--limit", Long.toString(last - taken));
+                assertEquals(
+                    LongStream.rangeClosed(taken + 1, last).boxed().toList(),
+                    TXID.matcher(read.out()).results().map((found) -> Long.parseLong(found.group(1))).toList());
+            }
+        }
+    }
+}

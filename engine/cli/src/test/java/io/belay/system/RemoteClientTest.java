@@ -1,0 +1,304 @@
+package io.belay.system;
+
+import static io.belay.node.Cluster.ALPHA;
+import static io.belay.node.Cluster.BETA;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Properties;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
+
+import io.belay.client.BelayClient;
+import io.belay.client.BelayException;
+import io.belay.client.Change;
+import io.belay.client.Market;
+import io.belay.client.Outcome;
+import io.belay.client.RefusalCode;
+import io.belay.driver.BelayDriver;
+import io.belay.driver.DriverConfig;
+import io.belay.node.Cluster;
+import io.belay.node.NodeConfig;
+import io.belay.node.RunningNode;
+import io.belay.node.Settings;
+import io.belay.node.cli.ExitCodes;
+import io.belay.transport.Await;
+import io.belay.transport.UdpPorts;
+import org.agrona.CloseHelper;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A trading process that may go to the node of another machine: here, one with a media driver of its own. */
+@Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class RemoteClientTest
+{
+    private static final String BTC = "BTC-USD";
+    private static final long TIMEOUT_NS = 20_000_000_000L;
+
+    @TempDir
+    private Path directory;
+    private Cluster cluster;
+    private BelayDriver betasDriver;
+    private final List<AutoCloseable> nodes = new ArrayList<>();
+    private final List<Outcome> outcomes = new ArrayList<>();
+
+    @BeforeEach
+    void startDrivers()
+    {
+        final int[] ports = {UdpPorts.free(), UdpPorts.free()};
+        cluster = Cluster.withDriver(directory)
+            .with("belay.market.failover.after", "500ms")
+            .with("belay.node.alpha.clients", "127.0.0.1:" + ports[0])
+            .with("belay.node.beta.clients", "127.0.0.1:" + ports[1]);
+        betasDriver = BelayDriver.launch(DriverConfig.embedded());
+    }
+
+    @AfterEach
+    void close()
+    {
+        CloseHelper.closeAll(nodes);
+        cluster.close();
+        betasDriver.close();
+    }
+
+    private RunningNode startBeta()
+    {
+        final Properties properties = cluster.properties(BETA);
+        properties.setProperty("aeron.dir", betasDriver.aeronDirectoryName());
+        final RunningNode beta = RunningNode.launch(NodeConfig.from(Settings.of(properties)));
+        nodes.add(beta);
+
+        return beta;
+    }
+
+    /** Beside alpha. */
+    private BelayClient.Context context()
+    {
+        return new BelayClient.Context()
+            .aeronDirectoryName(cluster.aeronDirectory())
+            .connectTimeoutNs(TIMEOUT_NS)
+            .outcomeTimeoutNs(TIMEOUT_NS)
+            .outcomeHandler((outcome) -> outcomes.add(outcome.copy()));
+    }
+
+    private static Outcome append(final Market market, final int length)
+    {
+        final Outcome outcome = market.appendAndAwait(new UnsafeBuffer(new byte[length]), 0, length);
+        assertTrue(outcome.isDurable(), outcome::toString);
+
+        return outcome;
+    }
+
+    private static BelayException refusal(final BelayClient.Context context)
+    {
+        return assertThrows(BelayException.class, () -> BelayClient.connect(context).close());
+    }
+
+    @Test
+    void shouldSayThatNoAddressIsKnown()
+    {
+        cluster.with("belay.node.beta.clients", "");
+        startBeta();
+        cluster.start(ALPHA);
+
+        final BelayException unknown = refusal(context().remote(true));
+        assertEquals(BelayException.Code.NO_NODE, unknown.code());
+        assertTrue(unknown.getMessage().contains("belay.node.NAME.clients"), unknown::getMessage);
+
+        assertThrows(IllegalArgumentException.class, () -> context().remoteNode(BETA, "here"));
+    }
+
+    /** It listens for other nodes there, and for clients nowhere. */
+    @Test
+    void shouldSayThatNobodyListensThere()
+    {
+        startBeta();
+
+        final BelayException silent = refusal(
+            context().remoteNode(BETA, cluster.get("belay.node.beta.endpoint")).connectTimeoutNs(1_500_000_000L));
+        assertEquals(BelayException.Code.NO_NODE, silent.code(), silent::getMessage);
+        assertTrue(silent.getMessage().contains("belay.node.beta.clients"), silent::getMessage);
+    }
+
+    @Test
+    void shouldSayThatAnotherNodeIsThere()
+    {
+        startBeta();
+
+        Await.until("it answers in time", () -> // A busy machine may need more than one try.
+        {
+            final BelayException other = refusal(
+                context().remoteNode("gamma", cluster.get("belay.node.beta.clients")).connectTimeoutNs(1_500_000_000L));
+
+            return BelayException.Code.REFUSED == other.code() && other.getMessage().contains("node 'beta' answers");
+        });
+    }
+
+    @Test
+    void shouldStayOnItsMachineUnlessItMayLeaveIt()
+    {
+        startBeta();
+        cluster.start(ALPHA).awaitLive(BTC);
+        try (BelayClient client = BelayClient.connect(context()))
+        {
+            final Market market = client.market(BTC);
+            append(market, 10);
+            final Change change = client.operator().handOver(BTC, BETA, TIMEOUT_NS);
+            assertEquals(Change.Ending.DONE, change.ending(), change::toString);
+
+            final Outcome refused = market.appendAndAwait(new UnsafeBuffer(new byte[10]), 0, 10);
+            assertEquals(RefusalCode.NOT_OWNER, refused.code(), refused::toString);
+            final BelayException elsewhere = assertThrows(BelayException.class, () -> client.market(BTC));
+            assertEquals(BelayException.Code.NOT_OWNER, elsewhere.code(), elsewhere::getMessage);
+            assertTrue(elsewhere.getMessage().contains("let this client reach other machines"), elsewhere::getMessage);
+        }
+
+        try (BelayClient client = BelayClient.connect(context().remote(true)))
+        {
+            assertEquals(ALPHA, client.nodeName());
+            append(client.market(BTC), 10);
+        }
+    }
+
+    /** Orders of a process are refused there: it is an operator's matter who may do that, and where. */
+    @Test
+    void shouldAppendFromAMachineWithoutANodeButNotCommand()
+    {
+        startBeta();
+        cluster.start(ALPHA).awaitLive(BTC);
+        try (BelayDriver lonely = BelayDriver.launch(DriverConfig.embedded());
+            BelayClient client = BelayClient.connect(context()
+                .aeronDirectoryName(lonely.aeronDirectoryName())
+                .remoteNode(ALPHA, cluster.get("belay.node.alpha.clients"))))
+        {
+            assertEquals(ALPHA, client.nodeName());
+            final Market market = client.market(BTC);
+            for (final int length : new int[]{0, 10, market.claimLengthMax(), 100_000, client.frameLengthMax()})
+            {
+                final Outcome outcome = append(market, length);
+                assertTrue(outcome.appendTimeNs() <= outcome.ownerTimeNs() &&
+                    outcome.ownerTimeNs() <= outcome.outcomeTimeNs() && outcome.outcomeTimeNs() <= outcome.receiveTimeNs(),
+                    "times in order");
+            }
+
+            assertThrows(
+                IllegalArgumentException.class, () -> append(market, client.frameLengthMax() + 1), "longer than allowed");
+
+            final Change change = client.operator().handOver(BTC, BETA, TIMEOUT_NS);
+            assertEquals(Change.Ending.REFUSED, change.ending(), change::toString);
+        }
+    }
+
+    @Test
+    void shouldAppendLinesAtAnotherMachineFromTheCommandLine() throws IOException
+    {
+        startBeta();
+        cluster.start(ALPHA).awaitLive(BTC);
+        final Path lines = Files.writeString(directory.resolve("lines"), "buy\nsell\n");
+        try (BelayDriver lonely = BelayDriver.launch(DriverConfig.embedded()))
+        {
+            final String driver = "--aeron-dir=" + lonely.aeronDirectoryName();
+            final CommandRun nonsense = CommandRun.of("append", "--market", BTC, driver, "--to", "alpha=here", lines.toString());
+            assertEquals(ExitCodes.USAGE, nonsense.code(), nonsense::err);
+            assertTrue(nonsense.err().contains("as in 10.0.0.7:20125"), nonsense::err);
+
+            final CommandRun appended = CommandRun.of("append", "--market", BTC, driver,
+                "--to", "alpha=" + cluster.get("belay.node.alpha.clients"), lines.toString());
+            assertEquals(ExitCodes.OK, appended.code(), appended::err);
+            assertEquals(2, appended.out().lines().filter((line) -> line.contains("DURABLE")).count(), appended::out);
+        }
+    }
+
+    /** The client brings one. */
+    @Test
+    void shouldAppendFromAMachineWithoutADriver() throws IOException
+    {
+        startBeta();
+        cluster.start(ALPHA).awaitLive(BTC);
+        final Path lines = Files.writeString(directory.resolve("lines"), "buy\n");
+        Child append;
+        do
+        {
+            append = Child.belayWithoutDriver(directory.resolve("nowhere"), "append", "--market", BTC,
+                "--to", "alpha=" + cluster.get("belay.node.alpha.clients"), lines.toString());
+            nodes.add(append);
+        }
+        while (ExitCodes.UNREACHABLE == append.awaitExit()); // It waits for five seconds, which a busy machine may need.
+
+        assertEquals(ExitCodes.OK, append.awaitExit(), append::output);
+        assertTrue(append.output().contains("DURABLE"), append::output);
+    }
+
+    /** Without an operator, and without a word to the process, whose appends go on in order. */
+    @Test
+    void shouldGoOnAtTheOtherMachineWhenItsNodeDies()
+    {
+        final RunningNode beta = startBeta();
+        final int count = 2_000;
+        final Child alpha = Child.belay("node", cluster.file(ALPHA).toString());
+        nodes.add(alpha);
+        alpha.awaitLine("READY");
+        beta.awaitState(BTC, "FOLLOWING");
+        try (BelayClient client = BelayClient.connect(context().remote(true).resendBufferLength(1 << 20)))
+        {
+            assertEquals(ALPHA, client.nodeName());
+            final Market market = client.market(BTC);
+            append(market, 8);
+            final UnsafeBuffer bytes = new UnsafeBuffer(new byte[8]);
+            for (int i = 0; i < count; i++)
+            {
+                if (count / 2 == i)
+                {
+                    alpha.kill();
+                }
+
+                bytes.putLong(0, i);
+                while (Market.TRY_LATER == market.append(bytes, 0, 8))
+                {
+                    client.await(1_000_000);
+                }
+            }
+
+            Await.until("all outcomes", () -> client.await(1_000_000) >= 0 && 0 == client.inFlight(), outcomes::size);
+            Await.until("its status shows it", () -> beta.market(BTC).isOwner(), () -> beta.market(BTC));
+            assertEquals(BETA, market.ownerName());
+        }
+
+        assertEquals(count, outcomes.size());
+        assertTrue(outcomes.stream().allMatch(Outcome::isDurable), () -> outcomes.get(outcomes.size() - 1).toString());
+        assertEquals(
+            LongStream.rangeClosed(2, count + 1).boxed().toList(), outcomes.stream().map(Outcome::txid).toList(),
+            "none lost, none twice, in order");
+    }
+
+    @Test
+    void shouldConnectAnewWhenTheNodeOfItsMachineHasJustDied()
+    {
+        final RunningNode beta = startBeta();
+        final Child alpha = Child.belay("node", cluster.file(ALPHA).toString());
+        nodes.add(alpha);
+        alpha.awaitLine("READY");
+        beta.awaitState(BTC, "FOLLOWING");
+        try (BelayClient client = BelayClient.connect(context().remote(true)))
+        {
+            append(client.market(BTC), 8);
+        }
+
+        alpha.kill();
+        try (BelayClient client = BelayClient.connect(context().remote(true)))
+        {
+            assertEquals(BETA, client.nodeName());
+            assertEquals(2, append(client.market(BTC), 8).txid());
+        }
+    }
+}

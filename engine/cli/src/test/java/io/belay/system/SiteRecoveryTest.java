@@ -1,0 +1,135 @@
+package io.belay.system;
+
+import static io.belay.node.Cluster.ALPHA;
+import static io.belay.node.Cluster.BETA;
+import static io.belay.system.Site.BTC;
+import static io.belay.system.Site.belay;
+import static io.belay.system.Site.expect;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+import io.belay.files.cold.ColdFolder;
+import io.belay.files.cold.Story;
+import io.belay.node.JournalContent;
+import io.belay.node.NodeRefusedException;
+import io.belay.node.config.FilesKeys;
+import io.belay.transport.Await;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Real nodes on directories that {@code belay rebuild} has made of an imperfect cold tier. */
+@Timeout(value = 120, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class SiteRecoveryTest
+{
+    private final Story lost = Story.of(BTC, 60);
+
+    @TempDir
+    private Path directory;
+    private ColdFolder cold;
+    private Site site;
+
+    @BeforeEach
+    void prepare() throws IOException
+    {
+        cold = new ColdFolder(directory.resolve("cold"));
+        cold.origin(BTC);
+        site = new Site(directory);
+        site.cluster.with(FilesKeys.COLD, cold.toString());
+    }
+
+    @AfterEach
+    void stop()
+    {
+        site.close();
+    }
+
+    private CommandRun rebuild(final String option)
+    {
+        return belay("rebuild", site.cluster.directoryOf(ALPHA), "--from", cold, "--config", site.cluster.file(ALPHA),
+            "--accept-loss", option);
+    }
+
+    private void awaitPlan(final String text)
+    {
+        final Supplier<CommandRun> plan = () -> belay("rebuild", directory.resolve("none"), "--from", cold, "--dry-run");
+        Await.until("the plan has " + text, () -> plan.get().out().contains(text), () -> plan.get() + site.said());
+    }
+
+    @Test
+    void shouldRefuseToStartANodeOnAnUnfinishedRebuild() throws IOException
+    {
+        ColdFolder.corrupt(cold.segment(lost, 1, 60));
+        expect(3, "unfinished", rebuild("--node-id=1"));
+
+        final String refusal = assertThrows(NodeRefusedException.class, () -> site.cluster.start(ALPHA)).getMessage();
+        assertTrue(refusal.contains("unfinished rebuild"), refusal);
+    }
+
+    @Test
+    void shouldServeAMarketThatLacksItsBeginningOnTwoDisksAndBackItUpAgain() throws IOException
+    {
+        site.cluster.with("belay.journal.retention.bytes", "4m");
+        cold.segment(lost, 33, 60);
+        expect(6, "--after-gap", rebuild("--node-id=1"));
+
+        expect(0, "lacks txids 1 to 30", rebuild("--after-gap"));
+        expect(0, "", belay("verify", site.cluster.directoryOf(ALPHA)));
+        site.startNodes();
+        assertEquals(59, site.append(ALPHA, 1, 100));
+        assertEquals(JournalContent.of(site.alpha.directory()).frames(BTC), JournalContent.of(site.beta.directory()).frames(BTC));
+        final Path state = directory.resolve("state");
+        expect(1, "replay from txid:31", belay("restore", site.beta.directory(), "--market", BTC, "--out", state));
+        assertTrue(Files.notExists(state));
+
+        final Child files = site.runFiles(ALPHA);
+        awaitPlan("firstTxid=31 storedTxid=59 ");
+        files.kill();
+        site.operate("handover", ALPHA, "--to", BETA);
+        site.append(BETA, 16, 900_000);
+        site.awaitRetired(site.beta, 60); // The placeholder holds back no retention.
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {ALPHA, BETA})
+    void shouldNotBlameTheConfigurationWhenTheEmptyNodeJoinsARebuiltOne(final String configuredOwner) throws IOException
+    {
+        site.cluster.with("belay.market.owner", configuredOwner)
+            .with("belay.market.standby", ALPHA.equals(configuredOwner) ? BETA : ALPHA);
+        cold.segment(lost, 1, 60);
+        expect(0, "", rebuild("--node-id=1"));
+
+        site.startNodes();
+        site.beta.awaitState(BTC, "FOLLOWING");
+
+        final String log = site.alpha.err() + site.beta.err();
+        assertFalse(log.contains("belay.market.owner"), log);
+    }
+
+    @Test
+    void shouldEndAConflictByRecoveringTheOutrankedHistory() throws IOException
+    {
+        cold.segment(lost, 1, 60);
+        cold.segment(lost.upTo(20).force().to(30), 21, 30);
+        expect(6, "competing histories", rebuild("--node-id=1"));
+
+        expect(0, "lastTxid=58 ", rebuild("--history=outranked"));
+        site.startNodes();
+        site.runFiles(ALPHA);
+
+        awaitPlan("firstTxid=1 storedTxid=" + site.append(ALPHA, 2, 100) + " ");
+        awaitPlan("state=abandoned txid=26 ");
+    }
+}

@@ -1,0 +1,75 @@
+package io.belay.system;
+
+import static io.belay.node.Cluster.ALPHA;
+import static io.belay.node.Cluster.BETA;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.concurrent.TimeUnit;
+
+import io.belay.node.JournalContent;
+import io.belay.transport.Await;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Whichever node of a market is lost, the other one goes on, and both are one again when it is back. */
+@Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class TakeoverTest extends ArbitratedPair
+{
+    @Test
+    void shouldGoOnAtNeitherNodeWhileNobodyDecides()
+    {
+        coordinator.close();
+        beta.crash();
+        Await.until("it is missed", () -> alpha.err().contains("none of the coordinators c1 answers"), alpha::err);
+        Await.until("its status says so", () -> CommandRun.of("status", alpha.directory().toString()).out()
+            .contains("coordinators c1: NO LEADER ANSWERS"), () -> alpha.status().coordinators());
+        assertFalse(alpha.market(BTC).isOwner() && 1 == alpha.market(BTC).w(), () -> alpha.market(BTC).toString());
+
+        startCoordinator();
+        alpha.awaitOwner(BTC, 1);
+        assertTrue(alpha.err().contains("the coordinators answer again"), alpha::err);
+        Await.until("its status names the leader", () -> "c1".equals(alpha.status().coordinators().leader()));
+        append(ALPHA, 1);
+        beta = cluster.start(BETA);
+        awaitPair(alpha, beta);
+        assertSameFrames(2);
+    }
+
+    @Test
+    void shouldGoOnAtWhicheverNodeIsLeftAndAtBothWhenTheOtherOneIsBack()
+    {
+        alpha.crash();
+        beta.awaitOwner(BTC, 1);
+        append(BETA, 1);
+
+        alpha = cluster.start(ALPHA);
+        awaitPair(beta, alpha);
+        append(BETA, 2);
+
+        alpha.crash();
+        beta.awaitOwner(BTC, 1);
+        append(BETA, 1);
+
+        alpha = cluster.start(ALPHA);
+        awaitPair(beta, alpha);
+        append(BETA, 2);
+
+        beta.crash();
+        alpha.awaitOwner(BTC, 1);
+        append(ALPHA, 1);
+        beta = cluster.start(BETA);
+        awaitPair(alpha, beta);
+        assertSameFrames(6);
+    }
+
+    private void assertSameFrames(final int count)
+    {
+        alpha.close();
+        beta.close();
+        assertEquals(count, JournalContent.of(alpha.directory()).frames(BTC).size());
+        assertEquals(
+            JournalContent.of(alpha.directory()).frames(BTC), JournalContent.of(beta.directory()).frames(BTC));
+    }
+}

@@ -1,0 +1,68 @@
+package io.belay.coordination.server;
+
+import io.belay.coordination.Place;
+import io.belay.sbe.group.MemberAppliedEncoder;
+import io.belay.sbe.group.MessageHeaderEncoder;
+import org.agrona.ExpandableArrayBuffer;
+import org.agrona.concurrent.Agent;
+import org.agrona.concurrent.NanoClock;
+
+/**
+ * Tells the group how far this member has carried out the log, when some node waits for that. As any client does: what a service
+ * writes into the log itself may be lost.
+ */
+final class AppliedReport implements Agent
+{
+    private static final long REPEAT_NS = 100_000_000;
+
+    private final int memberId;
+    private final CoordinatorService service;
+    private final CoordinatorLog log;
+    private final NanoClock clock;
+    private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
+    private final MessageHeaderEncoder headerEncoder = new MessageHeaderEncoder();
+    private final MemberAppliedEncoder applied = new MemberAppliedEncoder();
+    private Place told;
+    private long toldNs;
+
+    AppliedReport(final int memberId, final CoordinatorService service, final CoordinatorLog log, final NanoClock clock)
+    {
+        this.memberId = memberId;
+        this.service = service;
+        this.log = log;
+        this.clock = clock;
+    }
+
+    @Override
+    public int doWork()
+    {
+        log.need();
+        final int work = log.poll((answer, offset, length) -> {});
+        final Place place = service.awaited();
+        if (null != place && (!place.equals(told) || clock.nanoTime() - toldNs > REPEAT_NS) && tell(place))
+        {
+            told = place;
+            toldNs = clock.nanoTime();
+
+            return work + 1;
+        }
+
+        return work;
+    }
+
+    private boolean tell(final Place place)
+    {
+        applied.wrapAndApplyHeader(buffer, 0, headerEncoder)
+            .term(place.term())
+            .position(place.position())
+            .memberId(memberId);
+
+        return log.propose(buffer, 0, MessageHeaderEncoder.ENCODED_LENGTH + MemberAppliedEncoder.BLOCK_LENGTH);
+    }
+
+    @Override
+    public String roleName()
+    {
+        return "belay-group-report";
+    }
+}

@@ -1,0 +1,157 @@
+package io.belay.coordination.server;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.concurrent.TimeUnit;
+
+import io.aeron.cluster.NodeStateFile;
+import io.belay.coordination.cluster.GroupMembers;
+import io.belay.support.lock.LifeLocks;
+
+/**
+ * What a member keeps on its disk: the group's log, snapshots, and whom it has voted for. It is of one process at a time, and of
+ * one member for good: with another one's votes it could make a second leader.
+ */
+final class CoordinatorDirectory implements AutoCloseable
+{
+    private static final String LOCK = "member.lock";
+    private static final String NAME = "member";
+    private static final LifeLocks LOCKS = new LifeLocks();
+    /** {@link #isInUse} holds the lock for a moment, in a process of the lowest priority. */
+    private static final long LOCK_WAIT_NS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    private final Path path;
+    private final LifeLocks.Held lock;
+
+    private CoordinatorDirectory(final Path path, final LifeLocks.Held lock)
+    {
+        this.path = path;
+        this.lock = lock;
+    }
+
+    static CoordinatorDirectory open(final Path path, final GroupMembers members, final GroupMembers.Member self)
+    {
+        LifeLocks.Held lock = null;
+        try
+        {
+            Files.createDirectories(path);
+            lock = LOCKS.tryHold(path.resolve(LOCK), LOCK_WAIT_NS);
+            if (null == lock)
+            {
+                throw new CoordinatorRefusedException(path + " is in use: a member runs in it already", null);
+            }
+
+            requireOwn(path, self.name() + " of " + members.names());
+            final CoordinatorDirectory directory = new CoordinatorDirectory(path, lock);
+            deleteUnwritten(directory.archive().resolve("archive.catalog"));
+            deleteUnwritten(directory.cluster().resolve(NodeStateFile.FILENAME));
+
+            return directory;
+        }
+        catch (final IOException ex)
+        {
+            release(lock);
+            throw new CoordinatorRefusedException(path + " cannot be used: " + ex, ex);
+        }
+        catch (final CoordinatorRefusedException ex)
+        {
+            release(lock);
+            throw ex;
+        }
+    }
+
+    static boolean exists(final Path path)
+    {
+        return Files.exists(path.resolve(NAME));
+    }
+
+    static boolean isInUse(final Path path) throws IOException
+    {
+        return LOCKS.isHeld(path.resolve(LOCK));
+    }
+
+    static String memberName(final Path path) throws IOException
+    {
+        return Files.readString(path.resolve(NAME)).strip().split(" ", 2)[0];
+    }
+
+    private static void release(final LifeLocks.Held lock)
+    {
+        if (null != lock)
+        {
+            lock.close();
+        }
+    }
+
+    private static void requireOwn(final Path path, final String name) throws IOException
+    {
+        final Path file = path.resolve(NAME);
+        if (!Files.exists(file) || 0 == Files.size(file)) // A power cut may have emptied one that an earlier version wrote.
+        {
+            final Path unfinished = path.resolve(NAME + ".tmp");
+            Files.writeString(unfinished, name);
+            force(unfinished);
+            Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE);
+            force(path);
+        }
+
+        final String known = Files.readString(file).strip();
+        if (!known.equals(name))
+        {
+            throw new CoordinatorRefusedException(path + " is the directory of member " + known + ", and not of " + name +
+                ": names stay, hosts and ports may change", null);
+        }
+    }
+
+    /** A power cut may leave a file of Aeron's without its first bytes, and so without anything else. Aeron would refuse it. */
+    private static void deleteUnwritten(final Path file) throws IOException
+    {
+        if (Files.exists(file))
+        {
+            final ByteBuffer version = ByteBuffer.allocate(Integer.BYTES);
+            try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ))
+            {
+                channel.read(version);
+            }
+
+            if (0 == version.getInt(0))
+            {
+                Files.delete(file);
+            }
+        }
+    }
+
+    static void force(final Path path) throws IOException
+    {
+        try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ))
+        {
+            channel.force(true);
+        }
+    }
+
+    Path path()
+    {
+        return path;
+    }
+
+    Path archive()
+    {
+        return path.resolve("archive");
+    }
+
+    Path cluster()
+    {
+        return path.resolve("cluster");
+    }
+
+    @Override
+    public void close()
+    {
+        lock.close();
+    }
+}

@@ -1,0 +1,207 @@
+package io.belay.coordination.server;
+
+import static io.belay.coordination.server.Group.ALPHA;
+import static io.belay.coordination.server.Group.BETA;
+import static io.belay.coordination.server.Group.MARKET;
+import static io.belay.coordination.server.Group.arbiter;
+import static io.belay.coordination.server.Group.fillUntil;
+import static io.belay.coordination.server.Group.whole;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import java.nio.file.Path;
+import java.util.Iterator;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+
+import io.aeron.cluster.ConsensusModule;
+import io.aeron.cluster.codecs.CanvassPositionEncoder;
+import io.aeron.driver.MediaDriver;
+import io.belay.sbe.group.BooleanType;
+import io.belay.sbe.group.MessageHeaderDecoder;
+import io.belay.sbe.group.MessageHeaderEncoder;
+import io.belay.sbe.group.RightAnswerDecoder;
+import io.belay.sbe.group.RightRequestEncoder;
+import io.belay.sbe.group.Wish;
+import io.belay.transport.AeronStreams;
+import io.belay.transport.Await;
+import io.belay.transport.Channels;
+import io.belay.transport.InboundStream;
+import io.belay.transport.OutboundStream;
+import io.belay.transport.SourceListener;
+import io.belay.wire.Entry;
+import org.agrona.CloseHelper;
+import org.agrona.ExpandableArrayBuffer;
+import org.agrona.concurrent.Agent;
+import org.agrona.concurrent.AgentRunner;
+import org.agrona.concurrent.SleepingMillisIdleStrategy;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Members that come back with more than the leader has. */
+@Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class LongLogTest
+{
+    private static final long WHILE_ALONE_NS = TimeUnit.MILLISECONDS.toNanos(300);
+
+    @TempDir
+    private Path directory;
+    private Group group;
+
+    @AfterEach
+    void stop()
+    {
+        CloseHelper.close(group);
+    }
+
+    /**
+     * The leader takes a log of an earlier term for a copy of its own. So it answers what nobody else has, and the group forgets
+     * it when it dies: therefore a right counts once most members have carried it out.
+     */
+    @Test
+    void shouldNotLetANodeUseWhatTheGroupStillLoses()
+    {
+        group = new Group(3, directory).startAll();
+        final CoordinatorLog log = group.log();
+        whole(arbiter(1, log));
+        final String leader = group.leader(log);
+        final Iterator<String> others = without(leader).iterator();
+        final String returning = others.next();
+        group.stop(returning);
+
+        final RightAnswerDecoder answer = new RightAnswerDecoder();
+        Await.until("the present version", () -> wish(log, answer));
+        try (AgentRunner voice = start(new LongLog(group, returning, leader)))
+        {
+            group.stop(others.next());
+            Await.until("an answer", () -> wish(log, answer) && BETA == answer.journalId());
+            assertFalse(voice.isClosed());
+        }
+
+        assertEquals(BooleanType.F, answer.kept());
+
+        group.stop(leader);
+        without(leader).forEach(group::start);
+        assertEquals(0, Group.holder(group.look(60)));
+    }
+
+    /** Beta's, which counts once the present version is known. */
+    private static boolean wish(final CoordinatorLog log, final RightAnswerDecoder answer)
+    {
+        final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
+        final RightRequestEncoder request = new RightRequestEncoder().wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder())
+            .marketId(MARKET).version(null == answer.buffer() ? 0 : answer.version())
+            .establishedEpoch(1).newestEpoch(1).journalId(BETA).ownerJournalId(ALPHA).standbyJournalId(BETA)
+            .nodeId(2).wish(Wish.TAKE);
+        request.marketName("BTC-USD");
+        log.propose(buffer, 0, MessageHeaderEncoder.ENCODED_LENGTH + request.encodedLength());
+        log.poll((message, offset, length) ->
+        {
+            if (RightAnswerDecoder.TEMPLATE_ID == Entry.templateId(message, offset))
+            {
+                final UnsafeBuffer copy = new UnsafeBuffer(new byte[length]);
+                copy.putBytes(0, message, offset, length);
+                answer.wrapAndApplyHeader(copy, 0, new MessageHeaderDecoder());
+            }
+        });
+
+        return null != answer.buffer();
+    }
+
+    /** Else Aeron Cluster does so, after the leader has counted it. */
+    @Test
+    void shouldCutWhatALaterLeaderNeverHad()
+    {
+        group = new Group(3, directory).startAll();
+        final CoordinatorLog log = group.log();
+        final String first = group.leader(log);
+        final Iterator<String> others = without(first).iterator();
+        final String deaf = others.next();
+        group.stop(deaf);
+        try (AgentRunner voice = start(new LongLog(group, deaf, first)))
+        {
+            group.stop(others.next());
+            final long startNs = System.nanoTime();
+            fillUntil("it has stored what nobody else has", log, () -> System.nanoTime() - startNs > WHILE_ALONE_NS);
+            assertFalse(voice.isClosed());
+        }
+
+        group.stop(first);
+        without(first).forEach(group::start);
+        group.leader(log);
+        group.errors().clear();
+        group.start(first);
+        Await.until("it takes part", () -> group.takesPart(first));
+        assertFalse(group.errors().stream().anyMatch((error) -> error.contains("Truncating Cluster Log")),
+            () -> String.join("\n", group.errors()));
+    }
+
+    private Set<String> without(final String name)
+    {
+        final Set<String> others = new TreeSet<>();
+        group.members().all().forEach((member) -> others.add(member.name()));
+        others.remove(name);
+
+        return others;
+    }
+
+    private static AgentRunner start(final LongLog voice)
+    {
+        final AgentRunner runner = new AgentRunner(new SleepingMillisIdleStrategy(20), Throwable::printStackTrace, null, voice);
+        AgentRunner.startOnThread(runner);
+
+        return runner;
+    }
+
+    /** Says what a member says that comes back with a long log of an earlier term, and hears the new one without storing it. */
+    private static final class LongLog implements Agent
+    {
+        /** Which of a member's ports. */
+        private static final int LOG = 2;
+
+        private final MediaDriver driver = Group.newDriver();
+        private final AeronStreams streams;
+        private final OutboundStream toLeader;
+        private final InboundStream log;
+        private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
+
+        LongLog(final Group group, final String name, final String leader)
+        {
+            streams = AeronStreams.connect(driver.aeronDirectoryName(), "test", TimeUnit.SECONDS.toNanos(1), (error) -> {});
+            toLeader = streams.outbound(Channels.udp(group.members().named(leader).consensusEndpoint()),
+                ConsensusModule.Configuration.CONSENSUS_STREAM_ID_DEFAULT);
+            log = streams.inbound(Channels.udp(group.members().named(name).endpoint(LOG)),
+                ConsensusModule.Configuration.LOG_STREAM_ID_DEFAULT, SourceListener.NONE);
+            new CanvassPositionEncoder().wrapAndApplyHeader(buffer, 0, new io.aeron.cluster.codecs.MessageHeaderEncoder())
+                .logLeadershipTermId(0)
+                .logPosition(1 << 30)
+                .leadershipTermId(0)
+                .followerMemberId(group.members().named(name).id())
+                .protocolVersion(ConsensusModule.Configuration.PROTOCOL_SEMANTIC_VERSION);
+        }
+
+        @Override
+        public int doWork()
+        {
+            toLeader.offer(buffer, 0, MessageHeaderEncoder.ENCODED_LENGTH + CanvassPositionEncoder.BLOCK_LENGTH);
+
+            return log.poll((message, offset, length, sourceId) -> true, Integer.MAX_VALUE);
+        }
+
+        @Override
+        public void onClose()
+        {
+            CloseHelper.closeAll(streams, driver);
+        }
+
+        @Override
+        public String roleName()
+        {
+            return "long-log";
+        }
+    }
+}

@@ -1,0 +1,100 @@
+package io.belay.node.config;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+import io.belay.kv.wire.NodeAddresses;
+import io.belay.kv.wire.StoreStreams;
+import io.belay.node.Settings;
+
+/** Reads and checks the keys {@code belay.kv.*}. A node does so too, because it shares its file with {@code belay kv}. */
+public final class KvKeys
+{
+    private static final String PREFIX = "belay.kv.";
+    private static final String MARKETS = ".markets";
+    public static final String DIRECTORY = PREFIX + "dir";
+    private static final String NODES = "belay.node.";
+    private static final String ADDRESS = ".kv";
+    private static final long SIZE_MIN = 64L << 20;
+    private static final long SIZE_MAX = 16L << 40;
+    private static final long SECOND_NS = TimeUnit.SECONDS.toNanos(1);
+    private static final long YEAR_NS = TimeUnit.DAYS.toNanos(366);
+
+    private final Settings settings;
+    private final List<Store> stores = new ArrayList<>();
+    private final List<NodeAddresses> nodes = new ArrayList<>();
+
+    /** The settings of one store. */
+    public record Store(String name, String market, long sizeBytes, long historyNs, long snapshotIntervalNs)
+    {
+    }
+
+    /** Opens nothing that the keys name. */
+    public KvKeys(final Settings settings)
+    {
+        this.settings = settings;
+        settings.text(DIRECTORY, "");
+        Stream.of(MARKETS, ".size", ".history", ".snapshot.interval").flatMap((key) -> settings.between(PREFIX, key).stream())
+            .distinct().sorted().forEach(this::readStore);
+        Stream.of(".id", ".clients", ADDRESS).flatMap((key) -> settings.between(NODES, key).stream()).distinct().sorted()
+            .forEach(this::readNode);
+    }
+
+    public static void check(final Settings settings)
+    {
+        final KvKeys unused = new KvKeys(settings);
+    }
+
+    private void readStore(final String name)
+    {
+        final String key = PREFIX + name + MARKETS;
+        final String market = settings.text(key, null).strip();
+        if (!StoreStreams.isName(name))
+        {
+            throw settings.wrong(key, market, "cannot be: " + StoreStreams.NAME_IN_WORDS);
+        }
+
+        if (market.contains(","))
+        {
+            throw settings.wrong(key, market, "names several markets, and a store has one shard: name only one");
+        }
+
+        settings.requireMarket(key, market);
+        if (market.equals(settings.text(FilesKeys.MARKET, "")) ||
+            stores.stream().anyMatch((other) -> other.market().equals(market)))
+        {
+            throw settings.wrong(key, market, "is the market of files or of another store, too: give each one of its own");
+        }
+
+        stores.add(new Store(name, market,
+            settings.sizeBytes(PREFIX + name + ".size", "1g", SIZE_MIN, SIZE_MAX),
+            settings.durationNs(PREFIX + name + ".history", "30m", SECOND_NS, YEAR_NS),
+            settings.durationNs(PREFIX + name + ".snapshot.interval", "10m", SECOND_NS, YEAR_NS)));
+    }
+
+    private void readNode(final String node)
+    {
+        final String key = NODES + node + ADDRESS;
+        final String address = settings.text(key, "");
+        if (!address.isEmpty() && (!Endpoint.isHostAndPort(address) || Stream.of(".endpoint", ".clients", ".files", ADDRESS)
+            .flatMap((suffix) -> settings.between(NODES, suffix).stream().map((other) -> NODES + other + suffix))
+            .anyMatch((other) -> !other.equals(key) && address.equals(settings.text(other, "")))))
+        {
+            throw settings.wrong(key, address, "is not host:port, with a port of its own");
+        }
+
+        nodes.add(new NodeAddresses(node, settings.text(NODES + node + ".clients", ""), address));
+    }
+
+    public List<Store> stores()
+    {
+        return stores;
+    }
+
+    public List<NodeAddresses> nodes()
+    {
+        return nodes;
+    }
+}

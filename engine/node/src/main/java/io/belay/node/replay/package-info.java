@@ -1,2 +1,0 @@
-/** Replays a journal into Aeron. */
-package io.belay.node.replay;

@@ -1,0 +1,63 @@
+package io.belay.node.runtime;
+
+import java.io.PrintStream;
+import java.util.concurrent.TimeUnit;
+
+import io.belay.driver.BelayDriver;
+
+/**
+ * Says what a node waits for whose media driver does not answer soon: until it gives up or has one, that says nothing else.
+ */
+public final class DriverWait implements AutoCloseable
+{
+    private static final long SOON_MS = 800;
+    /** Longer than a living driver takes to answer on a very busy machine. */
+    private static final long LATE_MS = 8_000;
+
+    private final String directory;
+    private final PrintStream err;
+    private final Thread thread = new Thread(this::run, "belay-driver-wait");
+
+    private DriverWait(final String directory, final PrintStream err)
+    {
+        this.directory = directory;
+        this.err = err;
+    }
+
+    public static DriverWait begin(final String directory, final PrintStream err)
+    {
+        final DriverWait wait = new DriverWait(directory, err);
+        wait.thread.setDaemon(true);
+        wait.thread.start();
+
+        return wait;
+    }
+
+    private void run()
+    {
+        try
+        {
+            boolean isAlive = true;
+            for (long waitedMs = 0; isAlive && waitedMs < LATE_MS; waitedMs += SOON_MS)
+            {
+                TimeUnit.MILLISECONDS.sleep(SOON_MS);
+                isAlive = BelayDriver.isAliveIn(directory);
+            }
+
+            err.println("belay: " + (isAlive ? "the media driver in " + directory + " runs, and has not answered yet" :
+                "waits for the media driver in " + directory + "; where none runs, 'belay driver --dir " + directory +
+                "' starts one"));
+        }
+        catch (final InterruptedException ignore)
+        {
+            // Nobody waits any more.
+        }
+    }
+
+    /** The driver has answered, or the node has given up. */
+    @Override
+    public void close()
+    {
+        thread.interrupt();
+    }
+}

@@ -1,0 +1,70 @@
+package io.belay.node.runtime;
+
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+import org.agrona.concurrent.Agent;
+import org.agrona.concurrent.NanoClock;
+
+/**
+ * Runs an agent and, ten times a second on the same thread, shows what it has come to: of many markets a quarter each
+ * time, since their states lie in memory that is cold by then.
+ */
+final class GaugedAgent implements Agent
+{
+    static final long INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final int AT_ONCE_MIN = 256;
+    private static final int PARTS = 4;
+
+    private final Agent agent;
+    private final NanoClock clock;
+    private final List<Runnable> gauges;
+    private int next;
+    private long nextNs;
+
+    GaugedAgent(final Agent agent, final NanoClock clock, final List<Runnable> gauges)
+    {
+        this.agent = agent;
+        this.clock = clock;
+        this.gauges = gauges;
+        nextNs = clock.nanoTime();
+    }
+
+    @Override
+    public void onStart()
+    {
+        agent.onStart();
+    }
+
+    @Override
+    public int doWork() throws Exception
+    {
+        final int work = agent.doWork();
+        final long nowNs = clock.nanoTime();
+        if (nowNs - nextNs >= 0)
+        {
+            nextNs = nowNs + INTERVAL_NS;
+            final int end = Math.min(gauges.size(), next + Math.max(AT_ONCE_MIN, gauges.size() / PARTS + 1));
+            while (next < end) // Those of the whole node come last, and sum up the others.
+            {
+                gauges.get(next++).run();
+            }
+
+            next = end == gauges.size() ? 0 : end;
+        }
+
+        return work;
+    }
+
+    @Override
+    public void onClose()
+    {
+        agent.onClose();
+    }
+
+    @Override
+    public String roleName()
+    {
+        return agent.roleName();
+    }
+}

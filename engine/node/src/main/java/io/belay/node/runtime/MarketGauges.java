@@ -1,0 +1,330 @@
+package io.belay.node.runtime;
+
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+
+import io.belay.clock.TimeBuckets;
+import io.belay.journal.EpochChain;
+import io.belay.journal.StoredSnapshot;
+import io.belay.node.MarketField;
+import io.belay.node.MarketTable;
+import io.belay.node.status.LastSecond;
+import io.belay.node.status.MarketRoles;
+import io.belay.node.status.OwnerTotals;
+import io.belay.replication.MarketDefinition;
+import io.belay.replication.OwnerView;
+import io.belay.replication.ReplicaView;
+
+/**
+ * Publishes the state of one market in the {@link MarketTable}.
+ * <p>
+ * Role, state, epoch, W and nodes always come from one thread at one moment: from the owner agent while this node owns the
+ * market, otherwise from the journal agent. An agent never waits for the row. If another thread is writing it, the agent
+ * publishes at its next refresh.
+ */
+final class MarketGauges
+{
+    private static final int OWNER = 1;
+    private static final int STANDBY = 2;
+    private static final int NEITHER = 3;
+
+    private static final int WAITING = 0;
+    /** A standby's state when all is well, and in its place when its owner is silent. */
+    private static final int FOLLOWING = 2;
+    private static final int OWNER_SILENT = 5;
+    private static final int RELEASED = 6;
+    private static final int BEHIND = 7;
+
+    /** How many heartbeats may miss before an owner counts as silent of a market, beside twice its turn. */
+    private static final int HEARTBEATS_MAX = 20;
+
+    private static final MarketField[] OWNER_ONLY = {
+        MarketField.DURABLE_POSITION, MarketField.STANDBY_POSITION, MarketField.OWN_LAG_BYTES, MarketField.OWN_LAG_NS,
+        MarketField.STANDBY_LAG_BYTES, MarketField.STANDBY_LAG_NS, MarketField.ACK_P50_NS, MarketField.ACK_P99_NS};
+
+    /** Guards {@link #row} and {@link #role}. */
+    private final Lock lock = new ReentrantLock();
+    private final MarketTable.Row row;
+    private final int nodeId;
+    private final OwnerView owner;
+    private final ReplicaView replica;
+    private final LastSecond second;
+    private final MarketDefinition configured;
+    private final int heartbeatsMax;
+    private final int initialW;
+    private int role;
+    private long marketHeardCount;
+    private int ownerHeardCount;
+    private long snapshotTxid;
+    private long ackP50Ns;
+    private long ackP99Ns;
+    /** What the owner agent knew at its last refresh. */
+    private volatile boolean isOwner;
+    private volatile int knownOwnerId;
+    /** The owner that has confirmed that this node is a spare, and its W. */
+    private volatile int spareOfNodeId = MarketDefinition.NOBODY;
+    private volatile int spareW;
+    /** Whether the journal agent, at its last refresh, received the market from no owner. */
+    private volatile boolean isUnfed;
+
+    MarketGauges(
+        final MarketTable table,
+        final MarketRoles roles,
+        final int marketCount,
+        final int nodeId,
+        final OwnerView owner,
+        final ReplicaView replica,
+        final LastSecond second)
+    {
+        this.nodeId = nodeId;
+        this.owner = owner;
+        this.replica = replica;
+        this.second = second;
+        heartbeatsMax = HEARTBEATS_MAX + 2 * marketCount / ReplicaView.HEARTBEAT_MARKETS_MAX;
+        configured = roles.configured();
+        row = table.add(roles.effective().marketId(), roles.effective().name());
+        row.set(MarketField.CONFIGURED_W, configured.w());
+        row.set(MarketField.FAILOVER_AFTER_NS, configured.failoverAfterNs());
+        row.set(MarketField.CONFIGURED_OWNER_NODE, configured.ownerNodeId());
+        initialW = roles.effective().w();
+        role = roles.isStandby(nodeId) || roles.isOwner(nodeId) ? STANDBY : NEITHER;
+        knownOwnerId = owner.ownerNodeId();
+        isOwner = owner.isOwner();
+        if (isOwner)
+        {
+            publishOwner();
+        }
+        else
+        {
+            publishReplica(WAITING, knownOwnerId);
+        }
+    }
+
+    /** On the journal agent's thread: of a market that another node owns. */
+    void refreshReplica(final SilentOwners silentOwners)
+    {
+        final int followed = replica.ownerNodeId();
+        final boolean followsAnother = nodeId != followed && MarketDefinition.NOBODY != followed;
+        if (replica.isOwned() || (isOwner && !followsAnother)) // In the second case only the owner agent knows the successor.
+        {
+            return;
+        }
+
+        final int state = stateOfStandby(silentOwners);
+        isUnfed = WAITING == state || RELEASED == state || OWNER_SILENT == state;
+        final int confirmedBy = isUnfed ? spareOfNodeId : MarketDefinition.NOBODY;
+        if (lock.tryLock())
+        {
+            try
+            {
+                if (replica.isOwned())
+                {
+                    return;
+                }
+
+                if (MarketDefinition.NOBODY == confirmedBy)
+                {
+                    publishReplica(state, followsAnother ? followed : knownOwnerId);
+                }
+                else
+                {
+                    publishSpare(confirmedBy);
+                }
+            }
+            finally
+            {
+                lock.unlock();
+            }
+        }
+    }
+
+    /** A session counts as FOLLOWING only once its epoch is established: until then W and nodes are those of an earlier one. */
+    private void publishReplica(final int state, final int ownerNodeId)
+    {
+        final EpochChain chain = replica.chain();
+        final int newest = chain.newestEstablished();
+        final boolean isEstablished = newest >= 0 && chain.epoch(newest) == replica.epoch();
+        setReplicaFields();
+        publish(FOLLOWING == state && !isEstablished ? MarketTable.STANDBY_OPENED : state,
+            newest < 0 ? initialW : chain.w(newest), ownerNodeId, chain);
+    }
+
+    /** The local journal is out of date, so the standby that it names is not shown. */
+    private void publishSpare(final int ownerNodeId)
+    {
+        setReplicaFields();
+        setState(RELEASED, spareW, ownerNodeId, replica.chain());
+        row.set(MarketField.ROLE, NEITHER);
+        row.set(MarketField.STANDBY_NODE, MarketDefinition.NOBODY);
+        row.set(MarketField.SPARE, 1);
+        row.publish();
+    }
+
+    private void setReplicaFields()
+    {
+        role = OWNER == role || replica.isFollowing(nodeId) ? STANDBY : role;
+        row.set(MarketField.EPOCH, replica.epoch());
+        row.set(MarketField.POSITION, replica.durablePosition());
+        row.set(MarketField.TXID, replica.durableTxid());
+        row.set(MarketField.COMMITTED_TXID, replica.committedTxid());
+    }
+
+    private void publish(final int state, final int w, final int ownerNodeId, final EpochChain chain)
+    {
+        setState(state, w, ownerNodeId, chain);
+        row.publish();
+    }
+
+    private void setState(final int state, final int w, final int ownerNodeId, final EpochChain chain)
+    {
+        final int newest = chain.newestEstablished();
+        final int standbyNodeId = newest < 0 ? MarketDefinition.NOBODY : chain.standbyNodeId(newest);
+        row.set(MarketField.ROLE, role);
+        row.set(MarketField.STATE, state);
+        row.set(MarketField.SPARE, 0);
+        row.set(MarketField.W, w);
+        row.set(MarketField.OWNER_NODE, ownerNodeId);
+        // A standby that is taking over has no standby until its epoch is established.
+        row.set(MarketField.STANDBY_NODE, standbyNodeId == ownerNodeId ? MarketDefinition.NOBODY : standbyNodeId);
+        row.set(MarketField.ALONE, chain.alone().value());
+        row.set(MarketField.CONFIG_DIFFERS, configured.isKeptAs(chain) ? 0 : 1);
+        if (OWNER != role)
+        {
+            for (final MarketField field : OWNER_ONLY)
+            {
+                row.set(field, 0);
+            }
+        }
+    }
+
+    /** Whoever owns the market may be silent, or speak and feed another node in place of this one. */
+    private int stateOfStandby(final SilentOwners silentOwners)
+    {
+        final int ownerNodeId = replica.ownerNodeId();
+        final int heard = silentOwners.heardCount(ownerNodeId);
+        if (marketHeardCount != replica.heardCount())
+        {
+            marketHeardCount = replica.heardCount();
+            ownerHeardCount = heard;
+        }
+
+        final int state = replica.stateCode();
+        if (FOLLOWING == state && nodeId == ownerNodeId)
+        {
+            return WAITING; // What it follows is an attempt of its own, which has ended.
+        }
+
+        // The stream of an owner that died ends some seconds later, and no other owner has come for that.
+        final boolean isLeft = WAITING == state && nodeId != ownerNodeId && replica.durablePosition() > 0;
+        if (FOLLOWING != state && !isLeft)
+        {
+            return state;
+        }
+
+        return silentOwners.isMissed(ownerNodeId) ? OWNER_SILENT :
+            heard - ownerHeardCount > heartbeatsMax ? RELEASED :
+            FOLLOWING == state && replica.isBehind() ? BEHIND : state;
+    }
+
+    /** On the thread of the snapshots: the newest one, or null. Answers whether it is older than the one before. */
+    boolean showSnapshot(final StoredSnapshot snapshot)
+    {
+        final long lastTxid = snapshotTxid;
+        snapshotTxid = null == snapshot ? 0 : snapshot.txid();
+        lock.lock();
+        try
+        {
+            row.set(MarketField.SNAPSHOT_BYTES, null == snapshot ? 0 : snapshot.bytesLength());
+            row.set(MarketField.SNAPSHOT_TXID, snapshotTxid);
+            row.publish();
+        }
+        finally
+        {
+            lock.unlock();
+        }
+
+        return snapshotTxid < lastTxid;
+    }
+
+    /** On the owner agent's thread. */
+    void refreshOwner(final OwnerTotals totals)
+    {
+        final boolean wasOwner = isOwner;
+        knownOwnerId = owner.ownerNodeId();
+        isOwner = owner.isOwner();
+        owner.spareCheck().poll(isUnfed);
+        spareW = owner.spareCheck().w();
+        spareOfNodeId = owner.spareCheck().ownerNodeId();
+        totals.add(owner);
+        if (second.isOver())
+        {
+            refreshTimes(totals);
+        }
+
+        if (lock.tryLock())
+        {
+            try
+            {
+                if (OWNER != role) // A new ownership must not show the times of the previous one.
+                {
+                    refreshTimes(totals);
+                    ackP50Ns = 0;
+                    ackP99Ns = 0;
+                }
+
+                if (isOwner)
+                {
+                    publishOwner();
+                }
+                else if (OWNER == role && !wasOwner)
+                {
+                    publishSteppedDown();
+                }
+            }
+            finally
+            {
+                lock.unlock();
+            }
+        }
+    }
+
+    /** The journal agent has missed a whole refresh, as with a stalled disk. The row must not keep showing a live owner. */
+    private void publishSteppedDown()
+    {
+        role = STANDBY;
+        row.set(MarketField.POSITION, replica.durablePosition()); // Any thread may read these two.
+        row.set(MarketField.TXID, replica.durableTxid());
+        publish(WAITING, owner.w(), knownOwnerId, owner.chain());
+    }
+
+    private void publishOwner()
+    {
+        role = OWNER;
+        row.set(MarketField.EPOCH, owner.epoch());
+        row.set(MarketField.POSITION, owner.position());
+        row.set(MarketField.DURABLE_POSITION, owner.ownPosition());
+        row.set(MarketField.STANDBY_POSITION, owner.standbyPosition());
+        row.set(MarketField.TXID, owner.txid());
+        row.set(MarketField.COMMITTED_TXID, owner.committedTxid());
+        row.set(MarketField.OWN_LAG_BYTES, owner.ownLagBytes());
+        row.set(MarketField.OWN_LAG_NS, owner.ownLagNs(second.nowNs()));
+        row.set(MarketField.STANDBY_LAG_BYTES, owner.standbyLagBytes());
+        row.set(MarketField.STANDBY_LAG_NS, owner.standbyLagNs(second.nowNs()));
+        row.set(MarketField.ACK_P50_NS, ackP50Ns);
+        row.set(MarketField.ACK_P99_NS, ackP99Ns);
+        publish(owner.state().code(), owner.w(), nodeId, owner.chain());
+    }
+
+    /** Also of a market that has just passed to another node: those times are of this second, and of no later one. */
+    private void refreshTimes(final OwnerTotals totals)
+    {
+        final TimeBuckets times = owner.outcomeTimes();
+        ackP50Ns = times.percentileNs(50);
+        ackP99Ns = times.percentileNs(99);
+        if (times.count() > 0)
+        {
+            totals.outcomeTimes().add(times);
+            times.reset();
+        }
+    }
+}

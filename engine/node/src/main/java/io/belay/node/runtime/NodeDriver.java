@@ -1,0 +1,159 @@
+package io.belay.node.runtime;
+
+import java.io.PrintStream;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongPredicate;
+
+import io.aeron.Aeron;
+import io.aeron.CommonContext;
+import io.aeron.exceptions.DriverTimeoutException;
+import io.belay.driver.BelayDriver;
+import io.belay.driver.DriverConfig;
+import io.belay.driver.DriverProfile;
+import io.belay.driver.LentDriver;
+import io.belay.driver.LinkConfig;
+import io.belay.node.ConfigException;
+import io.belay.node.NodeConfig;
+import io.belay.node.NodeFailure;
+import io.belay.node.NodeRefusedException;
+import io.belay.transport.AeronStreams;
+import io.belay.transport.DriverListener;
+import io.belay.transport.PropertyLoan;
+import org.agrona.CloseHelper;
+import org.agrona.ErrorHandler;
+
+/**
+ * The media driver that a node uses: one that runs already, or one inside the node.
+ */
+public final class NodeDriver implements AutoCloseable
+{
+    /** A client that comes waits for this once: when a market has changed its owner, so do appends. */
+    private static final String HEARING_TIME = "4ms";
+
+    private final NodeConfig config;
+    private final BelayDriver embedded;
+    private final String directory;
+
+    private NodeDriver(final NodeConfig config, final BelayDriver embedded, final String directory)
+    {
+        this.config = config;
+        this.embedded = embedded;
+        this.directory = directory;
+    }
+
+    /** Starts the driver if it is to be inside the node. */
+    public static NodeDriver of(final NodeConfig config, final PrintStream err)
+    {
+        if (!config.driverEmbedded())
+        {
+            return new NodeDriver(config, null, directoryOf(config));
+        }
+
+        final BelayDriver driver = NodeConfig.Threading.SHARED == config.threading() ?
+            BelayDriver.launchToLend(embeddedConfig(config)) : BelayDriver.launch(embeddedConfig(config));
+        driver.warnings().forEach((finding) -> err.println("belay: " + finding));
+        prepareEncryption(driver, err);
+
+        return new NodeDriver(config, driver, driver.aeronDirectoryName());
+    }
+
+    static void prepareEncryption(final BelayDriver driver, final PrintStream err)
+    {
+        if (null != driver.link())
+        {
+            driver.link().reportTo((change) -> err.println("belay: " + change), (refusals) -> {}); // The node has those.
+            driver.link().warmUp();
+        }
+    }
+
+    static DriverConfig embeddedConfig(final NodeConfig config)
+    {
+        return config.scheduling().pin(configOf(config.driverProfile(), config.link(), config.aeron()))
+            .withDirectory(directoryOf(config));
+    }
+
+    static DriverConfig configOf(final DriverProfile profile, final LinkConfig link, final Map<String, String> aeron)
+    {
+        DriverConfig driver = DriverConfig.of(profile).withLink(link);
+        for (final Map.Entry<String, String> setting : aeron.entrySet())
+        {
+            driver = driver.with(setting.getKey(), setting.getValue(), "configuration of the node");
+        }
+
+        return driver;
+    }
+
+    public static String directoryOf(final NodeConfig config)
+    {
+        return config.aeron().getOrDefault(
+            "aeron.dir", config.driverEmbedded() ? embeddedDirectory(config) : CommonContext.getAeronDirectoryName());
+    }
+
+    /** The same at every start, so that what a killed node has left there is replaced. */
+    private static String embeddedDirectory(final NodeConfig config)
+    {
+        final String path = config.directory().toAbsolutePath().normalize().toString();
+
+        return CommonContext.AERON_DIR_PROP_DEFAULT + "-" + config.self().name() + "-" +
+            Integer.toHexString(path.hashCode());
+    }
+
+    /** The driver that the node's one thread is to run; null where it has threads of its own. */
+    LentDriver lent()
+    {
+        return null == embedded ? null : embedded.lent();
+    }
+
+    public String directory()
+    {
+        return directory;
+    }
+
+    /** Connects to the driver, also to one that comes while the caller goes on waiting for it. */
+    public AeronStreams connect(final ErrorHandler errors, final DriverListener listener, final LongPredicate isToGoOn)
+    {
+        final long startNs = System.nanoTime();
+        while (true)
+        {
+            try
+            {
+                return AeronStreams.connect(context(directory), errors, listener, isToGoOn);
+            }
+            catch (final DriverTimeoutException ex)
+            {
+                if (!isToGoOn.test(System.nanoTime() - startNs))
+                {
+                    throw new NodeRefusedException(NodeFailure.Kind.DRIVER_MISSING, "no media driver runs in " +
+                        directory + "; start one with 'belay driver --dir " + directory + "', set aeron.dir to the " +
+                        "directory of one that runs, or set belay.driver.embedded=true", ex);
+                }
+            }
+        }
+    }
+
+    /** Returns the settings for the node's client of the driver in a directory. */
+    Aeron.Context context(final String driverDirectory)
+    {
+        try
+        {
+            final Map<String, String> settings = new HashMap<>(config.aeron());
+            settings.putIfAbsent(Aeron.Configuration.IDLE_SLEEP_DURATION_PROP_NAME, HEARING_TIME);
+
+            return PropertyLoan.whileLent(settings, Aeron.Context::new)
+                .aeronDirectoryName(driverDirectory)
+                .driverTimeoutMs(TimeUnit.NANOSECONDS.toMillis(config.driverTimeoutNs()));
+        }
+        catch (final NumberFormatException ex)
+        {
+            throw new ConfigException("Aeron cannot read its part of the configuration: " + ex.getMessage());
+        }
+    }
+
+    @Override
+    public void close()
+    {
+        CloseHelper.quietClose(embedded);
+    }
+}

@@ -1,0 +1,172 @@
+package io.belay.node.runtime;
+
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.function.ObjLongConsumer;
+import java.util.stream.Stream;
+
+import io.aeron.Counter;
+import io.belay.clock.TimeBuckets;
+import io.belay.journal.Journal;
+import io.belay.node.NodeCounters;
+import io.belay.node.NodeCounters.NodeField;
+import io.belay.node.status.ForceTimes;
+import io.belay.node.status.LastSecond;
+import io.belay.node.status.NodeErrors;
+import io.belay.node.status.NodeTotals;
+import io.belay.node.status.OwnerTotals;
+import io.belay.node.status.ThreadAllocation;
+import io.belay.replication.JournalAgent;
+import io.belay.replication.JournalFrameSink;
+import io.belay.replication.OwnerAgent;
+import io.belay.sbe.client.RefusalCode;
+import org.agrona.CloseHelper;
+
+/**
+ * The counters of a whole node. Each is set by the thread of the agent that it shows.
+ */
+public final class NodeGauges implements AutoCloseable
+{
+    private static final RefusalCode[] CODES = Stream.of(RefusalCode.values()).filter((code) -> RefusalCode.NULL_VAL != code)
+        .toArray(RefusalCode[]::new);
+
+    private final Map<NodeField, Counter> counters = new EnumMap<>(NodeField.class);
+    private final ThreadAllocation ownerAllocation = new ThreadAllocation();
+    private final ThreadAllocation journalAllocation = new ThreadAllocation();
+    private final ObjLongConsumer<NodeField> setter = this::set;
+    /** The same again, since the driver's memory may go while another thread reads. */
+    private final AtomicLongArray shown =
+        new AtomicLongArray(1 + Stream.of(NodeField.values()).mapToInt((field) -> field.code).max().orElseThrow());
+    private NodeTotals nodeTotals;
+    private volatile long replicaDefects;
+
+    public NodeGauges(final NodeCounters nodeCounters)
+    {
+        for (final NodeField field : NodeField.values())
+        {
+            counters.put(field, nodeCounters.node(field));
+        }
+    }
+
+    /** Before the agents start. */
+    void addTo(final NodeTotals totals)
+    {
+        nodeTotals = totals;
+    }
+
+    /** Before the agents start. */
+    void coldTier(final boolean isConfigured)
+    {
+        set(NodeField.COLD_TIER, isConfigured ? 1 : 0);
+    }
+
+    /** When the driver was asked for the first of them: the later of two nodes has the higher number. */
+    public long registrationId()
+    {
+        return counters.get(NodeField.JOURNAL_SEQUENCE).registrationId();
+    }
+
+    /** After the gauges of all markets. */
+    void owner(final OwnerAgent agent, final OwnerTotals totals, final LastSecond second, final NodeErrors errors)
+    {
+        set(NodeField.CLIENTS, agent.sessionCount());
+        set(NodeField.APPENDS, totals.appends());
+        set(NodeField.HELD, totals.held());
+        set(NodeField.ACKS, totals.durable());
+        set(NodeField.UNKNOWN, totals.unknown());
+        set(NodeField.APPENDS_REFUSED, agent.refusedCount());
+        set(NodeField.DEFECTS, agent.defectCount() + replicaDefects);
+        set(NodeField.ERRORS, errors.count());
+        set(NodeField.OWNER_ALLOCATED, ownerAllocation.bytes());
+        if (second.isOver())
+        {
+            final TimeBuckets times = totals.outcomeTimes();
+            set(NodeField.ACK_P50_NS, times.percentileNs(50));
+            set(NodeField.ACK_P99_NS, times.percentileNs(99));
+            set(NodeField.ACK_P999_NS, times.percentileNs(99.9));
+            set(NodeField.ACK_MAX_NS, times.maxNs());
+            nodeTotals.add(NodeTotals.ACKS, times);
+            for (final RefusalCode code : CODES)
+            {
+                nodeTotals.set(NodeTotals.REFUSALS + code.value(), agent.refusedCount(code));
+            }
+
+            times.reset();
+        }
+
+        set(NodeField.STARTED, 1);
+    }
+
+    void journal(
+        final Journal journal,
+        final boolean isWaiting,
+        final JournalFrameSink sink,
+        final ForceTimes forces,
+        final LastSecond second,
+        final JournalAgent agent)
+    {
+        set(NodeField.JOURNAL_SEQUENCE, journal.appendedSequence());
+        set(NodeField.JOURNAL_DURABLE_SEQUENCE, journal.durableSequence());
+        set(NodeField.JOURNAL_FAILED, sink.isFailed() ? 1 : 0);
+        set(NodeField.JOURNAL_WAITS, isWaiting ? 1 : 0);
+        set(NodeField.JOURNAL_BYTES, sink.appliedBytes());
+        set(NodeField.FORCES, forces.count());
+        set(NodeField.JOURNAL_ALLOCATED, journalAllocation.bytes());
+        if (second.isOver())
+        {
+            final TimeBuckets times = forces.times();
+            set(NodeField.FORCE_P50_NS, times.percentileNs(50));
+            set(NodeField.FORCE_P99_NS, times.percentileNs(99));
+            set(NodeField.FORCE_MAX_NS, times.maxNs());
+            nodeTotals.add(NodeTotals.SYNCS, times);
+            times.reset();
+        }
+
+        replicaDefects = agent.defectCount();
+    }
+
+    /** On the journal's thread. */
+    void batchStorage(final BatchStorage state)
+    {
+        set(NodeField.BATCH_STORAGE, state.code);
+    }
+
+    /** On the owner's thread. */
+    void link(final NodeLink link, final LastSecond second)
+    {
+        if (!counters.get(NodeField.LINK_NETWORK).isClosed())
+        {
+            link.show(setter, second.isOver());
+        }
+    }
+
+    /** On the thread that asks the coordinators. */
+    void coordinators(final int leader, final int away)
+    {
+        set(NodeField.COORDINATORS_AWAY, away); // First, since readers take the leader first.
+        set(NodeField.COORDINATOR, leader);
+    }
+
+    /** By any thread. */
+    long get(final NodeField field)
+    {
+        return shown.get(field.code);
+    }
+
+    private void set(final NodeField field, final long value)
+    {
+        final Counter counter = counters.get(field);
+        shown.setRelease(field.code, value);
+        if (!counter.isClosed())
+        {
+            counter.setRelease(value);
+        }
+    }
+
+    @Override
+    public void close()
+    {
+        CloseHelper.quietCloseAll(counters.values());
+    }
+}

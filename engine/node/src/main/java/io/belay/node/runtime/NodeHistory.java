@@ -1,0 +1,232 @@
+package io.belay.node.runtime;
+
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
+
+import io.belay.node.ConfigException;
+import io.belay.node.NodeConfig;
+import io.belay.node.history.Event;
+import io.belay.node.history.EventFile;
+import io.belay.node.history.RefusalLimit;
+import io.belay.node.status.NodeMarkFile;
+import io.belay.replication.log.Caller;
+import io.belay.replication.log.CommandAuthoriser;
+import io.belay.sbe.client.CommandCode;
+
+/** Takes a node's events from any thread, and writes them on one that may wait for the disk. */
+public final class NodeHistory
+{
+    /** While the disk takes none. Later ones are left out. */
+    private static final int WAITING_MAX = 100_000;
+    /** A command may be the remedy for a stalled disk, so it waits no longer than this for its fsync. */
+    private static final long SYNC_TIMEOUT_MS = 1_000;
+
+    private final String node;
+    private final EventFile file;
+    private final PrintStream err;
+    private final Queue<Event> queue = new ConcurrentLinkedQueue<>();
+    private final List<Event> waiting = new ArrayList<>();
+    private final long startNs = System.nanoTime();
+    private final RefusalLimit refusals = new RefusalLimit(startNs);
+    private final AtomicReference<CountDownLatch> waiter = new AtomicReference<>();
+    private volatile Thread writer;
+    private volatile String failure;
+    private boolean isRefused;
+
+    public NodeHistory(final NodeConfig config, final PrintStream err)
+    {
+        node = config.self().name();
+        file = new EventFile(config.directory());
+        this.err = err;
+    }
+
+    /**
+     * Notes why a node did not start, if one has ever run in its directory: any other is left as it is.
+     *
+     * @param directory of the node.
+     * @param why       for people.
+     */
+    public static void refuse(final Path directory, final String why)
+    {
+        try (NodeMarkFile mark = NodeMarkFile.open(directory))
+        {
+            new EventFile(directory)
+                .appendOnce(Event.of(mark.nodeName(), Event.Kind.REFUSED, List.of(), "did not start", String.valueOf(why), 0));
+        }
+        catch (final IOException | RuntimeException ignore)
+        {
+            // The refusal itself is what its caller tells.
+        }
+    }
+
+    /** When the node that ran in a directory before was last at work; 0 when none has. */
+    public static long lastActivityMs(final Path directory)
+    {
+        try (NodeMarkFile mark = NodeMarkFile.open(directory))
+        {
+            return mark.activityMs();
+        }
+        catch (final ConfigException ex)
+        {
+            return 0;
+        }
+    }
+
+    void add(final Event.Kind kind, final String market, final String what, final String cause, final long durationNs)
+    {
+        queue.add(Event.of(node, kind, null == market ? List.of() : List.of(market), what, cause, durationNs));
+    }
+
+    /** Logs a command before it runs, and waits for the fsync unless the caller is refused. */
+    void onRequest(final String market, final String command, final CommandAuthoriser.Decision decision)
+    {
+        final boolean isRefusal = null != decision.refusal();
+        addCommand(Event.Kind.REQUEST, market, command, isRefusal ? refusals.admit("", System.nanoTime()) : "", 0,
+            decision.caller());
+        if (!isRefusal)
+        {
+            awaitWrite();
+        }
+    }
+
+    /** Logs how a command has ended. Does not block. */
+    void onResult(
+        final String market,
+        final String command,
+        final String result,
+        final String cause,
+        final long durationNs,
+        final Caller caller)
+    {
+        addCommand(Event.Kind.COMMAND, market, command + ": " + result,
+            CommandCode.REFUSED.name().equals(result) ? refusals.admit(cause, System.nanoTime()) : cause, durationNs, caller);
+    }
+
+    /** The writer fsyncs the event at once. An event whose cause is null is skipped. */
+    private void addCommand(
+        final Event.Kind kind,
+        final String market,
+        final String what,
+        final String cause,
+        final long durationNs,
+        final Caller caller)
+    {
+        if (null != cause)
+        {
+            queue.add(Event.of(node, kind, null == market ? List.of() : List.of(market), what, cause, durationNs).by(caller));
+            LockSupport.unpark(writer);
+        }
+    }
+
+    /** Waits until the writer has tried to write the events added so far. Only one thread at a time may wait. */
+    private void awaitWrite()
+    {
+        final CountDownLatch written = new CountDownLatch(1);
+        waiter.set(written);
+        LockSupport.unpark(writer);
+        try
+        {
+            if (!written.await(SYNC_TIMEOUT_MS, TimeUnit.MILLISECONDS))
+            {
+                err.println("belay: WARNING an operator command starts before it is logged, because " + EventFile.NAME +
+                    " was not fsynced within " + SYNC_TIMEOUT_MS + " ms; check the node's disk");
+            }
+        }
+        catch (final InterruptedException ex)
+        {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Names the thread that calls {@link #write} periodically, and parks in between. */
+    void writer(final Thread thread)
+    {
+        writer = thread;
+    }
+
+    public void onStart(final long lastActivityMs)
+    {
+        final Event last = lastStartOrStop();
+        final boolean hasStopped = null != last && Event.Kind.STOP.word().equals(last.kind());
+        final long sinceMs = hasStopped ? last.timeMs() : lastActivityMs;
+        add(Event.Kind.START, null, "started, pid " + ProcessHandle.current().pid(),
+            null == last || hasStopped ? "" : "it had died: killed, crashed, or with its machine",
+            null == last ? 0 : TimeUnit.MILLISECONDS.toNanos(Math.max(0, System.currentTimeMillis() - sinceMs)));
+        write();
+    }
+
+    private Event lastStartOrStop()
+    {
+        try
+        {
+            return file.newest().stream().filter((event) -> !Event.Kind.REFUSED.word().equals(event.kind()))
+                .reduce((earlier, later) -> later).orElse(null);
+        }
+        catch (final IOException ex)
+        {
+            return null;
+        }
+    }
+
+    /** It will end for that. */
+    public void onFailure(final String why)
+    {
+        failure = null == failure ? why : failure;
+    }
+
+    public void onStop()
+    {
+        add(Event.Kind.STOP, null, "stopped", null == failure ? "it was told to" : failure, System.nanoTime() - startNs);
+        write();
+    }
+
+    /** By one thread at a time. */
+    void write()
+    {
+        final CountDownLatch written = waiter.getAndSet(null); // Taken first, so that the events it waits for are queued.
+        writeQueued();
+        if (null != written)
+        {
+            written.countDown();
+        }
+    }
+
+    private void writeQueued()
+    {
+        for (Event event = queue.poll(); null != event; event = queue.poll())
+        {
+            if (waiting.size() < WAITING_MAX)
+            {
+                waiting.add(event);
+            }
+        }
+
+        try
+        {
+            if (!waiting.isEmpty())
+            {
+                file.append(waiting);
+                waiting.clear();
+                isRefused = false;
+            }
+        }
+        catch (final IOException ex)
+        {
+            if (!isRefused)
+            {
+                err.println("belay: WARNING the history cannot be written, and waits in memory: " + ex.getMessage());
+            }
+
+            isRefused = true;
+        }
+    }
+}

@@ -1,0 +1,178 @@
+package io.belay.node.runtime;
+
+import java.io.PrintStream;
+import java.util.List;
+import java.util.function.ObjLongConsumer;
+import java.util.stream.Stream;
+
+import io.belay.coordination.cluster.GroupMembers;
+import io.belay.driver.DriverRefusedException;
+import io.belay.driver.LinkConfig;
+import io.belay.driver.LinkCounters;
+import io.belay.driver.RefusalWatch;
+import io.belay.driver.SecretFile;
+import io.belay.driver.seal.Datagram;
+import io.belay.driver.seal.Refusal;
+import io.belay.driver.seal.Secret;
+import io.belay.node.NodeConfig;
+import io.belay.node.NodeCounters.NodeField;
+import io.belay.node.NodeFailure;
+import io.belay.node.NodeRefusedException;
+import io.belay.node.config.Endpoint;
+import io.belay.node.status.SeenLink;
+import io.belay.replication.log.TroubleHandler;
+
+/**
+ * The links of a node's driver: holds them against the configuration, shows them, and says what keeps being refused. Of the owner
+ * agent's thread.
+ */
+public final class NodeLink implements RefusalWatch.Listener
+{
+    private final LinkConfig config;
+    private final String driver;
+    private final LinkCounters counters;
+    private final TroubleHandler errors;
+    private final RefusalWatch refusals;
+    private final SeenLink.Network network;
+    private boolean isPlainReported;
+
+    /**
+     * @throws NodeRefusedException when the driver does not seal and must, or cannot seal datagrams of that length.
+     */
+    public NodeLink(final NodeConfig node, final String directory, final LinkCounters counters, final TroubleHandler errors)
+    {
+        config = node.link();
+        driver = "the media driver in " + directory;
+        this.counters = counters;
+        this.errors = errors;
+        refusals = new RefusalWatch(counters.hasSecretFile(), counters::refused, this);
+        network = networkOf(node);
+        if (isWronglyPlain())
+        {
+            throw new NodeRefusedException(NodeFailure.Kind.NOT_USABLE, plainInWords(), null);
+        }
+
+        if (counters.hasSecretFile() && node.walMtuBytes() > Datagram.MTU_MAX)
+        {
+            throw new NodeRefusedException(NodeFailure.Kind.NOT_USABLE, "belay.wal.mtu=" + node.walMtuBytes() + " leaves no " +
+                "room for the seal of " + driver + ": set " + Datagram.MTU_MAX + " at most", null);
+        }
+    }
+
+    static SeenLink.Network networkOf(final NodeConfig node)
+    {
+        return LinkConfig.Mode.NETWORK == node.link().mode() ? SeenLink.Network.TRUSTED :
+            hosts(node).allMatch(Endpoint::isLoopback) ? SeenLink.Network.LOOPBACK : SeenLink.Network.OPEN;
+    }
+
+    static String openInWords(final boolean hasSecretFile)
+    {
+        return "links to other machines are not sealed: whoever reaches the ports can read and write all. " +
+            (hasSecretFile ? "Remove 'plain' from the secret file once all drivers seal" : "Set " + LinkConfig.FILE_KEY +
+            " (see 'belay link'), or " + LinkConfig.MODE_KEY + "=network where the network keeps strangers out");
+    }
+
+    /** By their text, for no start waits for a name service here. */
+    private static Stream<String> hosts(final NodeConfig node)
+    {
+        return Stream.concat(
+            node.nodes().values().stream().flatMap((each) -> Stream.of(each.forPeers(), each.forClients()))
+                .filter((endpoint) -> !endpoint.value().isEmpty()).map(Endpoint::host),
+            Stream.ofNullable(node.group()).flatMap((group) -> group.all().stream()).map(GroupMembers.Member::host));
+    }
+
+    private boolean isWronglyPlain()
+    {
+        return LinkConfig.Mode.SEALED == config.mode() && Secret.PLAIN == counters.get(LinkCounters.Kind.SEALING_ID);
+    }
+
+    private String plainInWords()
+    {
+        return LinkConfig.MODE_KEY + "=sealed, but " + driver + " does not seal: " + (counters.hasSecretFile() ?
+            "put a secret into the first line of its secret file" : "start it with " + LinkConfig.FILE_KEY);
+    }
+
+    /** What an operator must not overlook at the start. */
+    public void warn(final PrintStream err)
+    {
+        if (null != config.secretFile() && !counters.hasSecretFile())
+        {
+            err.println("belay: WARNING " + LinkConfig.FILE_KEY + " is set, but " + driver + " was started without it, and " +
+                "seals nothing: start that again with this configuration");
+        }
+        else if (LinkConfig.Mode.SEALED == config.mode() && 0 != counters.get(LinkCounters.Kind.TAKES_PLAIN))
+        {
+            err.println("belay: WARNING " + SecretFile.PLAIN_BESIDE_SEALED);
+        }
+        else if (SeenLink.Network.OPEN == network && 0 != counters.get(LinkCounters.Kind.TAKES_PLAIN))
+        {
+            err.println("belay: WARNING " + openInWords(counters.hasSecretFile()));
+        }
+
+        secretFileWarnings().stream().filter((warning) -> !SecretFile.PLAIN_BESIDE_SEALED.equals(warning))
+            .forEach((warning) -> err.println("belay: WARNING " + warning));
+    }
+
+    private List<String> secretFileWarnings()
+    {
+        try
+        {
+            return null == config.secretFile() ? List.of() : new SecretFile(config).warnings();
+        }
+        catch (final DriverRefusedException ex)
+        {
+            return List.of(); // A node need not be able to read the file. The driver reports on it in any case.
+        }
+    }
+
+    /** Only while the node is a client of that driver: its counters are unmapped afterwards. */
+    void show(final ObjLongConsumer<NodeField> gauges, final boolean isSecondOver)
+    {
+        gauges.accept(NodeField.LINK_NETWORK, network.code);
+        gauges.accept(NodeField.LINK_SEALING_ID, counters.get(LinkCounters.Kind.SEALING_ID));
+        gauges.accept(NodeField.LINK_SECRETS, counters.get(LinkCounters.Kind.SECRETS));
+        gauges.accept(NodeField.LINK_TAKES_PLAIN, counters.get(LinkCounters.Kind.TAKES_PLAIN));
+        gauges.accept(NodeField.LINK_FILE_REFUSED, counters.get(LinkCounters.Kind.FILE_REFUSED));
+        gauges.accept(NodeField.LINK_SEALED, counters.get(LinkCounters.Kind.SEALED));
+        gauges.accept(NodeField.LINK_PLAIN, counters.refused(Refusal.PLAIN));
+        gauges.accept(NodeField.LINK_FOREIGN, counters.refused(Refusal.FOREIGN));
+        gauges.accept(NodeField.LINK_REPEATED, counters.refused(Refusal.REPEATED));
+        gauges.accept(NodeField.LINK_STALE, counters.refused(Refusal.STALE));
+        gauges.accept(NodeField.LINK_FORBIDDEN, counters.refused(Refusal.FORBIDDEN));
+        gauges.accept(NodeField.LINK_FAILED_AUTHENTICATIONS, counters.get(LinkCounters.Kind.FAILED_AUTHENTICATIONS));
+        gauges.accept(NodeField.LINK_REKEYS, counters.get(LinkCounters.Kind.REKEYS));
+        if (isSecondOver)
+        {
+            refusals.look();
+            lookWhetherSealed();
+        }
+    }
+
+    private void lookWhetherSealed()
+    {
+        if (isPlainReported != isWronglyPlain())
+        {
+            isPlainReported = !isPlainReported;
+            if (isPlainReported)
+            {
+                onTrouble(plainInWords());
+            }
+            else
+            {
+                onEnd(plainInWords(), driver + " seals again");
+            }
+        }
+    }
+
+    @Override
+    public void onTrouble(final String trouble)
+    {
+        errors.onError(new IllegalStateException(trouble));
+    }
+
+    @Override
+    public void onEnd(final String trouble, final String text)
+    {
+        errors.onEnd(new IllegalStateException(trouble), text);
+    }
+}

@@ -1,0 +1,144 @@
+package io.belay.node.runtime;
+
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+
+import java.util.Arrays;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+
+import io.belay.node.MarketTable;
+import io.belay.node.NodeBackups;
+import io.belay.node.NodeCounters.NodeField;
+import io.belay.node.NodeStatus;
+import io.belay.node.status.ColdTierFile;
+import io.belay.node.status.NodeMarkFile;
+import org.agrona.MutableDirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * What a node says of itself to another machine: int64 start in ms, int64 how long one of its agents has not run in ms, int32 how
+ * many counters, of each int32 number and int64 value, then its table of markets. All little-endian.
+ * <p>
+ * The counter with number -1 is the offset of what follows the table: int64 Unix time of the node in ms, int32 code of a
+ * {@link ColdTierFile.Kind}, int32 length and UTF-8 of that file's text. Releases up to 4599dc31 neither send nor read this part.
+ *
+ * @param startMs  when it was started.
+ * @param silentMs as {@link NodeStatus#silentMs}.
+ * @param values   of the whole node.
+ * @param markets  by name.
+ * @param backups  of those markets.
+ */
+public record NodeReport(
+    long startMs, long silentMs, Map<NodeField, Long> values, List<NodeStatus.Market> markets, NodeBackups backups)
+{
+    /** At a node's endpoint. The messages are those by which a coordinator is asked. */
+    public static final int REQUEST_STREAM_ID = 1007;
+    /** At the address that a request names. */
+    public static final int ANSWER_STREAM_ID = 1008;
+    /** Nodes of all versions subscribe to this stream, including those that cannot send a report. */
+    public static final int PROBE_STREAM_ID = NodeStreams.PEER_STREAM_ID;
+
+    private static final int COUNT_OFFSET = 2 * Long.BYTES;
+    private static final int FIELDS_OFFSET = COUNT_OFFSET + Integer.BYTES;
+    private static final int FIELD_LENGTH = Integer.BYTES + Long.BYTES;
+    private static final NodeField[] FIELDS = NodeField.values();
+    private static final int COLD_TIER_CODE = -1;
+    private static final int KIND_OFFSET = Long.BYTES;
+    private static final int TEXT_OFFSET = KIND_OFFSET + Integer.BYTES;
+
+    /** Returns the length. */
+    static int encode(
+        final MutableDirectBuffer target,
+        final NodeMarkFile mark,
+        final NodeGauges gauges,
+        final MarketTable table,
+        final ColdTierFile coldTier)
+    {
+        target.putLong(0, mark.startMs(), LITTLE_ENDIAN);
+        target.putLong(Long.BYTES, mark.silentMs(), LITTLE_ENDIAN);
+        target.putInt(COUNT_OFFSET, FIELDS.length + 1, LITTLE_ENDIAN);
+        int offset = FIELDS_OFFSET;
+        for (final NodeField field : FIELDS)
+        {
+            target.putInt(offset, field.code, LITTLE_ENDIAN);
+            target.putLong(offset + Integer.BYTES, gauges.get(field), LITTLE_ENDIAN);
+            offset += FIELD_LENGTH;
+        }
+
+        final int tableEnd = offset + FIELD_LENGTH + table.copyTo(target, offset + FIELD_LENGTH);
+        target.putInt(offset, COLD_TIER_CODE, LITTLE_ENDIAN);
+        target.putLong(offset + Integer.BYTES, tableEnd, LITTLE_ENDIAN);
+        target.putLong(tableEnd, System.currentTimeMillis(), LITTLE_ENDIAN);
+        target.putInt(tableEnd + KIND_OFFSET, coldTier.kind().code, LITTLE_ENDIAN);
+
+        return tableEnd + TEXT_OFFSET + target.putStringUtf8(tableEnd + TEXT_OFFSET, coldTier.text(), LITTLE_ENDIAN);
+    }
+
+    /**
+     * @param bytes  from 0 on.
+     * @param length of the report.
+     * @return null when it is none.
+     */
+    public static NodeReport decode(final byte[] bytes, final int length)
+    {
+        try
+        {
+            final UnsafeBuffer buffer = new UnsafeBuffer(bytes, 0, length);
+            final Map<NodeField, Long> values = new EnumMap<>(NodeField.class);
+            int offset = FIELDS_OFFSET;
+            int coldTierOffset = 0;
+            for (int left = buffer.getInt(COUNT_OFFSET, LITTLE_ENDIAN); left > 0; left--, offset += FIELD_LENGTH)
+            {
+                final int code = buffer.getInt(offset, LITTLE_ENDIAN);
+                final long value = buffer.getLong(offset + Integer.BYTES, LITTLE_ENDIAN);
+                final NodeField field = NodeField.of(code);
+                if (null != field)
+                {
+                    values.put(field, value);
+                }
+                else if (COLD_TIER_CODE == code)
+                {
+                    coldTierOffset = (int)value;
+                }
+            }
+
+            final List<NodeStatus.Market> markets = MarketTable.decode(Arrays.copyOfRange(bytes, offset, length)).markets();
+
+            return new NodeReport(buffer.getLong(0, LITTLE_ENDIAN), buffer.getLong(Long.BYTES, LITTLE_ENDIAN), values, markets,
+                0 == coldTierOffset ? NodeBackups.NONE : decodeBackups(buffer, coldTierOffset, values, markets));
+        }
+        catch (final IndexOutOfBoundsException | IllegalArgumentException | NegativeArraySizeException ex)
+        {
+            return null;
+        }
+    }
+
+    /** Ages are measured by the node's clock, since that of the asking machine may differ. */
+    private static NodeBackups decodeBackups(
+        final UnsafeBuffer buffer, final int offset, final Map<NodeField, Long> values, final List<NodeStatus.Market> markets)
+    {
+        final ColdTierFile file = new ColdTierFile(ColdTierFile.Kind.of(buffer.getInt(offset + KIND_OFFSET, LITTLE_ENDIAN)),
+            buffer.getStringUtf8(offset + TEXT_OFFSET, LITTLE_ENDIAN));
+
+        return NodeBackups.of(
+            file, 0 != values.getOrDefault(NodeField.COLD_TIER, 0L), true, markets, buffer.getLong(offset, LITTLE_ENDIAN));
+    }
+
+    /**
+     * @param field of the whole node.
+     * @return its value, 0 when the node does not show it.
+     */
+    public long value(final NodeField field)
+    {
+        return values.getOrDefault(field, 0L);
+    }
+
+    /**
+     * @return as {@link NodeStatus#isStalled}.
+     */
+    public boolean isStalled()
+    {
+        return silentMs >= NodeStatus.STALLED_MS;
+    }
+}

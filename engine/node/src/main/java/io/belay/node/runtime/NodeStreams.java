@@ -1,0 +1,342 @@
+package io.belay.node.runtime;
+
+import java.security.SecureRandom;
+import java.util.HashMap;
+import java.util.Map;
+
+import io.aeron.exceptions.RegistrationException;
+import io.aeron.logbuffer.FrameDescriptor;
+import io.belay.node.NodeConfig;
+import io.belay.node.NodeConfig.NodeAddress;
+import io.belay.node.NodeFailure;
+import io.belay.node.NodeRefusedException;
+import io.belay.node.config.Endpoint;
+import io.belay.replication.MarketDefinition;
+import io.belay.replication.ReplicationStreams;
+import io.belay.transport.AeronStreams;
+import io.belay.transport.Channels;
+import io.belay.transport.InboundStream;
+import io.belay.transport.OutboundStream;
+import io.belay.transport.RemoteNode;
+import io.belay.transport.SourceListener;
+import io.belay.transport.Streams;
+import io.belay.transport.TransportException;
+import io.belay.wake.Sleeper;
+import org.agrona.BitUtil;
+import org.agrona.CloseHelper;
+import org.agrona.ErrorHandler;
+
+/**
+ * The channels and stream ids of a node.
+ * <p>
+ * Between nodes the endpoint tells nodes apart, so stream ids are the same everywhere. Inside one driver, which several
+ * nodes may share, the node id is part of the stream id.
+ * <p>
+ * Streams of clients, local or remote, are on the machine's driver. All others are on the {@link LinkDriver}.
+ */
+public final class NodeStreams implements ReplicationStreams, AutoCloseable
+{
+    public static final int WAL_STREAM_ID = 1001;
+    public static final int ACK_STREAM_ID = 1002;
+    public static final int PEER_STREAM_ID = 1003;
+    public static final int SNAPSHOT_STREAM_ID = 1004;
+    private static final int SNAPSHOT_TERM_BYTES = 1 << 20;
+    private static final int PEER_TERM_BYTES = 1 << 16;
+    /** Unlike the acknowledgements of a standby, this stream never carries an entry. */
+    private static final int OWN_ACK_TERM_BYTES = 512 << 10;
+    private static final int SOLO_WAL_STREAM_BASE = 0x10_0000;
+    private static final int OWN_ACK_STREAM_BASE = 0x20_0000;
+    public static final int APPEND_STREAM_BASE = 0x30_0000;
+    private static final int PEER_MTU_BYTES = 1408;
+    private static final int OUTCOME_BYTES = 192;
+    private static final int IPC_MTU_BYTES_MAX = 65_504;
+
+    private final AeronStreams streams;
+    private final Streams clientStreams;
+    private final Streams ownerStreams;
+    private final Streams journalStreams;
+    private final Streams snapshotStreams;
+    private final NodeConfig config;
+    private final int mtuBytes;
+    private final ErrorHandler errorHandler;
+    private final Map<Endpoint, HostLookup> hosts = new HashMap<>();
+    private final Map<String, String> unconnectedChannels = new HashMap<>();
+    private final Map<Integer, Integer> walSessionIds = new HashMap<>();
+    private InboundStream remoteAppends;
+
+    NodeStreams(
+        final AeronStreams machine,
+        final LinkDriver links,
+        final NodeSleepers sleepers,
+        final NodeConfig config,
+        final ErrorHandler errorHandler)
+    {
+        streams = links.streams();
+        clientStreams = machine.ofThread(sleepers.owner());
+        final Sleeper driverThread = links.isPrivate() ? sleepers.owner() : null;
+        ownerStreams = streams.ofThread(sleepers.owner(), driverThread);
+        journalStreams = streams.ofThread(sleepers.journal(), driverThread);
+        snapshotStreams = streams.ofThread(sleepers.snapshots(), driverThread);
+        this.config = config;
+        mtuBytes = links.mtuBytes(config);
+        this.errorHandler = errorHandler;
+        config.nodes().values().forEach((node) -> hosts.put(node.forPeers(), new HostLookup(node.forPeers(), errorHandler)));
+        if (!config.self().clients().isEmpty())
+        {
+            hosts.put(config.self().forClients(), new HostLookup(config.self().forClients(), errorHandler));
+        }
+    }
+
+    /** Ends the search for hosts; the streams belong to who uses them. */
+    @Override
+    public void close()
+    {
+        CloseHelper.closeAll(hosts.values());
+    }
+
+    int appendStreamId()
+    {
+        return APPEND_STREAM_BASE + config.self().id();
+    }
+
+    private NodeAddress peerOf(final int nodeId)
+    {
+        return config.nodes().values().stream().filter((node) -> nodeId == node.id()).findFirst().orElseThrow();
+    }
+
+    @Override
+    public OutboundStream wal(final int nodeId)
+    {
+        if (MarketDefinition.NOBODY == nodeId)
+        {
+            return ownerStreams.outbound(ipc(), SOLO_WAL_STREAM_BASE + config.self().id());
+        }
+
+        walSessionIds.put(nodeId, new SecureRandom().nextInt());
+
+        return to(ownerStreams, peerOf(nodeId), walChannel(nodeId), WAL_STREAM_ID);
+    }
+
+    @Override
+    public InboundStream ownWal(final int nodeId, final SourceListener listener)
+    {
+        if (MarketDefinition.NOBODY == nodeId)
+        {
+            return journalStreams.inbound(ipc(), SOLO_WAL_STREAM_BASE + config.self().id(), listener);
+        }
+
+        final String channel = walChannel(nodeId);
+
+        return journalStreams.inbound(
+            Channels.spy(unconnectedChannels.getOrDefault(channel, channel)), WAL_STREAM_ID, listener);
+    }
+
+    private String walChannel(final int nodeId)
+    {
+        return Channels.wal(
+            peerOf(nodeId).endpoint(), walSessionIds.get(nodeId), mtuBytes, config.walTermBytes());
+    }
+
+    /** A peer whose host has no known address now is like one that is down: its markets wait for it, the others not. */
+    private OutboundStream to(
+        final Streams thread, final NodeAddress peer, final String channel, final int streamId)
+    {
+        final HostLookup host = hosts.get(peer.forPeers());
+        if (host.isAnswered())
+        {
+            try
+            {
+                return thread.outbound(channel, streamId);
+            }
+            catch (final RegistrationException ex)
+            {
+                if (!AeronStreams.isHostUnknown(ex))
+                {
+                    throw refusal(peer.forPeers(), ex.getMessage(), ex);
+                }
+            }
+        }
+
+        host.miss();
+        final OutboundStream stream = unconnected(thread, channel, streamId);
+        host.whenAnswered(() -> streams.addEndpoint(stream, peer.endpoint()));
+
+        return stream;
+    }
+
+    /** Of which kind the address will be nobody knows: IPv6 sends to both, where the machine has it. */
+    private OutboundStream unconnected(final Streams thread, final String channel, final int streamId)
+    {
+        try
+        {
+            return unconnected(thread, channel, streamId, "[::]:0");
+        }
+        catch (final RegistrationException ex)
+        {
+            return unconnected(thread, channel, streamId, "0.0.0.0:0");
+        }
+    }
+
+    private OutboundStream unconnected(
+        final Streams thread, final String channel, final int streamId, final String local)
+    {
+        final String unconnected = Channels.withoutEndpoint(channel, streams.aeron().nextCorrelationId(), local);
+        final OutboundStream stream = thread.outbound(unconnected, streamId);
+        unconnectedChannels.put(channel, unconnected);
+
+        return stream;
+    }
+
+    /** Names the key of an endpoint that the driver refuses. */
+    static NodeRefusedException refusal(final Endpoint endpoint, final String why, final Throwable cause)
+    {
+        return new NodeRefusedException(NodeFailure.Kind.NOT_USABLE, endpoint + " cannot be used: " + why, cause);
+    }
+
+    @Override
+    public InboundStream walFromOthers(final SourceListener listener)
+    {
+        return fromPeers(journalStreams, WAL_STREAM_ID, listener);
+    }
+
+    @Override
+    public InboundStream acksFromOthers()
+    {
+        return fromPeers(ownerStreams, ACK_STREAM_ID, SourceListener.NONE);
+    }
+
+    /** Of those who ask how the node is. */
+    InboundStream reportRequests()
+    {
+        return fromPeers(streams, NodeReport.REQUEST_STREAM_ID, SourceListener.NONE);
+    }
+
+    private InboundStream fromPeers(final Streams thread, final int streamId, final SourceListener listener)
+    {
+        return listen(config.self().forPeers(), thread, streamId, listener);
+    }
+
+    private InboundStream listen(
+        final Endpoint self, final Streams thread, final int streamId, final SourceListener listener)
+    {
+        final OwnEndpoint endpoint = new OwnEndpoint(self, hosts.get(self), errorHandler);
+        endpoint.awaitAnswer();
+        while (true)
+        {
+            try
+            {
+                return thread.inbound(Channels.udp(self.value()), streamId, listener);
+            }
+            catch (final RegistrationException ex)
+            {
+                endpoint.awaitAfter(ex);
+            }
+        }
+    }
+
+    @Override
+    public OutboundStream acks(final int nodeId)
+    {
+        if (config.self().id() == nodeId)
+        {
+            return journalStreams.outbound(ipc(OWN_ACK_TERM_BYTES), OWN_ACK_STREAM_BASE + nodeId);
+        }
+
+        final NodeAddress peer = peerOf(nodeId);
+
+        return to(
+            journalStreams, peer, Channels.udp(peer.endpoint(), mtuBytes, config.walTermBytes()), ACK_STREAM_ID);
+    }
+
+    @Override
+    public OutboundStream peer(final int nodeId)
+    {
+        final NodeAddress peer = peerOf(nodeId);
+
+        return to(
+            ownerStreams, peer, Channels.udp(peer.endpoint(), PEER_MTU_BYTES, PEER_TERM_BYTES), PEER_STREAM_ID);
+    }
+
+    @Override
+    public InboundStream peers()
+    {
+        return fromPeers(ownerStreams, PEER_STREAM_ID, SourceListener.NONE);
+    }
+
+    @Override
+    public OutboundStream snapshots(final int nodeId)
+    {
+        final NodeAddress peer = peerOf(nodeId);
+
+        return to(
+            snapshotStreams, peer, Channels.udp(peer.endpoint(), mtuBytes, SNAPSHOT_TERM_BYTES),
+            SNAPSHOT_STREAM_ID);
+    }
+
+    @Override
+    public InboundStream snapshotsFromOthers()
+    {
+        return fromPeers(snapshotStreams, SNAPSHOT_STREAM_ID, SourceListener.NONE);
+    }
+
+    @Override
+    public InboundStream ownAcks()
+    {
+        return ownerStreams.inbound(ipc(), OWN_ACK_STREAM_BASE + config.self().id(), SourceListener.NONE);
+    }
+
+    @Override
+    public InboundStream appends(final SourceListener listener)
+    {
+        return clientStreams.inbound(ipc(), appendStreamId(), listener);
+    }
+
+    /**
+     * The stream to one client, so large that all outcomes of its window fit into it unread. Appends of the others do not wait
+     * until the driver has opened it.
+     */
+    @Override
+    public OutboundStream outcomes(final int responseStreamId)
+    {
+        return clientStreams.outboundSoon(ipc(outcomeTermBytes()), responseStreamId, this::onClientRefused);
+    }
+
+    private int outcomeTermBytes()
+    {
+        return BitUtil.findNextPositivePowerOfTwo(Math.max(1 << 16, 4 * OUTCOME_BYTES * config.clientWindow()));
+    }
+
+    private void onClientRefused(final Throwable cause)
+    {
+        errorHandler.onError(new TransportException(
+            "a client cannot be answered, and is not taken: " + cause.getMessage(), cause));
+    }
+
+    @Override
+    public InboundStream remoteAppends(final SourceListener listener)
+    {
+        remoteAppends = config.self().clients().isEmpty() ? null :
+            listen(config.self().forClients(), clientStreams, RemoteNode.REQUEST_STREAM_ID, listener);
+
+        return remoteAppends;
+    }
+
+    @Override
+    public OutboundStream remoteOutcomes(final String endpoint)
+    {
+        return clientStreams.outboundSoon(
+            remoteAppends.replyChannel(Channels.udp(endpoint, RemoteNode.MTU_BYTES, outcomeTermBytes())),
+            RemoteNode.RESPONSE_STREAM_ID, this::onClientRefused);
+    }
+
+    private String ipc()
+    {
+        return ipc(config.walTermBytes());
+    }
+
+    /** What can be claimed is as long as a message can be, up to Aeron's own limit. */
+    private static String ipc(final int termBytes)
+    {
+        return Channels.ipc(termBytes, Math.min(IPC_MTU_BYTES_MAX, FrameDescriptor.computeMaxMessageLength(termBytes)));
+    }
+}

@@ -1,0 +1,537 @@
+package io.belay.node.runtime;
+
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+
+import io.belay.clock.HybridLogicalClock;
+import io.belay.coordination.CoordinatorArbiter;
+import io.belay.coordination.CoordinatorIdleStrategy;
+import io.belay.coordination.FileReports;
+import io.belay.coordination.server.CoordinatorLog;
+import io.belay.coordination.server.CoordinatorReserve;
+import io.belay.driver.LinkConfig;
+import io.belay.driver.ParkAtOnce;
+import io.belay.driver.YieldThenPark;
+import io.belay.fanout.LiveLogWriter;
+import io.belay.journal.ChronicleJournal;
+import io.belay.journal.FileSnapshotStore;
+import io.belay.journal.HousekeepingIdleStrategy;
+import io.belay.journal.SnapshotStore;
+import io.belay.journal.StoredSnapshot;
+import io.belay.node.ConfigException;
+import io.belay.node.MarketTable;
+import io.belay.node.NodeConfig;
+import io.belay.node.NodeScheduling;
+import io.belay.node.operators.CommandRegistry;
+import io.belay.node.operators.OperatorSocket;
+import io.belay.node.status.ColdTierFile;
+import io.belay.node.status.ColdTierFileCache;
+import io.belay.node.status.ForceTimes;
+import io.belay.node.status.KeptForReaders;
+import io.belay.node.status.LastSecond;
+import io.belay.node.status.MarketRoles;
+import io.belay.node.status.NewMapping;
+import io.belay.node.status.NodeErrors;
+import io.belay.node.status.NodeMarkFile;
+import io.belay.node.status.NodePulse;
+import io.belay.node.status.NodeTotals;
+import io.belay.node.status.OwnerTotals;
+import io.belay.replication.JournalFrameSink;
+import io.belay.replication.MarketDefinition;
+import io.belay.replication.OwnerAgent;
+import io.belay.replication.Replication;
+import io.belay.replication.log.OwnDisk;
+import io.belay.replication.log.OwnerConfig;
+import io.belay.sbe.group.FileFate;
+import io.belay.transport.AeronStreams;
+import io.belay.transport.InboundStream;
+import io.belay.transport.NodeCounter;
+import io.belay.transport.RemoteNode;
+import io.belay.wake.Sleeper;
+import io.belay.wake.WakeIdleStrategy;
+import org.agrona.CloseHelper;
+import org.agrona.collections.Long2ObjectHashMap;
+import org.agrona.concurrent.Agent;
+import org.agrona.concurrent.BackoffIdleStrategy;
+import org.agrona.concurrent.BusySpinIdleStrategy;
+import org.agrona.concurrent.CompositeAgent;
+import org.agrona.concurrent.IdleStrategy;
+import org.agrona.concurrent.NanoClock;
+import org.agrona.concurrent.SystemEpochClock;
+import org.agrona.concurrent.SystemNanoClock;
+import org.agrona.concurrent.YieldingIdleStrategy;
+
+/**
+ * The agents of a node, the streams and gauges that they are wired to, and their threads.
+ */
+public final class NodeWiring implements AutoCloseable
+{
+    private static final long SNAPSHOT_PARK_MIN_NS = 50_000;
+    /** Each waking pushes another thread off its core, and snapshots are rare. */
+    private static final long SNAPSHOT_PARK_MAX_NS = 100_000_000;
+
+    private static final long LEAVE_LOOK_NS = 1_000_000;
+
+    private final NodeConfig config;
+    private final long instance;
+    private final List<MarketRoles> roles;
+    private final AeronStreams aeronStreams;
+    private final LinkDriver links;
+    private final NodeSleepers sleepers;
+    private final NodeStreams streams;
+    private final InboundStream reportRequests;
+    private final ChronicleJournal journal;
+    private final ForceTimes forces;
+    private final LiveLogWriter live;
+    private final JournalFrameSink sink;
+    private final NodeErrors errors;
+    private final NodeFailures failures;
+    private final NanoClock nanoClock = SystemNanoClock.INSTANCE;
+    private final SnapshotStore snapshots;
+    private final Replication replication;
+    private final Long2ObjectHashMap<MarketGauges> shownMarkets = new Long2ObjectHashMap<>();
+    private final LastSecond ownerSecond = new LastSecond(nanoClock);
+    private final LastSecond journalSecond = new LastSecond(nanoClock);
+    private final OwnerTotals ownerTotals = new OwnerTotals();
+    private final SilentOwners silentOwners;
+    private final List<Runnable> ownerGauges = new ArrayList<>();
+    private final List<Runnable> journalGauges = new ArrayList<>();
+    private final Deque<AutoCloseable> closeables = new ArrayDeque<>();
+    private final List<Agent> readerAgents = new ArrayList<>();
+    private FileReports files;
+    private Agent arbiter;
+    private IdleStrategy arbiterIdle;
+
+    public NodeWiring(
+        final NodeConfig config,
+        final List<MarketRoles> roles,
+        final long instance,
+        final AeronStreams aeronStreams,
+        final LinkDriver links,
+        final ChronicleJournal journal,
+        final ForceTimes forces,
+        final NodeErrors errors,
+        final NodeFailures failures)
+    {
+        this.config = config;
+        this.instance = instance;
+        this.roles = roles;
+        this.aeronStreams = aeronStreams;
+        this.links = links;
+        this.journal = journal;
+        this.forces = forces;
+        this.errors = errors;
+        this.failures = failures;
+        sleepers = NodeSleepers.of(config, aeronStreams.aeron().context().aeronDirectoryName());
+        closeables.push(sleepers);
+        streams = new NodeStreams(aeronStreams, links, sleepers, config, errors);
+        closeables.push(streams);
+        reportRequests = streams.reportRequests(); // First: a node that has only its other streams looks like an earlier version.
+        live = liveLog();
+        sink = new JournalFrameSink(journal, live);
+        replication = new Replication(
+            ownerConfig(), instance, nanoClock, new HybridLogicalClock(SystemEpochClock.INSTANCE), journal, sink, streams,
+            errors);
+        silentOwners = new SilentOwners(replication.journal()::heardCount, replication.owner()::hasAnnouncedStop,
+            journalSecond, config.replicaTimeoutNs(), errors);
+        snapshots = FileSnapshotStore.open(config.snapshots(), errors);
+        replication.keepSnapshots(
+            snapshots, SystemEpochClock.INSTANCE, journal.newHolder("snapshots")::holdFrom, this::onNewestSnapshot);
+    }
+
+    /** On the snapshots' thread, and before that starts. */
+    private void onNewestSnapshot(final long marketId, final StoredSnapshot snapshot)
+    {
+        final boolean isOlder = shownMarkets.get(marketId).showSnapshot(snapshot);
+        if (null != files)
+        {
+            files.onChange(marketId, isOlder ? FileFate.GIVEN_UP : FileFate.REPLACED);
+        }
+    }
+
+    /** For readers on this machine. */
+    private LiveLogWriter liveLog()
+    {
+        final List<String> markets = roles.stream().map((role) -> role.effective().name()).toList();
+        final Path file = LiveLogWriter.file(
+            Path.of(aeronStreams.aeron().context().aeronDirectoryName()), config.self().id());
+
+        return new LiveLogWriter(NewMapping.of(file.toFile(), LiveLogWriter.length(markets)), config.self().id(),
+            config.self().name(), instance, config.journal().directory(), markets);
+    }
+
+    private Runnable readersOf(final Sleeper sleeper)
+    {
+        final Sleeper.Route route = LiveLogWriter.route(instance);
+        sleeper.writes(route);
+
+        return () -> sleeper.wrote(route);
+    }
+
+    /** It waits awake for the commit then. Several would take the processors that this needs. */
+    private Runnable loneReaderOf(final Sleeper sleeper)
+    {
+        final Sleeper.Route all = LiveLogWriter.route(instance);
+        final Sleeper.Route awake = LiveLogWriter.routeToAwake(instance);
+        sleeper.writes(awake);
+
+        return () ->
+        {
+            if (1 == sleeper.readerCount(all, awake))
+            {
+                sleeper.wrote(awake);
+            }
+        };
+    }
+
+    private OwnerConfig ownerConfig()
+    {
+        return new OwnerConfig(
+            config.self().id(),
+            config.self().name(),
+            config.frameLengthMax(),
+            config.clientWindow(),
+            config.marketWindow(),
+            config.heartbeatIntervalNs(),
+            config.replicaTimeoutNs(),
+            config.diskTimeoutNs(),
+            config.retryIntervalNs());
+    }
+
+    /** Opens the streams, starts the threads, and shows the node to clients when all listen. */
+    public void run(
+        final NodeGauges gauges,
+        final NodePulse pulse,
+        final NodeLink link,
+        final NodeMarkFile mark,
+        final NodeHistory history)
+    {
+        connect();
+        ownerGauges.add(() ->
+        {
+            ownerSecond.look();
+            ownerTotals.begin();
+        });
+        journalGauges.add(journalSecond::look);
+        journalGauges.add(silentOwners::look);
+        wireArbiter(gauges);
+        final NodeTotals totals =
+            new NodeTotals(aeronStreams.aeron().context().aeronDirectoryName(), config.self().id(), instance);
+        totals.set(NodeTotals.FIRST_SEQUENCE, journal.appendedSequence());
+        totals.set(NodeTotals.ENCRYPTION_REQUIRED, LinkConfig.Mode.SEALED == config.link().mode() ? 1 : 0);
+        gauges.addTo(totals);
+        gauges.coldTier(config.hasColdTier());
+        final MarketEvents events = new MarketEvents(history, totals, others(), nanoClock);
+        replication.owner().events(events);
+        final MarketTable table = wireMarkets(events);
+        replication.open();
+        if (null != files)
+        {
+            roles.forEach((role) -> files.onChange(role.effective().marketId(), FileFate.MISSING));
+        }
+
+        ownerGauges.add(() ->
+        {
+            pulse.ownerBeats();
+            gauges.link(link, ownerSecond);
+            gauges.owner(replication.owner(), ownerTotals, ownerSecond, errors);
+        });
+        final WaitingJournal waiting = new WaitingJournal(journal, errors);
+        journalGauges.add(() ->
+        {
+            pulse.journalBeats();
+            live.beat();
+            gauges.journal(journal, waiting.look(), sink, forces, journalSecond, replication.journal());
+            if (sink.isFailed())
+            {
+                failures.onJournalFailed();
+            }
+        });
+        wireStoredBatches(gauges);
+        live.open(journal.appendedSequence());
+        final ColdTierFileCache coldTier = new ColdTierFileCache(() -> ColdTierFile.read(config.directory()), nanoClock);
+        closeables.push(coldTier);
+        final CommandRegistry commands = wireCommands(history);
+        startAll(new ReportDesk(config.self().name(), aeronStreams, reportRequests, () -> links.secrets(aeronStreams),
+            (target) -> NodeReport.encode(target, mark, gauges, table, coldTier.get())), history);
+        closeables.push(OperatorSocket.open(
+            NodeCounter.operatorSocket(aeronStreams.directoryName(), config.self().id()), commands,
+            this::warn));
+        showOthers();
+        closeables.push(NodeCounter.publish(
+            aeronStreams.aeron(), config.self().id(), streams.appendStreamId(), config.self().name()));
+    }
+
+    private CommandRegistry wireCommands(final NodeHistory history)
+    {
+        final Long2ObjectHashMap<String> names = marketNames();
+        final CommandRegistry commands = new CommandRegistry(config.operators(), config.directory(),
+            (command, decision) -> history.onRequest(names.get(command.marketId()), command.inWords(), decision), this::warn);
+        replication.owner().authoriser(commands);
+
+        return commands;
+    }
+
+    private Long2ObjectHashMap<String> marketNames()
+    {
+        final Long2ObjectHashMap<String> names = new Long2ObjectHashMap<>();
+        roles.forEach((role) -> names.put(role.effective().marketId(), role.effective().name()));
+
+        return names;
+    }
+
+    private void warn(final String text)
+    {
+        errors.onError(new IllegalStateException(text));
+    }
+
+    /** Works as ever meanwhile. */
+    public void leave(final long timeoutNs)
+    {
+        replication.owner().leave();
+        final long startNs = nanoClock.nanoTime();
+        while (!replication.owner().hasLeft() && !failures.hasFailed() && nanoClock.nanoTime() - startNs < timeoutNs)
+        {
+            LockSupport.parkNanos(LEAVE_LOOK_NS);
+        }
+    }
+
+    /** To clients that may go to other machines, before they find this node. */
+    private void showOthers()
+    {
+        for (final NodeConfig.NodeAddress node : config.nodes().values())
+        {
+            if (node.id() != config.self().id() && !node.clients().isEmpty())
+            {
+                closeables.push(new RemoteNode(node.name(), node.clients()).publish(aeronStreams.aeron()));
+            }
+        }
+    }
+
+    private void connect()
+    {
+        final Map<Integer, String> names = new LinkedHashMap<>();
+        for (final NodeConfig.NodeAddress node : config.nodes().values())
+        {
+            names.put(node.id(), node.name());
+            if (node.id() != config.self().id())
+            {
+                silentOwners.add(node.id(), node.name());
+            }
+        }
+
+        replication.connect(names);
+    }
+
+    private void wireArbiter(final NodeGauges gauges)
+    {
+        if (null != config.group())
+        {
+            final Long2ObjectHashMap<String> names = marketNames();
+            final CoordinatorLosses losses = new CoordinatorLosses(errors);
+            final CoordinatorLog log = new CoordinatorLog(config.group(), aeronStreams.aeron().context().aeronDirectoryName(),
+                config.self().endpoint(), losses);
+            closeables.push(log);
+            final CoordinatorArbiter asking =
+                new CoordinatorArbiter(config.self().id(), log, nanoClock, names::get, snapshots::list);
+            files = asking.files();
+            replication.arbiter(asking);
+            arbiterIdle = new CoordinatorIdleStrategy(asking::isAsking);
+            final CoordinatorReserve reserve = new CoordinatorReserve(config.group(), log, nanoClock);
+            arbiter = new GaugedAgent(new CompositeAgent(asking, reserve), nanoClock,
+                List.of(() -> gauges.coordinators(losses.number(log.leader()), reserve.away())));
+        }
+    }
+
+    private MarketTable wireMarkets(final MarketEvents events)
+    {
+        final MarketTable table = MarketTable.create(
+            aeronStreams.aeron().context().aeronDirectoryName(),
+            config.self().id(),
+            instance,
+            roles.stream().map((role) -> role.effective().name()).toList(),
+            others());
+        live.wakeByMarket(sleepers.owner());
+        final Runnable onNearMark = loneReaderOf(sleepers.owner());
+        final Runnable onOwnerMark = readersOf(sleepers.owner());
+        final Runnable onReplicaMark = readersOf(sleepers.journal());
+        int row = 0;
+        for (final MarketRoles role : roles)
+        {
+            final MarketDefinition market = role.effective();
+            requirePeers(market);
+            final Replication.Views views = replication.addMarket(market);
+            final MarketGauges shown = new MarketGauges(
+                table, role, roles.size(), config.self().id(), views.owner(), views.replica(), ownerSecond);
+            replication.marks(market.marketId()).mirror(live.mirror(row++, onNearMark, onOwnerMark, onReplicaMark));
+            shownMarkets.put(market.marketId(), shown);
+            events.add(role.configured(), views.owner());
+            ownerGauges.add(() -> shown.refreshOwner(ownerTotals));
+            journalGauges.add(() -> shown.refreshReplica(silentOwners));
+        }
+
+        return table;
+    }
+
+    /** Names for those who see the status: coordinators are numbered below 0. */
+    private Map<Integer, String> others()
+    {
+        final Map<Integer, String> names = new LinkedHashMap<>();
+        config.nodes().values().forEach((node) -> names.put(node.id(), node.name()));
+        if (null != config.group())
+        {
+            config.group().all().forEach((member) -> names.put(-1 - member.id(), member.name()));
+        }
+
+        return names;
+    }
+
+    private void requirePeers(final MarketDefinition market)
+    {
+        final int standbyId = market.standbyNodeId();
+        if (0 != standbyId && config.nodes().values().stream().noneMatch((node) -> node.id() == standbyId))
+        {
+            throw new ConfigException("the journal names node id " + standbyId + " as a standby, but no " +
+                "belay.node.<name>.id has it; the nodes configured are " + String.join(", ", config.nodes().keySet()));
+        }
+    }
+
+    private void startAll(final ReportDesk reports, final NodeHistory history)
+    {
+        final Agent gaugedJournal = new GaugedAgent(replication.journal(), nanoClock, journalGauges);
+        final Agent gaugedOwner = new GaugedAgent(gatheringOwner(), nanoClock, ownerGauges);
+        final Agent snapshots = snapshotsAndReaders();
+        final AgentThreads threads = new AgentThreads(failures::onAgentError);
+        failures.watch(threads);
+        closeables.push(threads);
+        final HistoryAgent events = new HistoryAgent(history);
+        threads.start(events, events);
+        threads.start(reports, reports.idleStrategy());
+        threads.start(journal.housekeeping(), new HousekeepingIdleStrategy());
+        threads.start(snapshots, new BackoffIdleStrategy(0, 0, SNAPSHOT_PARK_MIN_NS, SNAPSHOT_PARK_MAX_NS));
+        if (null != arbiter)
+        {
+            threads.start(arbiter, arbiterIdle);
+        }
+
+        if (NodeConfig.Threading.SHARED == config.threading())
+        {
+            final OneThread both = oneThread(gaugedOwner, gaugedJournal);
+            threads.start(both, idleStrategy(sleepers.owner()), config.scheduling().cpuOf(NodeScheduling.OWNER));
+            threads.start(both.standIn(), both.standIn());
+        }
+        else
+        {
+            threads.start(gaugedJournal, idleStrategy(sleepers.journal()), config.scheduling().cpuOf(NodeScheduling.JOURNAL));
+            threads.start(gaugedOwner, idleStrategy(sleepers.owner()), config.scheduling().cpuOf(NodeScheduling.OWNER));
+        }
+    }
+
+    private OneThread oneThread(final Agent owner, final Agent journalAgent)
+    {
+        final Runnable yielding = YieldingIdleStrategy.INSTANCE::idle;
+
+        return new OneThread(
+            owner,
+            replication.owner()::requestCount,
+            new HeldWait(
+                journalAgent, replication.journal()::ownHeldCount, replication.owner()::standbyHeldCount, yielding, nanoClock),
+            new NodeNetwork(sleepers, links.lent(), links.mtuBytes(config)),
+            new AwakeWait(nanoClock, yielding),
+            config.heartbeatIntervalNs() / OwnDisk.LOOKS_A_BEAT);
+    }
+
+    /** Before housekeeping starts, so that this deletes nothing that is needed. */
+    private Agent snapshotsAndReaders()
+    {
+        final List<Agent> agents = new ArrayList<>(readerAgents);
+        agents.add(replication.snapshots());
+        if (0 != config.readersKeepBytes())
+        {
+            final String directory = aeronStreams.aeron().context().aeronDirectoryName();
+            agents.add(new ReaderHolds(
+                Path.of(directory), new KeptForReaders(directory, config.self().id(), instance),
+                Set.copyOf(shownMarkets.keySet()), journal, config, nanoClock, errors::note));
+        }
+
+        return new CompositeAgent(agents)
+        {
+            @Override
+            public String roleName()
+            {
+                return replication.snapshots().roleName();
+            }
+        };
+    }
+
+    private void wireStoredBatches(final NodeGauges gauges)
+    {
+        final OldReaderBarrier barrier = new OldReaderBarrier(journal::cycles, live, nanoClock, errors);
+        readerAgents.add(barrier);
+        if (NodeConfig.Batches.NEVER == config.batches())
+        {
+            errors.note(BatchStorage.DISABLED.line());
+            gauges.batchStorage(BatchStorage.DISABLED);
+            return;
+        }
+
+        final BatchGate gate = new BatchGate(config.directory(), Path.of(aeronStreams.aeron().context().aeronDirectoryName()),
+            live::oldReaderSignals, 0 == journal.appendedSequence(), nanoClock, errors::note);
+        readerAgents.add(gate);
+        final BooleanSupplier isGateOpen = () -> BatchStorage.ALLOWED == gate.state();
+        journal.guardBatchFormat(() -> barrier.request(isGateOpen));
+        journalGauges.add(() ->
+        {
+            final BatchStorage state = gate.state();
+            final boolean isAllowed = BatchStorage.ALLOWED == state;
+            journal.allowStoredBatches(isAllowed);
+            if (!isAllowed)
+            {
+                barrier.withdraw();
+            }
+
+            gauges.batchStorage(isAllowed && barrier.hasFailed() ? BatchStorage.CHECK_FAILED : state);
+        });
+    }
+
+    private Agent gatheringOwner()
+    {
+        final OwnerAgent owner = replication.owner();
+        final LongSupplier ownSyncs = NodeConfig.Threading.SHARED == config.threading() ? forces::count : () -> 0;
+
+        return 0 == config.gatherNs() ? owner : new GatheringAgent(
+            owner, new OwnerIntake(owner, sleepers.owner(), ownSyncs), YieldingIdleStrategy.INSTANCE::idle, nanoClock,
+            config.gatherNs());
+    }
+
+    private IdleStrategy idleStrategy(final Sleeper sleeper)
+    {
+        final IdleStrategy polling = switch (config.idle())
+        {
+            case ADAPTIVE, WAKE -> new YieldThenPark();
+            case PARK -> new ParkAtOnce();
+            case YIELD -> new YieldingIdleStrategy();
+            case SPIN -> new BusySpinIdleStrategy();
+        };
+
+        return new WakeIdleStrategy(sleeper, polling, NodeConfig.Idle.WAKE == config.idle());
+    }
+
+    @Override
+    public void close()
+    {
+        while (!closeables.isEmpty())
+        {
+            CloseHelper.quietClose(closeables.pop());
+        }
+    }
+}

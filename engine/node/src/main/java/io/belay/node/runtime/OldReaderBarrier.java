@@ -1,0 +1,174 @@
+package io.belay.node.runtime;
+
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+import io.belay.fanout.LiveLogWriter;
+import io.belay.journal.Cycle;
+import io.belay.journal.CycleDefect;
+import io.belay.journal.CycleFile;
+import io.belay.node.status.NodeErrors;
+import org.agrona.concurrent.Agent;
+import org.agrona.concurrent.NanoClock;
+
+/**
+ * Rejects local readers of earlier versions while the journal retains a file with stored batches. Such readers ignore files of a
+ * newer format, so they would wait forever or treat the frames as deleted. Runs on a thread that may block.
+ * <p>
+ * The barrier rises before the first such file is started: the journal's thread requests it, and stores single frames until this
+ * agent has granted the request.
+ */
+final class OldReaderBarrier implements Agent
+{
+    private enum Request
+    {
+        ABSENT, PENDING, GRANTED
+    }
+
+    private static final int NONE = -1;
+    private static final long CHECK_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    private final Supplier<List<Cycle>> cycles;
+    private final LiveLogWriter live;
+    private final NanoClock clock;
+    private final NodeErrors errors;
+    private final AtomicReference<Request> request = new AtomicReference<>(Request.ABSENT);
+    private int newestChecked = NONE;
+    private int newestWithBatches = NONE;
+    private long checkedNs;
+    private boolean isRejecting;
+    private boolean hadBatches;
+    private volatile boolean hasFailed;
+
+    /** Checks the journal at once, so create it before the live log is opened. */
+    OldReaderBarrier(final Supplier<List<Cycle>> cycles, final LiveLogWriter live, final NanoClock clock, final NodeErrors errors)
+    {
+        this.cycles = cycles;
+        this.live = live;
+        this.clock = clock;
+        this.errors = errors;
+        check();
+    }
+
+    /**
+     * Requests the barrier, and returns whether the journal may start a file for batches now. On the journal's thread.
+     *
+     * @param isGateOpen checked again once the barrier is up, because an old reader may have connected just before.
+     */
+    boolean request(final BooleanSupplier isGateOpen)
+    {
+        if (Request.ABSENT == request.get() && isGateOpen.getAsBoolean())
+        {
+            request.set(Request.PENDING);
+        }
+
+        return Request.GRANTED == request.get() && isGateOpen.getAsBoolean();
+    }
+
+    /** Withdraws the request, so that only existing files keep the barrier up. On the journal's thread. */
+    void withdraw()
+    {
+        request.set(Request.ABSENT);
+    }
+
+    /** Thread-safe. */
+    boolean hasFailed()
+    {
+        return hasFailed;
+    }
+
+    @Override
+    public int doWork()
+    {
+        if (clock.nanoTime() - checkedNs >= CHECK_INTERVAL_NS || (Request.PENDING == request.get() && !hasFailed))
+        {
+            check();
+        }
+
+        return 0;
+    }
+
+    private void check()
+    {
+        checkedNs = clock.nanoTime();
+        try
+        {
+            // Read first, so that the list has every file that was started before a withdrawal.
+            final boolean isRequested = Request.ABSENT != request.get();
+            final List<Cycle> all = cycles.get();
+            final boolean hasBatches = hasBatches(all);
+            final boolean isNewestUnknown = !all.isEmpty() && newestChecked < all.get(all.size() - 1).cycle();
+            final boolean mustReject = isRequested || hasBatches || (isRejecting && isNewestUnknown);
+            if (mustReject != isRejecting || hasFailed)
+            {
+                live.rejectOldReaders(mustReject);
+                isRejecting = mustReject;
+            }
+
+            if (isRequested)
+            {
+                request.compareAndSet(Request.PENDING, Request.GRANTED);
+            }
+
+            if (hasBatches != hadBatches && hasBatches == isRejecting)
+            {
+                hadBatches = hasBatches;
+                errors.note(hasBatches ?
+                    "the journal contains stored batches: readers of earlier versions must use 'belay serve' of this version" :
+                    "the journal contains no stored batches: local readers of earlier versions are accepted");
+            }
+
+            hasFailed = false;
+        }
+        catch (final NoSuchFileException ignore)
+        {
+            // Retention deleted a file after it was listed. The next check has a new list.
+        }
+        catch (final IOException ex)
+        {
+            if (!hasFailed)
+            {
+                errors.onError(new IOException("cannot tell readers of earlier versions about stored batches: " + ex, ex));
+            }
+
+            hasFailed = true;
+        }
+    }
+
+    private boolean hasBatches(final List<Cycle> all) throws IOException
+    {
+        if (all.isEmpty())
+        {
+            return false;
+        }
+
+        int checked = all.get(all.size() - 1).cycle();
+        for (int i = all.size() - 1; i >= 0 && all.get(i).cycle() > Math.max(newestChecked, newestWithBatches); i--)
+        {
+            try (CycleFile file = CycleFile.open(all.get(i).path()))
+            {
+                if (CycleDefect.NONE != file.defect() && i == all.size() - 1)
+                {
+                    checked--; // The header may not be written yet.
+                }
+
+                newestWithBatches = file.formatVersion() > CycleFile.FORMAT_VERSION ? all.get(i).cycle() : newestWithBatches;
+            }
+        }
+
+        newestChecked = checked;
+
+        return newestWithBatches >= all.get(0).cycle();
+    }
+
+    @Override
+    public String roleName()
+    {
+        return "old-reader-barrier";
+    }
+}

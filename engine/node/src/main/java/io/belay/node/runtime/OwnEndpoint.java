@@ -1,0 +1,100 @@
+package io.belay.node.runtime;
+
+import java.net.BindException;
+import java.net.DatagramSocket;
+import java.net.InetSocketAddress;
+import java.net.SocketException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+
+import io.aeron.exceptions.RegistrationException;
+import io.belay.node.config.Endpoint;
+import io.belay.transport.AeronStreams;
+import org.agrona.ErrorHandler;
+
+/**
+ * Where this node listens, which is waited for: when a machine starts its network may come later than the node, and a
+ * process that ends may hold its port for a moment.
+ * <p>
+ * The driver tells the reason in the language of the system. So the address is tried here, which needs no words.
+ */
+final class OwnEndpoint
+{
+    private static final long PORT_PATIENCE_NS = TimeUnit.SECONDS.toNanos(2);
+    private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(200);
+
+    private final Endpoint self;
+    private final HostLookup host;
+    private final ErrorHandler errorHandler;
+    private final long startNs = System.nanoTime();
+    private boolean wasFree;
+
+    OwnEndpoint(final Endpoint self, final HostLookup host, final ErrorHandler errorHandler)
+    {
+        this.self = self;
+        this.host = host;
+        this.errorHandler = errorHandler;
+    }
+
+    /** Returns when the name service answers. */
+    void awaitAnswer()
+    {
+        while (!host.isAnswered())
+        {
+            requireNoInterrupt(null);
+            host.miss();
+            LockSupport.parkNanos(RETRY_NS);
+        }
+    }
+
+    /** Returns when it may be tried again; throws when that would be of no use. */
+    void awaitAfter(final RegistrationException refusal)
+    {
+        requireNoInterrupt(refusal);
+        if (AeronStreams.isHostUnknown(refusal))
+        {
+            host.miss();
+        }
+        else if (!isFree(0))
+        {
+            errorHandler.onError(new BindException(self +
+                ": this machine has no such address now; the node waits for it"));
+        }
+        else if (isFree(self.port()))
+        {
+            if (wasFree)
+            {
+                throw NodeStreams.refusal(self, refusal.getMessage(), refusal);
+            }
+
+            wasFree = true; // The port may have been released just after the driver tried it.
+        }
+        else if (System.nanoTime() - startNs > PORT_PATIENCE_NS)
+        {
+            throw NodeStreams.refusal(
+                self, "another process listens on this UDP port; 'ss -lunp' shows which", refusal);
+        }
+
+        LockSupport.parkNanos(RETRY_NS);
+    }
+
+    private void requireNoInterrupt(final Throwable cause)
+    {
+        if (Thread.currentThread().isInterrupted())
+        {
+            throw NodeStreams.refusal(self, "the thread that waited for it was interrupted", cause);
+        }
+    }
+
+    private boolean isFree(final int port)
+    {
+        try (DatagramSocket socket = new DatagramSocket(new InetSocketAddress(self.host(), port)))
+        {
+            return socket.isBound();
+        }
+        catch (final SocketException ex)
+        {
+            return false;
+        }
+    }
+}

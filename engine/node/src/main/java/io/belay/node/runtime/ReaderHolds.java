@@ -1,0 +1,181 @@
+package io.belay.node.runtime;
+
+import java.io.IOException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+import io.belay.fanout.SeenReader;
+import io.belay.files.FilesConfig;
+import io.belay.journal.ChronicleJournal;
+import io.belay.journal.Cycle;
+import io.belay.journal.EntryHolder;
+import io.belay.node.NodeConfig;
+import io.belay.node.status.KeptForReaders;
+import org.agrona.concurrent.Agent;
+import org.agrona.concurrent.NanoClock;
+
+/**
+ * Keeps retention from deleting what readers with a name still need, up to a limit. Once a second it looks at what they say of
+ * themselves; whatever stands there can cost no more than that limit. On a thread that may wait.
+ */
+final class ReaderHolds implements Agent
+{
+    private static final long LOOK_INTERVAL_NS = 1_000_000_000L;
+    /** Readers of a node that begins anew find it in this time, and a new driver knows none before. */
+    private static final long RETURN_NS = 5_000_000_000L;
+
+    private final Path driverDirectory;
+    private final KeptForReaders shown;
+    private final Set<Long> marketIds;
+    private final String coldReader;
+    private final boolean hasColdTier;
+    private final ChronicleJournal journal;
+    private final EntryHolder holder;
+    private final NanoClock clock;
+    private final Consumer<String> log;
+    private final long startNs;
+    private Set<String> unreadable = Set.of();
+    private long lookedNs;
+
+    /**
+     * @param driverDirectory in which readers say where they stand.
+     * @param shown           that tells what is kept for whom.
+     * @param marketIds       that the node keeps.
+     * @param journal         of the node.
+     * @param config          of the node.
+     * @param clock           monotonic time.
+     * @param log             of the node.
+     */
+    ReaderHolds(
+        final Path driverDirectory,
+        final KeptForReaders shown,
+        final Set<Long> marketIds,
+        final ChronicleJournal journal,
+        final NodeConfig config,
+        final NanoClock clock,
+        final Consumer<String> log)
+    {
+        this.driverDirectory = driverDirectory;
+        this.shown = shown;
+        this.marketIds = marketIds;
+        this.journal = journal;
+        this.clock = clock;
+        this.log = log;
+        coldReader = FilesConfig.readerName(config.self().name());
+        hasColdTier = config.hasColdTier();
+        holder = journal.newHolder("readers", config.readersKeepBytes());
+        holder.holdFrom(1);
+        startNs = clock.nanoTime();
+        lookedNs = startNs;
+    }
+
+    @Override
+    public int doWork()
+    {
+        final long nowNs = clock.nanoTime();
+        if (nowNs - lookedNs >= LOOK_INTERVAL_NS)
+        {
+            lookedNs = nowNs;
+            look(nowNs - startNs < RETURN_NS);
+        }
+
+        return 0; // Nothing of it is urgent.
+    }
+
+    private void look(final boolean mayReturn)
+    {
+        final TreeMap<String, Long> keptBytes = new TreeMap<>();
+        long from = mayReturn ? 1 : Long.MAX_VALUE;
+        try
+        {
+            final List<SeenReader> named = SeenReader.in(driverDirectory).stream().filter((r) -> !r.name().isEmpty()).toList();
+            reportUnreadable(named);
+            for (final SeenReader reader : named)
+            {
+                if (reader.nodeId() > 0 || reader.isUnreadable()) // A copy keeps all that its readers need.
+                {
+                    final long needed = reader.isUnreadable() ? 1 : neededFrom(reader);
+                    from = Math.min(from, needed);
+                    keptBytes.put(reader.name(), journal.heldBytes(needed));
+                }
+            }
+
+            if (hasColdTier && !keptBytes.containsKey(coldReader))
+            {
+                // The process has not read since the driver started, so nothing is known to be stored.
+                from = 1;
+                keptBytes.put(coldReader, journal.heldBytes(from));
+            }
+
+            holder.holdFrom(from);
+            shown.show(keptBytes);
+        }
+        catch (final IOException ignore)
+        {
+            // The driver and its directory are gone, and the node will notice. Until then all is held as it was.
+        }
+    }
+
+    private void reportUnreadable(final List<SeenReader> readers)
+    {
+        final Set<String> names = new HashSet<>();
+        for (final SeenReader reader : readers)
+        {
+            if (reader.isUnreadable() && names.add(reader.name()) && !unreadable.contains(reader.name()))
+            {
+                log.accept("keeping all files up to belay.readers.keep.bytes for reader '" +
+                    URLEncoder.encode(reader.name(), StandardCharsets.UTF_8) + "', because " + reader.error());
+            }
+        }
+
+        unreadable = names;
+    }
+
+    /** A reader that has lost its place needs a snapshot and no old file. The cold tier's takes whatever is left. */
+    private long neededFrom(final SeenReader reader)
+    {
+        long from = Long.MAX_VALUE;
+        for (final SeenReader.Market market : reader.markets())
+        {
+            if (marketIds.contains(market.id()) && market.position() > 0)
+            {
+                final long first = journal.firstPosition(market.id());
+                if (market.position() >= first || coldReader.equals(reader.name()))
+                {
+                    from = Math.min(from, journal.sequenceNotAfter(market.id(), Math.max(first, market.position())));
+                }
+            }
+        }
+
+        return Long.MAX_VALUE == from ? from : fileBefore(from);
+    }
+
+    /** One file more: who was killed goes on from where it had stored its place, a little earlier. */
+    private long fileBefore(final long sequence)
+    {
+        long before = sequence;
+        for (final Cycle cycle : journal.cycles())
+        {
+            if (cycle.firstSequence() >= sequence)
+            {
+                return before;
+            }
+
+            before = cycle.firstSequence();
+        }
+
+        return before;
+    }
+
+    @Override
+    public String roleName()
+    {
+        return "reader-holds";
+    }
+}

@@ -1,0 +1,72 @@
+package io.belay.node.status;
+
+import java.io.IOException;
+import java.net.URLDecoder;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+import io.belay.wake.SharedAccess;
+
+/**
+ * What a node tells {@code belay status} of the files that it keeps for readers: a small text in the media driver's directory,
+ * first the run of the node, then a line for each reader with the bytes and its name. It is replaced as a whole.
+ */
+public final class KeptForReaders
+{
+    private final Path file;
+    private final long instance;
+    private Map<String, Long> last;
+
+    public KeptForReaders(final String aeronDirectory, final long nodeId, final long instance)
+    {
+        file = Path.of(aeronDirectory, "belay-node-" + nodeId + ".kept");
+        this.instance = instance;
+    }
+
+    public void show(final Map<String, Long> bytesByReader) throws IOException
+    {
+        if (bytesByReader.equals(last))
+        {
+            return;
+        }
+
+        final StringBuilder text = new StringBuilder().append(instance).append('\n');
+        bytesByReader.forEach((name, bytes) ->
+            text.append(bytes).append(' ').append(URLEncoder.encode(name, StandardCharsets.UTF_8)).append('\n'));
+        final Path next = file.resolveSibling(file.getFileName() + ".new");
+        Files.writeString(next, text);
+        SharedAccess.grant(next);
+        Files.move(next, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        last = Map.copyOf(bytesByReader);
+    }
+
+    /** Nothing where the node keeps nothing for readers, as by default, or where a former run of it has written. */
+    public Map<String, Long> read()
+    {
+        final Map<String, Long> kept = new HashMap<>();
+        try
+        {
+            final List<String> lines = Files.readAllLines(file);
+            if (!lines.isEmpty() && lines.get(0).equals(Long.toString(instance)))
+            {
+                for (final String line : lines.subList(1, lines.size()))
+                {
+                    final String[] words = line.split(" ", 2);
+                    kept.put(URLDecoder.decode(words[1], StandardCharsets.UTF_8), Long.parseLong(words[0]));
+                }
+            }
+        }
+        catch (final IOException | IllegalArgumentException | ArrayIndexOutOfBoundsException ex)
+        {
+            return Map.of();
+        }
+
+        return kept;
+    }
+}

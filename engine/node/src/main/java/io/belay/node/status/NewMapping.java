@@ -1,0 +1,30 @@
+package io.belay.node.status;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.MappedByteBuffer;
+
+import io.belay.node.NodeFailure;
+import io.belay.node.NodeRefusedException;
+import io.belay.transport.SharedFile;
+
+/** Makes files that a node shows itself by, or says why it cannot start without them. */
+public final class NewMapping
+{
+    private NewMapping()
+    {
+    }
+
+    public static MappedByteBuffer of(final File file, final long length)
+    {
+        try
+        {
+            return SharedFile.make(file.toPath(), length);
+        }
+        catch (final IOException ex)
+        {
+            throw new NodeRefusedException(
+                NodeFailure.Kind.NOT_USABLE, file + " cannot be written: " + ex + ". Make room, or look at its rights", ex);
+        }
+    }
+}

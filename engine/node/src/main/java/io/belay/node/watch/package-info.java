@@ -1,5 +1,0 @@
-/**
- * Nodes as they are seen from outside: {@link io.belay.node.watch.ClusterView} of all of them, and
- * {@link io.belay.node.watch.Metrics} of those of one machine. Nothing here runs in a node.
- */
-package io.belay.node.watch;

@@ -1,0 +1,82 @@
+package io.belay.node.runtime;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.util.ArrayList;
+import java.util.List;
+
+import org.junit.jupiter.api.Test;
+
+class AwakeWaitTest
+{
+    private static final long YIELD_NS = AwakeWait.WAIT_NS / 3;
+
+    private long nowNs;
+    private long yieldNs = YIELD_NS;
+    private final AwakeWait awake = new AwakeWait(() -> nowNs, () -> nowNs += yieldNs);
+
+    @Test
+    void shouldLetAThreadSleepThatHasHadNoWork()
+    {
+        assertEquals(0, awake.after(0));
+        assertEquals(0, nowNs);
+    }
+
+    @Test
+    void shouldWaitLessAndLessOftenWhereNothingComesInTime()
+    {
+        final List<Integer> waitedAfter = new ArrayList<>();
+        for (int i = 0; i < 32; i++)
+        {
+            if (yieldsAfterWork() > 0)
+            {
+                waitedAfter.add(i);
+            }
+        }
+
+        assertEquals(List.of(0, 2, 6, 14, 30), waitedAfter);
+        assertEquals(5 * AwakeWait.WAIT_NS, nowNs);
+    }
+
+    @Test
+    void shouldWaitEachTimeAgainOnceThatHasPaid()
+    {
+        yieldsAfterWork();
+        assertEquals(0, yieldsAfterWork());
+
+        for (int i = 0; i < 3; i++)
+        {
+            assertEquals(7, awake.after(7));
+            assertEquals(1, awake.after(0));
+        }
+
+        assertEquals(3, yieldsAfterWork());
+        assertEquals(0, yieldsAfterWork());
+        assertEquals(3, yieldsAfterWork(), "one wait in vain costs one, whatever came before");
+    }
+
+    @Test
+    void shouldNotGoOnYieldingWhereEachYieldCostsATimeSlice()
+    {
+        yieldNs = 3_000_000;
+        for (int i = 0; i < 1000; i++)
+        {
+            awake.after(1);
+            awake.after(0);
+        }
+
+        assertEquals(6 * yieldNs, nowNs, "though work had come after each");
+    }
+
+    private int yieldsAfterWork()
+    {
+        int count = 0;
+        awake.after(1);
+        while (awake.after(0) > 0)
+        {
+            count++;
+        }
+
+        return count;
+    }
+}

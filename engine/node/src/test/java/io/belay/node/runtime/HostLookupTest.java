@@ -1,0 +1,97 @@
+package io.belay.node.runtime;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.net.UnknownHostException;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+
+import io.belay.node.config.Endpoint;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@Timeout(value = 40, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class HostLookupTest
+{
+    private static final Endpoint NODE = new Endpoint("belay.node.beta.endpoint", "beta.invalid:9002");
+    private static final long PROMPT_NS = TimeUnit.MILLISECONDS.toNanos(50);
+
+    private final List<Throwable> errors = new CopyOnWriteArrayList<>();
+
+    @Test
+    void shouldAskNobodyElseWhileTheNameServiceIsSilent() throws InterruptedException
+    {
+        final CountDownLatch service = new CountDownLatch(1);
+        final CountDownLatch connected = new CountDownLatch(1);
+        try (HostLookup host = new HostLookup(NODE, (name) -> await(service), PROMPT_NS, errors::add))
+        {
+            assertFalse(host.isAnswered());
+            host.miss();
+            host.miss();
+            host.whenAnswered(connected::countDown);
+            assertEquals(1, connected.getCount());
+            assertEquals(1, errors.size(), "one host, one complaint");
+
+            service.countDown();
+            connected.await();
+            assertTrue(host.isAnswered());
+        }
+    }
+
+    /** The errors of a closed node are kept nowhere. */
+    @Test
+    void shouldSayNothingOnceItIsClosed() throws InterruptedException
+    {
+        final CountDownLatch service = new CountDownLatch(1);
+        final CountDownLatch done = new CountDownLatch(1);
+        final HostLookup host = new HostLookup(NODE, (name) -> await(service), PROMPT_NS, errors::add);
+        host.whenAnswered(() ->
+        {
+            done.countDown();
+            throw new IllegalStateException("closed");
+        });
+        host.close();
+        host.miss();
+        service.countDown();
+        done.await();
+        host.close(); // Waits for what the other thread may be saying.
+        assertEquals(List.of(), errors);
+    }
+
+    private static void await(final CountDownLatch latch)
+    {
+        try
+        {
+            latch.await();
+        }
+        catch (final InterruptedException ex)
+        {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    @Test
+    void shouldTakeAPromptNoForAnAnswer() throws InterruptedException
+    {
+        final CountDownLatch connected = new CountDownLatch(1);
+        final long promptNs = TimeUnit.SECONDS.toNanos(20);
+        try (HostLookup host = new HostLookup(NODE, HostLookupTest::refuse, promptNs, errors::add))
+        {
+            assertTrue(host.isAnswered());
+            host.miss();
+            host.whenAnswered(connected::countDown);
+            connected.await();
+            assertEquals("belay.node.beta.endpoint=beta.invalid:9002: no address is known for this host now; its name " +
+                "is looked up until there is one", errors.get(0).getMessage());
+        }
+    }
+
+    private static void refuse(final String host) throws UnknownHostException
+    {
+        throw new UnknownHostException(host);
+    }
+}

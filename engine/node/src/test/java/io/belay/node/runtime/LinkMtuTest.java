@@ -1,0 +1,33 @@
+package io.belay.node.runtime;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.belay.driver.DriverConfig;
+import io.belay.driver.DriverProfile;
+import io.belay.node.ConfigText;
+import io.belay.node.NodeConfig;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class LinkMtuTest
+{
+    @ParameterizedTest
+    @CsvSource({
+        "belay.node.beta.endpoint,192.0.2.8:9002,8192",
+        "belay.wal.mtu,8192,8192",
+        "belay.wal.mtu,1408,1408",
+        "belay.wal.mtu.loopback,20010,20000",
+        "belay.wal.term.length,128k,16384",
+        "aeron.socket.so_sndbuf,16k,8192",
+        "aeron.socket.so_rcvbuf,212992,26624",
+        "aeron.rcv.initial.window.length,100000,12480",
+        "aeron.rcv.initial.window.length,'',8192",
+        "aeron.publication.term.window.length,32k,8192",
+        "belay.node.beta.endpoint,[::1]:9002,65440"})
+    void shouldRaiseOnlyTheDefaultOverLoopbackAndWithinTheBuffers(final String key, final String value, final int expected)
+    {
+        final NodeConfig config = new ConfigText().with("belay.frame.length.max", "4k").with(key, value).read();
+
+        assertEquals(expected, LinkMtu.of(config, DriverConfig.of(DriverProfile.FRUGAL).with(key, value, "test")));
+    }
+}

@@ -1,0 +1,59 @@
+package io.belay.node.status;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+
+import org.agrona.concurrent.SystemEpochClock;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Test;
+
+class NodeErrorsTest
+{
+    private final ByteArrayOutputStream out = new ByteArrayOutputStream();
+    private final NodeErrors errors = new NodeErrors(
+        new UnsafeBuffer(new byte[1 << 20]), SystemEpochClock.INSTANCE,
+        new PrintStream(out, true, StandardCharsets.UTF_8));
+
+    private long lines(final String text)
+    {
+        return out.toString(StandardCharsets.UTF_8).lines().filter((line) -> line.endsWith(text)).count();
+    }
+
+    @Test
+    void shouldSayTheSameOnce()
+    {
+        errors.onError(new IllegalStateException("the disk is full"));
+        errors.onError(new IllegalStateException("the disk is full"));
+
+        assertEquals(1, lines("the disk is full"));
+        assertEquals(2, errors.count());
+    }
+
+    @Test
+    void shouldSayWhatIsNewHoweverManyOthersThereWere()
+    {
+        for (int i = 0; i < 1_000; i++)
+        {
+            errors.onError(new IllegalStateException("only " + i + " bytes are free"));
+        }
+
+        errors.onError(new IllegalStateException("the standby is silent"));
+        assertTrue(lines("the standby is silent") > 0);
+    }
+
+    @Test
+    void shouldSayThatItIsOverAndThenTheSameOnceMore()
+    {
+        errors.onError(new IllegalStateException("the standby is silent"));
+        errors.onEnd(new IllegalStateException("the standby is silent"), "the standby is heard now");
+        errors.onError(new IllegalStateException("the standby is silent"));
+
+        assertEquals(2, lines("the standby is silent"));
+        assertEquals(1, lines("the standby is heard now"));
+        assertEquals(2, errors.count(), "an end is no error");
+    }
+}

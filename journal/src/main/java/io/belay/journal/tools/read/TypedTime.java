@@ -1,0 +1,103 @@
+package io.belay.journal.tools.read;
+
+import java.time.DateTimeException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalTime;
+import java.time.OffsetDateTime;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
+import java.time.temporal.ChronoUnit;
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * A time as people type it: with a T or a blank before the hours, as a date alone, or as so long ago.
+ *
+ * @param firstMs that it can mean, since 1970.
+ * @param lastMs  that it can mean: a date stands for its whole day.
+ */
+record TypedTime(long firstMs, long lastMs)
+{
+    private static final Pattern AGO = Pattern.compile("-(\\d{1,9})(ms|s|m|h|d)");
+    private static final Pattern DATE = Pattern.compile(
+        "(\\d{4}-\\d\\d-\\d\\d)(?:[Tt ]+(\\d\\d:\\d\\d(?::\\d\\d(?:[.,]\\d{1,9})?)?))? *([A-Za-z+-][\\w:+/-]*)?");
+
+    /**
+     * @param text that may be one.
+     * @param now  for those that are so long ago.
+     * @return the time, or null when it has another form.
+     * @throws DateTimeException when there is no such time.
+     */
+    static TypedTime parse(final String text, final Instant now)
+    {
+        final Matcher ago = AGO.matcher(text);
+        if (ago.matches())
+        {
+            final long ms = now.minus(Duration.of(Long.parseLong(ago.group(1)), unit(ago.group(2)))).toEpochMilli();
+
+            return new TypedTime(ms, ms);
+        }
+
+        final Matcher date = DATE.matcher(text);
+        if (!date.matches())
+        {
+            return null;
+        }
+
+        final LocalDate day = LocalDate.parse(date.group(1));
+        final ZoneId zone = null == date.group(3) ? ZoneOffset.UTC : ZoneId.of(
+            1 == date.group(3).length() ? date.group(3).toUpperCase(Locale.ROOT) : date.group(3));
+        final boolean isDay = null == date.group(2);
+        final ZonedDateTime first = isDay ? day.atStartOfDay(zone) :
+            day.atTime(LocalTime.parse(date.group(2).replace(',', '.'))).atZone(zone);
+        final long firstMs = first.toInstant().toEpochMilli();
+
+        return new TypedTime(
+            firstMs, isDay ? day.plusDays(1).atStartOfDay(zone).toInstant().toEpochMilli() - 1 : firstMs);
+    }
+
+    private static ChronoUnit unit(final String letters)
+    {
+        return switch (letters)
+        {
+            case "ms" -> ChronoUnit.MILLIS;
+            case "s" -> ChronoUnit.SECONDS;
+            case "m" -> ChronoUnit.MINUTES;
+            case "h" -> ChronoUnit.HOURS;
+            default -> ChronoUnit.DAYS;
+        };
+    }
+
+    /**
+     * Says how a time without a zone was understood, to those who think of the one on their wall.
+     *
+     * @param text   as typed.
+     * @param ms     that it was taken for.
+     * @param here   zone of whoever typed it.
+     * @return words, or null where there is no doubt.
+     */
+    static String reading(final String text, final long ms, final ZoneId here)
+    {
+        final boolean isAgo = AGO.matcher(text).matches();
+        final Matcher date = DATE.matcher(text);
+        if (!isAgo && !(date.matches() && null == date.group(3)))
+        {
+            return null;
+        }
+
+        final Instant meant = Instant.ofEpochMilli(ms);
+        final OffsetDateTime local = meant.atZone(here).toOffsetDateTime();
+        final String reading = "'" + text + "' means " + meant;
+        if (ZoneOffset.UTC.equals(local.getOffset()))
+        {
+            return reading;
+        }
+
+        return reading + ", here " + local + (isAgo ? "" : "; for the time here write '" + text +
+            meant.atZone(ZoneOffset.UTC).toLocalDateTime().atZone(here).getOffset() + "'");
+    }
+}

@@ -1,0 +1,296 @@
+package io.belay.transport;
+
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.locks.LockSupport;
+
+import io.aeron.Aeron;
+import io.aeron.CommonContext;
+import io.aeron.exceptions.AeronException;
+import io.belay.support.thread.Interrupts;
+import io.belay.transport.NodeNotFoundException.Reason;
+import io.belay.wake.Sleeper;
+import io.belay.wake.WakeIdleStrategy;
+import org.agrona.CloseHelper;
+import org.agrona.concurrent.IdleStrategy;
+
+/**
+ * The nodes that use one media driver, reached as another client of it.
+ */
+public final class DriverNodes implements Nodes
+{
+    /** Who waits leaves the processor to the node that is starting. */
+    private static final long LOOK_INTERVAL_NS = 1_000_000;
+
+    private static final int RESPONSE_STREAM_BIT = 0x4000_0000;
+
+    private final AeronStreams streams;
+    private final boolean ownsStreams;
+    private final Sleeper sleeper;
+
+    private DriverNodes(final AeronStreams streams, final boolean ownsStreams)
+    {
+        this.streams = streams;
+        this.ownsStreams = ownsStreams;
+        sleeper = Sleeper.ofCaller(Path.of(directory()));
+    }
+
+    /**
+     * Finds the driver. Blocks until it is there, or the time is up.
+     *
+     * @param search for a node.
+     * @return its nodes.
+     * @throws NodeNotFoundException when no driver was found.
+     */
+    public static DriverNodes connect(final NodeSearch search)
+    {
+        return null == search.streams() ?
+            new DriverNodes(connect(search, System.nanoTime() + search.timeoutNs()), true) :
+            new DriverNodes(search.streams(), false);
+    }
+
+    /**
+     * Finds a node and opens streams to it. Blocks until the node listens, or the time is up.
+     *
+     * @param search    for the node.
+     * @param timeoutNs that is left for it.
+     * @param listener  that hears when the node's responses come and go, while they are polled.
+     * @return the streams; the caller closes them.
+     * @throws NodeNotFoundException when it could not be reached, with the reason.
+     */
+    public NodeConnection reach(final NodeSearch search, final long timeoutNs, final SourceListener listener)
+    {
+        final long deadlineNs = System.nanoTime() + timeoutNs;
+        NodeConnection connection = null;
+        try
+        {
+            while (true)
+            {
+                // Asked again each time: a node that restarts meanwhile has a newer counter, maybe with another stream.
+                final NodeCounter newest = NodeCounter.newest(announced(), search.nodeName());
+                if (null != newest && (null == connection || !newest.equals(connection.node())))
+                {
+                    CloseHelper.quietClose(connection);
+                    connection = open(newest, listener);
+                }
+                if (null != newest && connection.requests().isConnected())
+                {
+                    return connection;
+                }
+                if (System.nanoTime() - deadlineNs > 0 || Interrupts.isPending())
+                {
+                    throw notReached(search, connection);
+                }
+
+                LockSupport.parkNanos(LOOK_INTERVAL_NS);
+            }
+        }
+        catch (final TransportException ex)
+        {
+            CloseHelper.quietClose(connection);
+            throw new NodeNotFoundException(Reason.NO_DRIVER, ex.getMessage(), ex);
+        }
+        catch (final RuntimeException ex)
+        {
+            CloseHelper.quietClose(connection);
+            throw ex;
+        }
+    }
+
+    @Override
+    public List<NodeCounter> present()
+    {
+        final Map<String, NodeCounter> newest = new TreeMap<>();
+        try
+        {
+            for (final NodeCounter node : announced())
+            {
+                newest.merge(node.nodeName(), node, (a, b) -> a.registrationId() > b.registrationId() ? a : b);
+            }
+        }
+        catch (final TransportException ignore)
+        {
+            return List.of(); // isDriverAlive() tells that.
+        }
+
+        return new ArrayList<>(newest.values());
+    }
+
+    /** What lies in the driver's counters, which go when it is lost, also in the middle of this. */
+    private List<NodeCounter> announced()
+    {
+        try
+        {
+            return NodeCounter.find(streams.counters());
+        }
+        catch (final RuntimeException ex)
+        {
+            if (isDriverAlive())
+            {
+                throw ex;
+            }
+
+            throw new TransportException(
+                streams.describeLoss("the media driver in " + directory() + " is lost") + "; connect again", ex);
+        }
+    }
+
+    /** Those of other machines that the nodes here have told; none once the driver is lost. */
+    List<RemoteNode> remoteNodes()
+    {
+        try
+        {
+            return RemoteNode.find(streams.counters());
+        }
+        catch (final RuntimeException ex)
+        {
+            if (isDriverAlive())
+            {
+                throw ex;
+            }
+
+            return List.of();
+        }
+    }
+
+    /** Streams of the client's thread. */
+    Streams ofThread()
+    {
+        return streams.ofCaller(sleeper);
+    }
+
+    String endpointOf(final InboundStream stream)
+    {
+        return streams.endpointOf(stream);
+    }
+
+    @Override
+    public NodeConnection open(final NodeCounter node, final SourceListener listener)
+    {
+        // Correlation ids are unique in a driver, so no two clients of it listen to one stream.
+        InboundStream responses = null;
+        try
+        {
+            final int responseStreamId =
+                RESPONSE_STREAM_BIT | (int)(streams.aeron().nextCorrelationId() & (RESPONSE_STREAM_BIT - 1));
+            responses = ofThread().inbound(Channels.ipc(), responseStreamId, listener);
+
+            return new NodeConnection(
+                node,
+                ofThread().outbound(Channels.ipc(Channels.REQUEST_TERM_BYTES), node.appendStreamId()),
+                responses,
+                responseStreamId);
+        }
+        catch (final AeronException ex)
+        {
+            CloseHelper.quietClose(responses);
+            throw new TransportException("the media driver in " + directory() + " did not open the streams to node '" +
+                node.nodeName() + "': " + ex.getMessage(), ex);
+        }
+    }
+
+    @Override
+    public boolean isDriverAlive()
+    {
+        return streams.isDriverAlive();
+    }
+
+    @Override
+    public boolean wasPaused()
+    {
+        return streams.wasPaused();
+    }
+
+    /**
+     * @param polling how a client waits that shall not sleep.
+     * @return how it waits for outcomes: as the nodes do.
+     */
+    public IdleStrategy idleStrategy(final IdleStrategy polling)
+    {
+        return new WakeIdleStrategy(sleeper, polling, true);
+    }
+
+    @Override
+    public void close()
+    {
+        CloseHelper.quietCloseAll(ownsStreams ? streams : null, sleeper);
+    }
+
+    private String directory()
+    {
+        return streams.aeron().context().aeronDirectoryName();
+    }
+
+    private NodeNotFoundException notReached(final NodeSearch search, final NodeConnection connection)
+    {
+        if (null != connection)
+        {
+            return new NodeNotFoundException(Reason.NOT_LISTENING, "node '" + connection.node().nodeName() +
+                "' has announced itself in " + directory() + " but takes no requests: it is starting, or has just" +
+                " died; look at 'belay status' and connect again");
+        }
+
+        return new NodeNotFoundException(Reason.NO_NODE, (null == search.nodeName() ? "no node uses" : "node '" +
+            search.nodeName() + "' does not use") + " the media driver in " + directory() +
+            "; it may still be starting. Else start it with 'belay node FILE', or name the driver's directory that it uses" +
+            others());
+    }
+
+    /** A market may have passed to one of them. */
+    private String others()
+    {
+        final List<String> names = present().stream().map(NodeCounter::nodeName).toList();
+
+        return names.isEmpty() ? "" :
+            ". Appends can go through " + String.join(" or ", names) + ", too: any node leads to the owner of a market";
+    }
+
+    /**
+     * @param name of a media driver's directory, or null.
+     * @return the name, or that of Aeron's default.
+     */
+    public static String driverDirectory(final String name)
+    {
+        return null == name ? CommonContext.getAeronDirectoryName() : name;
+    }
+
+    private static AeronStreams connect(final NodeSearch search, final long deadlineNs)
+    {
+        final String directory = driverDirectory(search.aeronDirectoryName());
+        final Aeron.Context context = AeronStreams.ofProgram(directory, "belay-client");
+        try
+        {
+            // Looked for before connecting, since the timeout for that would be the one for the driver's whole life.
+            final DriverTime time = new DriverTime(context);
+            while (!time.isDriverAlive())
+            {
+                if (System.nanoTime() - deadlineNs > 0 || Interrupts.isPending())
+                {
+                    throw new NodeNotFoundException(Reason.NO_DRIVER, noDriver(directory));
+                }
+                LockSupport.parkNanos(LOOK_INTERVAL_NS);
+            }
+
+            return AeronStreams.connect(context, time, search.errorHandler(), (cause) -> {});
+        }
+        catch (final AeronException ex)
+        {
+            throw new NodeNotFoundException(Reason.NO_DRIVER, noDriver(directory), ex);
+        }
+        catch (final UncheckedIOException ex)
+        {
+            throw new NodeNotFoundException(Reason.NO_DRIVER, ex.getMessage(), ex);
+        }
+    }
+
+    private static String noDriver(final String directory)
+    {
+        return "no media driver runs in " + directory +
+            "; start one with 'belay driver', or name the directory of the one that the node uses. A node with " +
+            "belay.driver.embedded brings its own: start that node";
+    }
+}

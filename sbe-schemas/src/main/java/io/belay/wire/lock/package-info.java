@@ -1,4 +1,0 @@
-/**
- * How processes of one machine know that others live.
- */
-package io.belay.wire.lock;

@@ -1,0 +1,4 @@
+/**
+ * How processes of one machine know that others live.
+ */
+package io.belay.support.lock;

@@ -1,0 +1,78 @@
+package io.belay.support.process;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+import org.agrona.IoUtil;
+
+/** Gives jffi and LMDB, which unpack their native code before they load it, a directory from which programs may run. */
+public final class NativeLibraries
+{
+    private static final String USER_PROPERTY = "lmdbjava.extract.dir";
+    private static final List<String> PROPERTIES = List.of(USER_PROPERTY, "jffi.extract.dir");
+
+    private NativeLibraries()
+    {
+    }
+
+    public static Path temporaryDirectory()
+    {
+        return Path.of(System.getProperty("java.io.tmpdir"));
+    }
+
+    /**
+     * Runs a loader, and deletes what it has unpacked: loaded code stays in memory, and a killed process leaves no files.
+     *
+     * @param library     its name, for messages.
+     * @param directories to try in this order, unless the user has named one.
+     * @throws IOException if no directory lets programs run.
+     */
+    public static synchronized void load(final String library, final List<Path> directories, final Runnable loader)
+        throws IOException
+    {
+        final String named = System.getProperty(USER_PROPERTY);
+        final Path unpacked = firstThatExecutes(library, null == named ? directories : List.of(Path.of(named)));
+        final Locale format = Locale.getDefault(Locale.Category.FORMAT);
+        final Map<String, String> before = new HashMap<>();
+        try
+        {
+            Locale.setDefault(Locale.Category.FORMAT, Locale.ROOT); // jffi formats a file name with the locale's digits.
+            PROPERTIES.forEach((property) -> before.put(property, System.setProperty(property, unpacked.toString())));
+            loader.run();
+        }
+        finally
+        {
+            Locale.setDefault(Locale.Category.FORMAT, format);
+            before.forEach((property, value) -> System.getProperties().compute(property, (key, ours) -> value));
+            IoUtil.delete(unpacked.toFile(), true);
+        }
+    }
+
+    /** Returns a new directory in the first one that qualifies. */
+    private static Path firstThatExecutes(final String library, final List<Path> places) throws IOException
+    {
+        for (final Path place : places.stream().filter(Files::isWritable).toList())
+        {
+            final Path folder = Files.createTempDirectory(place, "belay-native-");
+            final Path probe = Files.createFile(
+                folder.resolve("probe"), PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+            if (Files.isExecutable(probe))
+            {
+                return folder;
+            }
+
+            IoUtil.delete(folder.toFile(), true);
+        }
+
+        throw new IOException(library + " is native code, and none can be written and run in " +
+            places.stream().map(Path::toString).collect(Collectors.joining(" or ")) + " (mounted noexec?). Name a folder that " +
+            "allows it: JAVA_OPTS=-D" + USER_PROPERTY + "=FOLDER");
+    }
+}

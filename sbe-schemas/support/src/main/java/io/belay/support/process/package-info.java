@@ -1,0 +1,2 @@
+/** A process and its surroundings: signals, systemd, standard output, exit statuses and native libraries. */
+package io.belay.support.process;

@@ -1,0 +1,114 @@
+package io.belay.support.text;
+
+import java.util.Locale;
+
+/**
+ * A line that is one JSON object. Parsers that keep numbers as doubles round those of more than 53 bits, so such a number has its
+ * text beside it: {@code "hlc":117…,"hlcText":"117…"}.
+ */
+public final class JsonLine extends Line
+{
+    private static final String BEGIN = "{";
+    private static final String TEXT = "Text";
+    private static final long EXACT_MAX = 1L << 53;
+
+    public JsonLine()
+    {
+        super(new StringBuilder(BEGIN));
+    }
+
+    @Override
+    public void lead(final String name, final String value)
+    {
+        if (null == value)
+        {
+            absent(name);
+        }
+        else
+        {
+            text(name, value);
+        }
+    }
+
+    @Override
+    public void lead(final String name, final long value)
+    {
+        unsigned(name, value);
+    }
+
+    @Override
+    public void number(final String name, final long value)
+    {
+        super.number(name, value);
+        if (null != name && (value > EXACT_MAX || value < -EXACT_MAX))
+        {
+            text(name + TEXT, Long.toString(value));
+        }
+    }
+
+    @Override
+    public void unsigned(final String name, final long value)
+    {
+        super.unsigned(name, value);
+        if (null != name && Long.compareUnsigned(value, EXACT_MAX) > 0)
+        {
+            text(name + TEXT, Long.toUnsignedString(value));
+        }
+    }
+
+    @Override
+    public void decimal(final String name, final double value)
+    {
+        if (Double.isFinite(value))
+        {
+            begin(name).append(value);
+        }
+        else
+        {
+            text(name, Double.toString(value)); // JSON has no number for it.
+        }
+    }
+
+    /** With so many decimals, and null for NaN. */
+    public void rounded(final String name, final double value, final int decimals)
+    {
+        begin(name).append(Double.isNaN(value) ? "null" : String.format(Locale.ROOT, "%." + decimals + "f", value));
+    }
+
+    @Override
+    public void epoch(final String name, final long epoch)
+    {
+        unsigned(name, epoch);
+    }
+
+    @Override
+    public void word(final String name, final String value)
+    {
+        text(name, value);
+    }
+
+    @Override
+    public void absent(final String name)
+    {
+        begin(name).append("null");
+    }
+
+    @Override
+    protected void separate(final StringBuilder line)
+    {
+        line.append(',');
+    }
+
+    @Override
+    protected void name(final StringBuilder line, final String name)
+    {
+        JsonText.quote(line, name);
+        line.append(':');
+    }
+
+    @Override
+    public String take()
+    {
+        return take(BEGIN.length()) + '}';
+    }
+}

@@ -1,0 +1,81 @@
+package io.belay.support.text;
+
+import java.util.Collection;
+import java.util.Locale;
+
+/**
+ * Finds the key that was meant by one that nobody knows.
+ */
+public final class Spelling
+{
+    private static final int LIKE_DISTANCE_MAX = 4;
+    private static final int TYPO_DISTANCE_MAX = 2;
+
+    private Spelling()
+    {
+    }
+
+    /**
+     * @param key        that nobody knows.
+     * @param candidates that are known.
+     * @return the one that is written most like it, or null when none is.
+     */
+    public static String nearest(final String key, final Collection<String> candidates)
+    {
+        String best = null;
+        int bestDistance = LIKE_DISTANCE_MAX + 1;
+        for (final String candidate : candidates)
+        {
+            final int distance = distance(key, candidate);
+            if (distance < bestDistance)
+            {
+                bestDistance = distance;
+                best = candidate;
+            }
+        }
+
+        return best;
+    }
+
+    /**
+     * @param key       that was written.
+     * @param candidate that may have been meant; null for none.
+     * @return whether so little parts them that it must be a slip.
+     */
+    public static boolean isTypo(final String key, final String candidate)
+    {
+        return null != candidate && distance(key, candidate) <= TYPO_DISTANCE_MAX;
+    }
+
+    /** How many letters must be put in, taken out or changed; capitals and what stands between words do not count. */
+    private static int distance(final String one, final String other)
+    {
+        final String a = plain(one);
+        final String b = plain(other);
+        int[] previous = new int[b.length() + 1];
+        for (int j = 0; j <= b.length(); j++)
+        {
+            previous[j] = j;
+        }
+
+        for (int i = 1; i <= a.length(); i++)
+        {
+            final int[] current = new int[b.length() + 1];
+            current[0] = i;
+            for (int j = 1; j <= b.length(); j++)
+            {
+                final int change = previous[j - 1] + (a.charAt(i - 1) == b.charAt(j - 1) ? 0 : 1);
+                current[j] = Math.min(change, 1 + Math.min(previous[j], current[j - 1]));
+            }
+
+            previous = current;
+        }
+
+        return previous[b.length()];
+    }
+
+    private static String plain(final String key)
+    {
+        return key.toLowerCase(Locale.ROOT).replace('_', '.').replace('-', '.');
+    }
+}

@@ -1,0 +1,68 @@
+package io.belay.support.process;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A command that is told to stop while it waits for something that never comes: a disk, a lock, a driver. */
+@Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class StopSignalTest
+{
+    /** What is run in a process of its own. */
+    static final class Stuck
+    {
+        private Stuck()
+        {
+        }
+
+        public static void main(final String[] args) throws InterruptedException
+        {
+            try (StopSignal stop = new StopSignal())
+            {
+                System.out.println("waiting, " + stop.isProcessEnding());
+                stop.await();
+                System.out.println("would end with " + StopSignal.unlessSignalled(4));
+                new CountDownLatch(1).await();
+            }
+        }
+    }
+
+    @Test
+    void shouldLeaveTheExitCodeToTheCommandWithoutASignal()
+    {
+        assertEquals(4, StopSignal.unlessSignalled(4));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"TERM, 143", "INT, 130"})
+    void shouldEndTheProcessWhateverItWaitsFor(final String signal, final int exitCode)
+        throws IOException, InterruptedException
+    {
+        // A shell lets what it starts in the background ignore SIGINT, which all children inherit, and a JVM keeps to.
+        final Process process = new ProcessBuilder(
+            "env", "--default-signal=INT",
+            Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-XX:+UseSerialGC", "-Xmx64m",
+            "-cp", System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")),
+            Stuck.class.getName())
+            .redirectErrorStream(true).start();
+        try
+        {
+            assertEquals("waiting, false", process.inputReader().readLine());
+            new ProcessBuilder("sh", "-c", "kill -" + signal + " " + process.pid()).start().waitFor();
+            assertEquals("would end with 0", process.inputReader().readLine());
+            assertEquals(exitCode, process.waitFor());
+        }
+        finally
+        {
+            process.destroyForcibly();
+        }
+    }
+}
