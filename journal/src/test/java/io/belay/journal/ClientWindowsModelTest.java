@@ -12,11 +12,13 @@ import java.util.SplittableRandom;
 
 import com.sun.management.ThreadMXBean;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Random histories against all of their live frames, kept naively. */
+@Tag("slow")
 class ClientWindowsModelTest
 {
     private static final int STEPS = 30_000;

@@ -14,10 +14,11 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 
-import io.belay.journal.cycle.JournalPaths;
 import io.belay.journal.cycle.CycleName;
+import io.belay.journal.cycle.JournalPaths;
 import io.belay.journal.disk.Refusal;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * A disk that refuses what nothing promised rests on, with any reason in any language: the journal waits, and goes on by
  * itself.
  */
+@Tag("slow")
 class RefusedWritesTest
 {
     private static final String FULL = "Auf dem Gerät ist kein Speicherplatz mehr verfügbar";

@@ -14,19 +14,21 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
 
-import io.belay.journal.cycle.JournalPaths;
 import io.belay.journal.cycle.ClientsFile;
 import io.belay.journal.cycle.CycleName;
+import io.belay.journal.cycle.JournalPaths;
 import io.belay.journal.cycle.SealedMarkets;
 import io.belay.journal.cycle.SummaryFile;
 import io.belay.journal.disk.Disk;
 import io.belay.journal.disk.KernelDisk;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What markets remember of their clients, over restarts, sealing and retention. */
+@Tag("slow")
 class SealedClientsTest
 {
     private static final long MARKET = Frames.MARKET;

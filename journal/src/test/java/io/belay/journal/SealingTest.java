@@ -18,15 +18,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 
-import io.belay.journal.cycle.JournalPaths;
 import io.belay.journal.cycle.Advice;
 import io.belay.journal.cycle.CycleName;
+import io.belay.journal.cycle.JournalPaths;
 import io.belay.journal.cycle.SummaryFile;
 import io.belay.journal.disk.Refusal;
 import io.belay.wire.Entry;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
 class SealingTest
 {
     private final Journals journals = new Journals(mode());

@@ -12,12 +12,14 @@ import java.util.Random;
 
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * The power is cut at each force, and between them: what is left is a snapshot that was whole before, or is whole now.
  */
+@Tag("slow")
 class SnapshotPowerCutTest
 {
     private static final long MARKET_ID = SnapshotRig.MARKET_ID;

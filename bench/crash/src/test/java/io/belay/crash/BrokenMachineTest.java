@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -12,6 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Power, disks, network and clocks fail under real processes, some of which are killed meanwhile. Apart from
  * {@link CrashRunTest}, so that a build runs the two side by side.
  */
+@Tag("slow")
 class BrokenMachineTest
 {
     @TempDir

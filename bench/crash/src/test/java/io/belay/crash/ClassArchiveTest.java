@@ -10,12 +10,14 @@ import java.util.List;
 import java.util.stream.Stream;
 
 import io.belay.bench.process.JavaCommand;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * An archive of classes, made of what a first process has loaded.
  */
+@Tag("slow")
 class ClassArchiveTest
 {
     @TempDir

@@ -19,12 +19,14 @@ import io.belay.kv.lmdb.LmdbStore;
 import io.belay.kv.state.Applier;
 import io.belay.kv.state.VersionedStore;
 import org.agrona.ExpandableArrayBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The power fails under the file of a key-value store. */
 @Timeout(300)
+@Tag("slow")
 class KvCutsTest
 {
     @TempDir

@@ -10,11 +10,13 @@ import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Every planted fault is found, so that worlds without a violation mean something. */
+@Tag("slow")
 class PlantedFaultTest
 {
     private static final int SEED_COUNT = 1_000;

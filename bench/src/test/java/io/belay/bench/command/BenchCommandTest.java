@@ -20,6 +20,7 @@ import io.belay.bench.result.StageFigures;
 import io.belay.bench.system.BelayTarget;
 import io.belay.bench.system.LoopbackStandby;
 import io.belay.cli.Belay;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,6 +30,7 @@ import picocli.CommandLine;
 /**
  * The command as a user calls it, with real processes where it measures.
  */
+@Tag("slow")
 class BenchCommandTest
 {
     @TempDir

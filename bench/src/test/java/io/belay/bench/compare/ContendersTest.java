@@ -1,5 +1,9 @@
 package io.belay.bench.compare;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import java.io.PrintWriter;
 import java.io.Writer;
 import java.nio.file.Files;
@@ -14,18 +18,16 @@ import io.belay.bench.result.Measurement;
 import io.belay.bench.run.BenchScreen;
 import io.belay.bench.run.Findings;
 import io.belay.bench.system.BelaySettings;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 /** Floors as the real processes of a comparison. */
 @Timeout(300)
+@Tag("slow")
 class ContendersTest
 {
     private static final long WINDOW_NS = 1_000_000_000; // Long enough for a machine that has other work.

@@ -15,12 +15,14 @@ import io.belay.bench.result.BenchJson;
 import io.belay.bench.result.Goals;
 import io.belay.bench.result.LinkGoals;
 import io.belay.cli.Belay;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three real pairs of nodes, as real processes. */
 @Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("slow")
 class LinksCommandTest
 {
     @TempDir

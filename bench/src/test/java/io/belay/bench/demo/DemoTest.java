@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 
 import io.belay.cli.Belay;
 import io.belay.driver.DriverProfile;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -92,6 +93,7 @@ class DemoTest
     }
 
     @Test
+    @Tag("slow")
     void shouldServeOnlyTheReaderWithTheSecretWhenLinksAreSealed() throws IOException
     {
         final int exitCode = demo("--sealed", "--count", "2000", "--rate", "2000", "--out", directory.resolve("out").toString());
@@ -110,12 +112,14 @@ class DemoTest
     }
 
     @Test
+    @Tag("slow")
     void shouldLoseAndDoubleNothingWhenTheOwnerIsKilled() throws IOException
     {
         assertSurvived("kill-owner");
     }
 
     @Test
+    @Tag("slow")
     void shouldLoseAndDoubleNothingWhenTheStandbyIsKilled() throws IOException
     {
         assertSurvived("kill-standby");
@@ -159,6 +163,7 @@ class DemoTest
     }
 
     @Test
+    @Tag("slow")
     void shouldBringTheMarketsBackFromTheColdTierWhenBothDisksAreLost() throws IOException
     {
         final Path cold = directory.resolve("cold tier");
@@ -182,6 +187,7 @@ class DemoTest
     }
 
     @Test
+    @Tag("slow")
     void shouldGiveAThirdMachineEveryFileWhenItPulls() throws IOException
     {
         final Path results = directory.resolve("out");
@@ -197,6 +203,7 @@ class DemoTest
     }
 
     @Test
+    @Tag("slow")
     void shouldLoseAndDoubleNoCountWhenTheOwnerAndAStoreProcessAreKilled() throws IOException
     {
         final Path results = directory.resolve("out");

@@ -1,5 +1,10 @@
 package io.belay.bench.report;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.abort;
+
 import java.io.IOException;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;
@@ -15,13 +20,10 @@ import io.belay.bench.result.BenchFile;
 import io.belay.bench.result.IntervalFigures;
 import io.belay.bench.result.Measurement;
 import io.belay.bench.result.PerRound;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.abort;
-
+@Tag("slow")
 class PageTest
 {
     private static final int BYTES_MAX = 300_000;

@@ -13,9 +13,11 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The shipped alert rules, and the completeness of their cases in {@code alerts-test.yml}. */
+@Tag("slow")
 class AlertRulesTest
 {
     private static final Path CASES = Path.of("src/test/resources/alerts-test.yml");

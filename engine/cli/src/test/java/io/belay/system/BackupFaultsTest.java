@@ -32,12 +32,14 @@ import io.belay.transport.Await;
 import io.belay.wire.MarketId;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A real node and its {@code belay files run}, while the cold tier loses objects, fails, or is another cluster's. */
 @Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("slow")
 class BackupFaultsTest
 {
     private static final int LARGE = 900_000;

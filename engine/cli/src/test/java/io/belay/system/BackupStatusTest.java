@@ -35,10 +35,12 @@ import org.agrona.CloseHelper;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Recovery points as the commands show them, with real nodes. */
+@Tag("slow")
 class BackupStatusTest
 {
     private static final long TIME_MS = 1_700_000_000_120L;

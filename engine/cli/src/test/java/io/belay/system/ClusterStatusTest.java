@@ -22,10 +22,12 @@ import io.belay.node.RunningNode;
 import io.belay.transport.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What an operator sees of a pair from outside, and afterwards. */
+@Tag("slow")
 class ClusterStatusTest
 {
     private static final String BTC = "BTC-USD";

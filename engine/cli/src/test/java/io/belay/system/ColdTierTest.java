@@ -29,12 +29,14 @@ import io.belay.transport.Await;
 import io.belay.wire.MarketId;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Real nodes, with real processes that write a cold tier, and markets that come back from it. */
 @Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("slow")
 class ColdTierTest
 {
     private static final int LARGE = 900_000;

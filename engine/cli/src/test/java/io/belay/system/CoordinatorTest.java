@@ -22,6 +22,7 @@ import io.belay.transport.UdpPorts;
 import org.agrona.CloseHelper;
 import org.agrona.IoUtil;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 /** {@code belay coordinator} as a process, and {@code belay cluster}, which asks such processes. */
 @Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Execution(ExecutionMode.CONCURRENT) // Most of the time they wait until a coordinator is missed.
+@Tag("slow")
 class CoordinatorTest
 {
     private final Deque<AutoCloseable> closeables = new ArrayDeque<>();

@@ -11,10 +11,12 @@ import io.belay.node.Cluster;
 import io.belay.node.RunningNode;
 import io.belay.transport.Await;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Planned starts and stops count no error, at the node or at its peer. A crash does. */
+@Tag("slow")
 class ErrorCountTest
 {
     @TempDir

@@ -35,12 +35,14 @@ import io.belay.kv.View;
 import io.belay.node.NodeStatus;
 import io.belay.transport.Await;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Clients write at random while real processes are killed. Each knows what its own keys hold, and all count up shared ones. */
 @Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("slow")
 class KvKillTest
 {
     private static final int CLIENTS = 3;

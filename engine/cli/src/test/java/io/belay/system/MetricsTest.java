@@ -37,10 +37,12 @@ import io.belay.transport.Await;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code belay metrics} and {@code belay dashboard} as processes, asked as Prometheus and a browser do. */
+@Tag("slow")
 class MetricsTest
 {
     private static final String BTC = "BTC-USD";

@@ -14,12 +14,14 @@ import io.belay.node.Cluster;
 import io.belay.node.CoordinatorConfig;
 import io.belay.node.config.ClusterStatusMode;
 import io.belay.transport.Await;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Compares {@code belay.cluster.status=coordinators} with the command of 77afd287, character by character. */
 @Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("slow")
 class ReleasedClusterStatusTest
 {
     private static final String LONG_MARKET = "XETR.DE000BASF111.CONTINUOUS";

@@ -16,6 +16,7 @@ import java.util.function.Supplier;
 
 import io.belay.node.config.ClusterStatusMode;
 import io.belay.transport.Await;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * product and not the record: a different output needs a new option or command.
  */
 @Timeout(value = 600, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("slow")
 class ReleasedCommandsTest
 {
     private static final String OLD_CLUSTER_STATUS = "-D" + ClusterStatusMode.KEY + "=coordinators";

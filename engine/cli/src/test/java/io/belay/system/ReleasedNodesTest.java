@@ -25,6 +25,7 @@ import io.belay.node.RunningNode;
 import io.belay.node.Settings;
 import io.belay.transport.Await;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,6 +34,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** While a pair is upgraded, a node of a released version and one of this one keep a market together, and decide together. */
 @Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("slow")
 class ReleasedNodesTest
 {
     private static final Pattern GROUP_KNOWS = Pattern.compile("BTC-USD .* beta +alpha\\n");

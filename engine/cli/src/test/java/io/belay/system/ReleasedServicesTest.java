@@ -18,6 +18,7 @@ import java.util.concurrent.TimeUnit;
 
 import io.belay.kv.BelayStore;
 import org.agrona.IoUtil;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The key-value store, cold tier, announced files and link secret of a released version work with this one. */
 @Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("slow")
 class ReleasedServicesTest
 {
     private static final Release RELEASE = Release.THIRD;

@@ -16,11 +16,13 @@ import java.util.stream.Stream;
 
 import io.belay.node.RunningNode;
 import io.belay.transport.Await;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** What the coordinators know of nodes that are gone, also when others have their places. */
 @Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("slow")
 class ReplacedNodeTest extends ArbitratedPair
 {
     @Test

@@ -10,11 +10,13 @@ import java.util.concurrent.TimeUnit;
 
 import io.belay.node.JournalContent;
 import io.belay.transport.Await;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Whichever node of a market is lost, the other one goes on, and both are one again when it is back. */
 @Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("slow")
 class TakeoverTest extends ArbitratedPair
 {
     @Test

@@ -24,6 +24,7 @@ import io.belay.driver.SecretFile;
 import io.belay.node.runtime.NodeStreams;
 import io.belay.transport.RemoteNode;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** What the kernel carries during a {@link BusyDay}, in a network namespace where nothing else runs. */
 @Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("slow")
 class TapTest
 {
     /** Java has no packet sockets. Runs a command, and writes each UDP payload with its length into a file. */

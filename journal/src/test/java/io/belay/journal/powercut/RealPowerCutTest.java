@@ -13,6 +13,7 @@ import java.util.List;
 
 import io.belay.journal.RiggedDisk.Omission;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * of them on each file system; then a machine that cannot do it fails instead of skipping, and the tables are written
  * to {@code target/power-cuts.md}.
  */
+@Tag("slow")
 class RealPowerCutTest
 {
     private static final long SEED = Long.getLong("belay.test.seed", 1);

@@ -12,12 +12,14 @@ import io.belay.bench.load.InOrder;
 import io.belay.bench.load.LoadException;
 import io.belay.bench.load.Specs;
 import io.belay.bench.load.WholeBenchmark;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(300)
 @WholeBenchmark
+@Tag("slow")
 class BookKeeperPeerTest
 {
     @TempDir

@@ -10,6 +10,7 @@ import io.belay.bench.load.ChildResult;
 import io.belay.bench.load.Specs;
 import io.belay.bench.load.WholeBenchmark;
 import io.belay.bench.result.ChangeGoals;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Leaders that are killed, as real processes. */
 @Timeout(300)
 @WholeBenchmark
+@Tag("slow")
 class ClusterFailoverTest
 {
     @TempDir

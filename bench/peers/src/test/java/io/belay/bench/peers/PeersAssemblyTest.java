@@ -19,6 +19,7 @@ import io.belay.bench.load.Specs;
 import io.belay.bench.load.WholeBenchmark;
 import io.belay.bench.result.BenchJson;
 import io.belay.bench.result.Measurement;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Runs the peers as they are handed over, each in its own process. Runs after they were put together. */
 @Timeout(300)
 @WholeBenchmark
+@Tag("slow")
 class PeersAssemblyTest
 {
     private static final Path ASSEMBLY = Path.of("target/peers").toAbsolutePath();

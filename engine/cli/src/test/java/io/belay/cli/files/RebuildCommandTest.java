@@ -36,10 +36,12 @@ import io.belay.wire.Entry;
 import io.belay.wire.Epoch;
 import io.belay.wire.MarketId;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code belay rebuild} on cold tiers that are made object by object. A frame's txid is its position less 2. */
+@Tag("slow")
 class RebuildCommandTest
 {
     private static final String ETH = "ETH-USD";
