@@ -3,11 +3,11 @@ package io.belay.system;
 import java.io.IOException;
 import java.util.Arrays;
 
-import io.belay.cli.Belay;
 import io.belay.node.Appender;
+import io.belay.node.cli.Belay;
 
 /**
- * The main class of every child process of the tests.
+ * The main class of every child process of the tests. It calls the main class that earlier releases have too.
  */
 public final class ChildMain
 {

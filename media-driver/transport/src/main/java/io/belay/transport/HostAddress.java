@@ -16,7 +16,10 @@ public final class HostAddress
 {
     /** As somebody writes it who means one place. */
     private static final Pattern ENDPOINT = Pattern.compile("([^:\\s,|=]+|\\[[0-9A-Fa-f:.]+(%\\w+)?]):[0-9]{1,5}");
-    private static final Pattern NUMERIC = Pattern.compile("([0-9.]+|\\[[0-9A-Fa-f:.]+(%\\w+)?]):[0-9]{1,5}");
+    private static final String OCTET = "(25[0-5]|2[0-4][0-9]|1?[0-9]?[0-9])";
+    /** Java would look up anything else, such as 999.1, as a name. */
+    private static final Pattern NUMERIC =
+        Pattern.compile("(" + OCTET + "(\\." + OCTET + "){3}|\\[[0-9A-Fa-f:.]+(%\\w+)?]):[0-9]{1,5}");
     private static final long LOOK_INTERVAL_NS = TimeUnit.SECONDS.toNanos(5);
     private static final int PORT_MAX = 65_535;
 

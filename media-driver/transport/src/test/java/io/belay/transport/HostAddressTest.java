@@ -28,6 +28,8 @@ class HostAddressTest
         assertTrue(HostAddress.isNumeric("10.0.0.7:20125"));
         assertTrue(HostAddress.isNumeric("[fe80::1%eth0]:20125"));
         assertFalse(HostAddress.isNumeric("a.example:20125"));
+        assertFalse(HostAddress.isNumeric("999.1:5"));
+        assertFalse(HostAddress.isNumeric("10.0.0.256:5"));
         assertTrue(HostAddress.isEndpoint("a.example:20125"));
     }
 
