@@ -217,12 +217,13 @@ final class ColdSession implements Duty.Session
     {
         final long startMs = System.currentTimeMillis();
         readBytes = 0;
+        readHlc = 0;
         final int count = reader.await(this::onEntry, BATCH, POLL_NS);
-        if (count > 0)
+        if (0 != readHlc)
         {
             state.readMs = Hlc.millis(readHlc);
         }
-        else if (!reader.nodeName().isEmpty())
+        else if (0 == count && !reader.nodeName().isEmpty())
         {
             state.readMs = startMs;
         }
@@ -246,7 +247,11 @@ final class ColdSession implements Duty.Session
     private void onEntry(final CommittedFrame frame)
     {
         readBytes += frame.entry().capacity();
-        readHlc = Entry.hlc(frame.entry(), 0);
+        if (Entry.lastTxid(frame.entry(), 0) > Entry.txidBefore(frame.entry(), 0)) // Other entries repeat an older time.
+        {
+            readHlc = Entry.hlc(frame.entry(), 0);
+        }
+
         markets.get(frame.market()).onEntry(frame.entry());
     }
 

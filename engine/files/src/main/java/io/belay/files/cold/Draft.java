@@ -32,8 +32,11 @@ final class Draft implements AutoCloseable
     /** By position, a few: from there on entries came at that time, and stand at that offset. */
     private final NavigableMap<Long, Mark> marks = new TreeMap<>();
     private boolean isMarkDue = true;
+    /** The position of the last entry that has frames. */
+    private long lastFrame;
 
-    private record Mark(long offset, long ns, long hlc, ReadPosition before)
+    /** @param timeMs Unix time at which the entry was made, as far as that is known. */
+    private record Mark(long offset, long ns, long timeMs, ReadPosition before)
     {
     }
 
@@ -52,10 +55,20 @@ final class Draft implements AutoCloseable
     {
         spool.append(entry);
         last = Entry.position(entry, 0);
+        final boolean isFrame = Entry.lastTxid(entry, 0) > Entry.txidBefore(entry, 0);
+        // Other entries repeat the previous frame's time. They were made before they are read, and before the next frame.
+        final long timeMs = isFrame ? Hlc.millis(Entry.hlc(entry, 0)) : System.currentTimeMillis();
+        if (isFrame && lastFrame < last - 1)
+        {
+            marks.tailMap(lastFrame, false).replaceAll(
+                (position, mark) -> new Mark(mark.offset, mark.ns, Math.min(mark.timeMs, timeMs), mark.before));
+        }
+
+        lastFrame = isFrame ? last : lastFrame;
         if (isMarkDue || nowNs - marks.lastEntry().getValue().ns >= precisionNs)
         {
             final ReadPosition before = previous.get();
-            marks.put(last, new Mark(length, nowNs, Entry.hlc(entry, 0),
+            marks.put(last, new Mark(length, nowNs, timeMs,
                 new ReadPosition(before.epoch(), last - 1, Entry.txidBefore(entry, 0), before.hlc())));
             isMarkDue = false;
         }
@@ -76,7 +89,7 @@ final class Draft implements AutoCloseable
         final ReadPosition before = pending.getValue().before;
 
         return new UploadProgress(start, before.position(), before.epoch(), before.txid(), Hlc.millis(before.hlc()),
-            Hlc.millis(pending.getValue().hlc), nodeEpoch);
+            pending.getValue().timeMs, nodeEpoch);
     }
 
     /** All entries so far are stored, so the next one must not share their time. */

@@ -224,8 +224,8 @@ final class PartFolder
         {
             count = in.readNBytes(bytes, 0, bytes.length);
             digest.update(ByteBuffer.wrap(bytes, 0, count));
+            pace.take(count); // First, so that reported progress includes the wait.
             sink.accept(ByteBuffer.wrap(bytes, 0, count));
-            pace.take(count);
         }
 
         return digest.end(ByteBuffer.allocate(0));

@@ -346,6 +346,17 @@ class ColdMarketTest extends ColdRig
     }
 
     @Test
+    void shouldNotCountIdleTimeAsPendingWhenTheFirstEntryIsNoFrame() throws IOException
+    {
+        final Story node = Story.of(10);
+        write(node);
+        final ColdMarket writer = resume(node);
+        node.handOver(2).pause(TimeUnit.HOURS.toMillis(1)).to(13);
+
+        assertEquals(Hlc.millis(Entry.hlc(node.entry(13), 0)), feed(writer, node).progress().pendingSinceMs());
+    }
+
+    @Test
     void shouldLetNoNodeOfALostSiteDeleteWhatTheRebuiltOneStandsOn() throws IOException
     {
         final Story lost = Story.of(20);
