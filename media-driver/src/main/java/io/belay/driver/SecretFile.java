@@ -43,6 +43,8 @@ public final class SecretFile
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,30}");
     private static final String NAME_RULE = "a name is 1 to 31 letters, digits or ._-";
     private static final Pattern BLANKS = Pattern.compile("[ \\t]+");
+    /** A longer first word is taken for a secret rather than a misspelled role. */
+    private static final int ROLE_LENGTH_MAX = 16;
     private static final String PLAIN = "plain";
     private static final String REMEDY = "make a secret with 'belay link new'";
     private static final int SECRET_BYTES_MIN = 32;
@@ -245,7 +247,9 @@ public final class SecretFile
         final Role role = Role.of(words[0]);
         if (null == role || words.length > 3)
         {
-            throw refusal("has blanks in line " + number + ", which is not of the form [ROLE [NAME]] SECRET: the roles " +
+            // The first word is not quoted, because it may be a secret.
+            throw refusal((null == role && words[0].length() <= ROLE_LENGTH_MAX ? "has an unknown role" : "has blanks") +
+                " in line " + number + ", which is not of the form [ROLE [NAME]] SECRET: the roles " +
                 "are node, append and read. Make a line with 'belay link new --role ROLE --name NAME'", null);
         }
 

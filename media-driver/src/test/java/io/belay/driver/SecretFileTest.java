@@ -82,11 +82,12 @@ class SecretFileTest
     @Test
     void shouldRefuseAMalformedRoleOrName() throws IOException
     {
-        for (final String line : List.of("reader risk " + secret, secret + " read risk", "read risk desk " + secret))
+        for (final String line : List.of(secret + " read risk", "read risk desk " + secret))
         {
             assertRefused(SecretFiles.write(file, other, line), "has blanks in line 2", "[ROLE [NAME]] SECRET");
         }
 
+        assertRefused(SecretFiles.write(file, "reader risk " + secret), "has an unknown role in line 1", "node, append and read");
         assertRefused(SecretFiles.write(file, "read " + secret + " risk"), "has an invalid name in line 1", "precedes");
         assertRefused(SecretFiles.write(file, other, "read risk"), "has a secret of less than 32 bytes", "belay link new");
         assertRefused(SecretFiles.write(file, other, "read plain"), "has a secret of less than 32 bytes", "belay link new");

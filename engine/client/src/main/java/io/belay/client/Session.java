@@ -146,7 +146,8 @@ final class Session implements ResponseAdapter.Listener
 
         return "node '" + nodeName() + "' " + (null != openingCode() ? "refuses this client: " + openingCode() : isRemote() ?
             "does not answer: it is down, or does not listen for other machines there (belay.node." + nodeName() +
-                ".clients), or UDP does not get through, both ways, or it seals with another secret (belay.link.secret.file)" :
+                ".clients), or UDP does not get through, both ways, or it seals with another secret (belay.link.secret.file), " +
+                "or this secret was revoked or its role may not append" :
             "does not answer");
     }
 

@@ -15,6 +15,7 @@ import io.belay.cli.common.ChangeOptions;
 import io.belay.cli.common.ConfigOptions;
 import io.belay.cli.common.FilesAction;
 import io.belay.cli.common.KvSettings;
+import io.belay.cli.common.LinkOptions;
 import io.belay.cli.common.SavedDefaults;
 import io.belay.cli.journal.output.Format;
 import io.belay.clock.Hlc;
@@ -78,6 +79,9 @@ abstract class KvAction implements Callable<Integer>
 
     @Mixin
     private ConfigOptions options;
+
+    @Mixin
+    private LinkOptions linkOptions;
 
     /** Reads the command line, so that nothing is connected to in vain. */
     abstract Action prepare() throws IOException;
@@ -146,7 +150,7 @@ abstract class KvAction implements Callable<Integer>
 
     private BelayStore.Context context()
     {
-        final KvSettings settings = new KvSettings(options.settings());
+        final KvSettings settings = new KvSettings(options.settings(true, linkOptions.defines(false)));
         final String directory =
             SavedDefaults.isGiven(spec, SavedDefaults.DRIVER_OPTION) ? aeronDirectory : settings.driverDirectory();
         final long timeoutNs = ChangeOptions.timeoutNs(spec, timeout, "leaves no time");

@@ -87,7 +87,7 @@ public final class Progress
         final double part = Math.min(1, (double)done / total);
         final String text = (int)(part * 100) + "% " + count + " " + noun + ", " +
             rate(count * (double)TimeUnit.SECONDS.toNanos(1) / elapsedNs) + "/s";
-        if (0 == part)
+        if (part < 0.01) // Too early for an estimate.
         {
             return text;
         }
