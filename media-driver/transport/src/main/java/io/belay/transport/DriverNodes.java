@@ -163,31 +163,21 @@ public final class DriverNodes implements Nodes
         return streams.ofCaller(sleeper);
     }
 
-    String endpointOf(final InboundStream stream)
-    {
-        return streams.endpointOf(stream);
-    }
-
     @Override
     public NodeConnection open(final NodeCounter node, final SourceListener listener)
     {
         // Correlation ids are unique in a driver, so no two clients of it listen to one stream.
-        InboundStream responses = null;
         try
         {
             final int responseStreamId =
                 RESPONSE_STREAM_BIT | (int)(streams.aeron().nextCorrelationId() & (RESPONSE_STREAM_BIT - 1));
-            responses = ofThread().inbound(Channels.ipc(), responseStreamId, listener);
+            final ServerConnection connection = Connector.connectLocal(ofThread(), responseStreamId, listener,
+                () -> ofThread().outbound(Channels.ipc(Channels.REQUEST_TERM_BYTES), node.appendStreamId()));
 
-            return new NodeConnection(
-                node,
-                ofThread().outbound(Channels.ipc(Channels.REQUEST_TERM_BYTES), node.appendStreamId()),
-                responses,
-                responseStreamId);
+            return new NodeConnection(node, connection.requests(), connection.replies(), responseStreamId);
         }
         catch (final AeronException ex)
         {
-            CloseHelper.quietClose(responses);
             throw new TransportException("the media driver in " + directory() + " did not open the streams to node '" +
                 node.nodeName() + "': " + ex.getMessage(), ex);
         }

@@ -7,7 +7,6 @@ import java.util.Map;
 import java.util.TreeMap;
 
 import io.aeron.exceptions.AeronException;
-import org.agrona.CloseHelper;
 
 /**
  * The nodes of this machine, and those of others: which were named, or which the nodes of this machine have told. What was told
@@ -95,24 +94,19 @@ public final class ReachableNodes implements Nodes
     private NodeConnection open(final Place place, final SourceListener listener)
     {
         final Streams thread = local.ofThread();
-        InboundStream responses = null;
         try
         {
             final String endpoint = place.address.endpoint();
-            responses = thread.inbound(
-                Channels.udp(HostAddress.ownTowards(endpoint) + ":0"), RemoteNode.RESPONSE_STREAM_ID, listener);
+            final String channel = Channels.udp(endpoint, RemoteNode.MTU_BYTES, Channels.REQUEST_TERM_BYTES);
+            final ServerConnection connection = Connector.connect(thread, endpoint, RemoteNode.RESPONSE_STREAM_ID, listener,
+                () -> thread.outbound(channel, RemoteNode.REQUEST_STREAM_ID));
 
             return new NodeConnection(
-                place.node,
-                thread.outbound(
-                    Channels.udp(endpoint, RemoteNode.MTU_BYTES, Channels.REQUEST_TERM_BYTES), RemoteNode.REQUEST_STREAM_ID),
-                responses,
-                RemoteNode.RESPONSE_STREAM_ID,
-                local.endpointOf(responses));
+                place.node, connection.requests(), connection.replies(), RemoteNode.RESPONSE_STREAM_ID,
+                connection.replyEndpoint());
         }
         catch (final IOException | AeronException | TransportException ex)
         {
-            CloseHelper.quietClose(responses);
             throw new TransportException("node '" + place.node.nodeName() + "' cannot be reached at " + place.endpoint + ": " +
                 ex.getMessage(), ex);
         }

@@ -1,0 +1,76 @@
+package io.belay.transport;
+
+import java.io.IOException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+import org.agrona.CloseHelper;
+
+/**
+ * Opens a client's streams to a server. There is no handshake: the client repeats its request by a {@link RetryTimer}, and the
+ * server's {@link SessionTable} opens a session for the first one that arrives.
+ */
+public final class Connector
+{
+    /** A media driver or a server that is running answers within this time. */
+    public static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(5);
+
+    /** Fits the datagrams of any network, since a client does not know the server's settings. */
+    private static final int MTU_BYTES = 1408;
+    private static final int SHORT_TERM_BYTES = 64 << 10;
+
+    private Connector()
+    {
+    }
+
+    /** Returns a channel for requests of up to 8 KiB to a server's host and port. */
+    public static String requestChannel(final String server)
+    {
+        return Channels.udp(server, MTU_BYTES, SHORT_TERM_BYTES);
+    }
+
+    /**
+     * Listens for replies at an ephemeral port of the address by which this machine reaches the server, and then opens the
+     * request stream. If that fails, nothing stays open.
+     *
+     * @param streams  of an {@link AeronStreams}.
+     * @param server   host and port.
+     * @param listener told of the sources of replies.
+     * @param requests opens the request stream, and decides whether to wait for the media driver.
+     * @throws IOException if there is no route to the server.
+     */
+    public static ServerConnection connect(
+        final Streams streams,
+        final String server,
+        final int replyStreamId,
+        final SourceListener listener,
+        final Supplier<OutboundStream> requests) throws IOException
+    {
+        final String channel = Channels.udp(HostAddress.ownTowards(server) + ":0");
+
+        return open(streams.inbound(channel, replyStreamId, listener), false, requests);
+    }
+
+    /** As {@link #connect}, to a server that uses the same media driver. No other client may use the reply stream id. */
+    public static ServerConnection connectLocal(
+        final Streams streams, final int replyStreamId, final SourceListener listener, final Supplier<OutboundStream> requests)
+    {
+        return open(streams.inbound(Channels.ipc(), replyStreamId, listener), true, requests);
+    }
+
+    private static ServerConnection open(
+        final InboundStream replies, final boolean isLocal, final Supplier<OutboundStream> requests)
+    {
+        try
+        {
+            final String replyEndpoint = isLocal ? "" : ((AeronInboundStream)replies).endpoint();
+
+            return new ServerConnection(requests.get(), replies, replyEndpoint);
+        }
+        catch (final RuntimeException ex)
+        {
+            CloseHelper.quietClose(replies);
+            throw ex;
+        }
+    }
+}

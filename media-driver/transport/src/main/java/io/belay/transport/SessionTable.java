@@ -1,0 +1,178 @@
+package io.belay.transport;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+
+import org.agrona.collections.Long2ObjectHashMap;
+
+/**
+ * The sessions of one server. A client names an endpoint in its request, and the server opens a stream there for the replies.
+ * The table limits the number of such streams, checks the endpoints, and closes the sessions of silent clients. A refused
+ * client gets no reply; it repeats its request.
+ * <p>
+ * Not thread-safe. Only opening a session allocates.
+ *
+ * @param <S> the server's kind of session.
+ */
+public final class SessionTable<S extends ServerSession> implements AutoCloseable
+{
+    private final int sessionsMax;
+    private final long timeoutNs;
+    private final BiConsumer<String, RuntimeException> onBadEndpoint;
+    private final List<S> sessions = new ArrayList<>();
+    private final Long2ObjectHashMap<S> byId = new Long2ObjectHashMap<>();
+
+    /** Creates a table that refuses unusable endpoints without reporting them. */
+    public SessionTable(final int sessionsMax, final long timeoutNs)
+    {
+        this(sessionsMax, timeoutNs, (reason, cause) -> { });
+    }
+
+    /**
+     * @param sessionsMax   beyond which clients are refused.
+     * @param timeoutNs     of silence, after which a session expires.
+     * @param onBadEndpoint told why an endpoint was refused, in words that follow a name for the client, and the exception if
+     *                      its stream could not be opened, else null.
+     */
+    public SessionTable(final int sessionsMax, final long timeoutNs, final BiConsumer<String, RuntimeException> onBadEndpoint)
+    {
+        this.sessionsMax = sessionsMax;
+        this.timeoutNs = timeoutNs;
+        this.onBadEndpoint = onBadEndpoint;
+    }
+
+    /** Returns the session that was opened with this id, or null. */
+    public S find(final long id)
+    {
+        return byId.get(id);
+    }
+
+    /** Returns the newest session that replies to this endpoint, or null. */
+    public S find(final String endpoint)
+    {
+        for (int i = sessions.size() - 1; i >= 0; i--)
+        {
+            if (endpoint.equals(sessions.get(i).endpoint))
+            {
+                return sessions.get(i);
+            }
+        }
+
+        return null;
+    }
+
+    /**
+     * Records a request in a protocol without session ids, and opens a session if the endpoint has none.
+     *
+     * @param opener creates the session and its stream from the endpoint. It runs within this call, so it may use
+     *               {@link InboundStream#replyChannel}.
+     * @return the session, or null if the client is refused.
+     */
+    public S findOrOpen(final String endpoint, final long nowNs, final Function<String, S> opener)
+    {
+        final S known = find(endpoint);
+        if (null == known)
+        {
+            return add(endpoint, false, nowNs, opener);
+        }
+
+        known.onHeard(nowNs);
+
+        return known;
+    }
+
+    /**
+     * Opens a session under an id that is not in use.
+     *
+     * @param isLocal whether the request came through shared memory. Such a client names no endpoint, and all others must.
+     * @param opener  as in {@link #findOrOpen}.
+     * @return the session, or null if the client is refused.
+     */
+    public S open(final long id, final String endpoint, final boolean isLocal, final long nowNs, final Function<String, S> opener)
+    {
+        assert !byId.containsKey(id) : "session " + id + " is already open";
+        final S session = add(endpoint, isLocal, nowNs, opener);
+        if (null != session)
+        {
+            session.id = id;
+            byId.put(id, session);
+        }
+
+        return session;
+    }
+
+    private S add(final String endpoint, final boolean isLocal, final long nowNs, final Function<String, S> opener)
+    {
+        // A host name would make the driver wait for the name service, and other text could add parameters to the channel.
+        if (!(isLocal ? endpoint.isEmpty() : HostAddress.isNumeric(endpoint)))
+        {
+            onBadEndpoint.accept("asks for answers to '" + endpoint + "', which is no address", null);
+            return null;
+        }
+
+        if (sessions.size() >= sessionsMax)
+        {
+            return null;
+        }
+
+        try
+        {
+            final S session = opener.apply(endpoint);
+            session.endpoint = endpoint;
+            session.onHeard(nowNs);
+            sessions.add(session);
+
+            return session;
+        }
+        catch (final RuntimeException ex)
+        {
+            // If the handler of a request throws, the next poll delivers the same request, and no other client is served.
+            onBadEndpoint.accept("cannot be answered at '" + endpoint + "': " + ex, ex);
+            return null;
+        }
+    }
+
+    /** Returns the number of sessions. */
+    public int size()
+    {
+        return sessions.size();
+    }
+
+    /** Returns a session by its index; the oldest is at 0. */
+    public S get(final int index)
+    {
+        return sessions.get(index);
+    }
+
+    /** Closes the sessions that are {@linkplain ServerSession#isOver over}. */
+    public void expire(final long nowNs)
+    {
+        for (int i = sessions.size() - 1; i >= 0; i--)
+        {
+            final S session = sessions.get(i);
+            if (session.isOver(nowNs, nowNs - session.heardNs() >= timeoutNs))
+            {
+                remove(session);
+            }
+        }
+    }
+
+    /** Closes a session of this table at once. */
+    public void remove(final S session)
+    {
+        sessions.remove(session);
+        byId.remove(session.id);
+        session.close();
+    }
+
+    /** Closes all sessions. */
+    @Override
+    public void close()
+    {
+        sessions.forEach(ServerSession::close);
+        sessions.clear();
+        byId.clear();
+    }
+}
