@@ -25,6 +25,7 @@ import io.belay.files.pull.Puller;
 import io.belay.files.store.Pace;
 import io.belay.journal.Sha256;
 import io.belay.transport.OutboundStream;
+import io.belay.transport.ServerConnection;
 
 /**
  * Three machines with the puller, server and shelf of production, and files that are added, replaced and removed at any of them.
@@ -162,7 +163,8 @@ final class SimPulls implements AutoCloseable
         {
             world.tell(() -> this + " starts");
             final List<Peer> peers = machines.stream().filter((other) -> other != this).map((other) ->
-                new Peer(other.toString(), send(other.endpoint(0)), listen(endpoint(other.id)), endpoint(other.id))).toList();
+                new Peer(other.toString(),
+                    new ServerConnection(send(other.endpoint(0)), listen(endpoint(other.id)), endpoint(other.id)))).toList();
             server = new FileServer(listen(endpoint(0)), this::send, shelf::open, Pace.NONE, this::onTrouble);
             puller = new Puller(new Manifest(), shelf, toString(), new Puller.Sources(PullConfig.DEFAULT, () -> peers, null),
                 dice::nextLong, this::onTrouble);

@@ -11,6 +11,7 @@ import io.belay.fanout.RemoteFrames;
 import io.belay.transport.InboundStream;
 import io.belay.transport.MemoryStreams;
 import io.belay.transport.OutboundStream;
+import io.belay.transport.ServerConnection;
 import io.belay.transport.SourceListener;
 
 /**
@@ -53,7 +54,7 @@ final class SimRemoteReader implements SimReader
     {
         reads.begin();
         frames = new RemoteFrames(new BelayReader.Context(),
-            List.of(new RemoteFrames.Server(requests, answers, READER)), this::nowNs, dice::nextLong);
+            List.of(new ServerConnection(requests, answers, READER)), this::nowNs, dice::nextLong);
     }
 
     private long nowNs()

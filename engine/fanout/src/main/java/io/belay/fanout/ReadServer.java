@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 
 import io.belay.sbe.reader.BooleanType;
 import io.belay.sbe.reader.MessageHeaderDecoder;
@@ -13,10 +14,10 @@ import io.belay.sbe.reader.ReadAliveDecoder;
 import io.belay.sbe.reader.ReadCode;
 import io.belay.sbe.reader.ReadPlacesDecoder;
 import io.belay.sbe.reader.ReadRequestDecoder;
-import io.belay.transport.HostAddress;
 import io.belay.transport.InboundStream;
 import io.belay.transport.MessageHandler;
 import io.belay.transport.OutboundStream;
+import io.belay.transport.SessionTable;
 import io.belay.wire.Defect;
 import io.belay.wire.Entry;
 import io.belay.wire.MessageGuard;
@@ -34,6 +35,8 @@ public final class ReadServer implements Agent
 {
     static final int SESSIONS_MAX = 256;
     static final int MESSAGE_LENGTH_MIN = 128 * 1024;
+    /** Readers beyond the limit that can be told so at the same time. Further ones get no answer, and ask again. */
+    static final int REFUSALS_MAX = 64;
     /** A reader says each 100 ms that it lives. */
     private static final long SILENT_NS = 5_000_000_000L;
     private static final int REQUESTS_MAX = 16;
@@ -45,7 +48,7 @@ public final class ReadServer implements Agent
     private final ErrorHandler errors;
     private final MessageHandler onMessage = this::onMessage;
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
-    private final List<ReadSession> sessions = new ArrayList<>();
+    private final SessionTable<ReadSession> sessions;
     /** That the next streams must carry. Few journals have long frames, and these need large buffers for each reader. */
     private int messageLength = MESSAGE_LENGTH_MIN;
 
@@ -85,6 +88,8 @@ public final class ReadServer implements Agent
         this.sources = sources;
         this.clock = clock;
         this.errors = errors;
+        sessions = new SessionTable<>(SESSIONS_MAX + REFUSALS_MAX, SILENT_NS,
+            (reason, cause) -> errors.onError(new IllegalArgumentException("a reader " + reason, cause)));
     }
 
     /** Told how far a reader is that reads at another server now, by its name. */
@@ -107,12 +112,9 @@ public final class ReadServer implements Agent
                 messageLength = session.tooLong();
                 session.end(ReadCode.CLOSING, "a longer frame comes: ask again", nowNs);
             }
-
-            if (session.isOver(nowNs, SILENT_NS))
-            {
-                sessions.remove(i).close();
-            }
         }
+
+        sessions.expire(nowNs);
 
         return work;
     }
@@ -134,10 +136,11 @@ public final class ReadServer implements Agent
         }
         else if (ReadAliveDecoder.TEMPLATE_ID == Entry.templateId(buffer, offset))
         {
-            final ReadSession session = session(new ReadAliveDecoder().wrapAndApplyHeader(buffer, offset, header).session());
+            final ReadSession session =
+                sessions.find(new ReadAliveDecoder().wrapAndApplyHeader(buffer, offset, header).session());
             if (null != session)
             {
-                session.hear(clock.nanoTime());
+                session.onHeard(clock.nanoTime());
             }
         }
 
@@ -158,7 +161,7 @@ public final class ReadServer implements Agent
             toldSession = session;
             toldPlaces = places;
         }
-        else if (markets.size() == places.size() && sessions.stream().noneMatch((reader) -> name.equals(reader.name)))
+        else if (markets.size() == places.size() && named(name).isEmpty())
         {
             final Map<String, ReadPosition> byMarket = new HashMap<>();
             for (int i = 0; i < places.size(); i++)
@@ -176,18 +179,18 @@ public final class ReadServer implements Agent
         return session == toldSession && index < toldPlaces.size() ? toldPlaces.get(index).hlc() : 0;
     }
 
-    private ReadSession session(final long id)
+    private List<ReadSession> named(final String name)
     {
-        return sessions.stream().filter((session) -> id == session.id).findFirst().orElse(null);
+        return IntStream.range(0, sessions.size()).mapToObj(sessions::get).filter((other) -> name.equals(other.name)).toList();
     }
 
     private void onRequest(final ReadRequestDecoder request)
     {
         final long nowNs = clock.nanoTime();
-        final ReadSession known = session(request.session());
+        final ReadSession known = sessions.find(request.session());
         if (null != known)
         {
-            known.hear(nowNs); // It asks until it hears the answer.
+            known.onHeard(nowNs); // It asks until it hears the answer.
 
             return;
         }
@@ -208,36 +211,17 @@ public final class ReadServer implements Agent
         context.name(name);
         final byte[] lines = new byte[request.marketsLength()];
         request.getMarkets(lines, 0, lines.length);
-        if (!HostAddress.isNumeric(endpoint)) // Names would make the driver wait, and other text could be more than an address.
+        final ReadSession earlier = sessions.find(endpoint);
+        if (null != earlier)
         {
-            errors.onError(new IllegalArgumentException("a reader asks for answers to '" + endpoint + "', which is no address"));
-
-            return;
+            sessions.remove(earlier); // The reader has started again, and takes nothing more of that session.
         }
 
-        try
+        final ReadSession session = sessions.open(
+            id, endpoint, false, nowNs, (to) -> new ReadSession(name, streams.open(to, messageLength), errors, nowNs));
+        if (null != session)
         {
-            leave(endpoint);
-            final ReadSession session =
-                new ReadSession(id, name, endpoint, streams.open(endpoint, messageLength), errors, nowNs);
-            sessions.add(session);
             begin(session, context, isAll, MarketLines.decode(lines), places, nowNs);
-        }
-        catch (final RuntimeException ex)
-        {
-            errors.onError(new IllegalArgumentException("a reader cannot be answered at '" + endpoint + "': " + ex, ex));
-        }
-    }
-
-    /** It asks anew, and takes nothing more of an earlier session. */
-    private void leave(final String endpoint)
-    {
-        for (int i = sessions.size() - 1; i >= 0; i--)
-        {
-            if (endpoint.equals(sessions.get(i).endpoint))
-            {
-                sessions.remove(i).close();
-            }
         }
     }
 
@@ -265,9 +249,9 @@ public final class ReadServer implements Agent
 
         if (!session.name.isEmpty())
         {
-            sessions.stream().filter((other) -> other != session && session.name.equals(other.name)).forEach((other) ->
+            named(session.name).stream().filter((other) -> other != session).forEach((other) ->
                 other.end(ReadCode.REPLACED, "another reader has come as '" + session.name + "', from " +
-                    session.endpoint + ": give each a name of its own", nowNs));
+                    session.endpoint() + ": give each a name of its own", nowNs));
         }
 
         final Map<String, ReadPosition> known = new HashMap<>();
@@ -314,14 +298,13 @@ public final class ReadServer implements Agent
     public void onClose()
     {
         final long nowNs = clock.nanoTime();
-        sessions.forEach((session) ->
+        for (int i = 0; i < sessions.size(); i++)
         {
-            session.end(ReadCode.CLOSING, "the server ends", nowNs);
-            session.isOver(nowNs, SILENT_NS);
-            session.close();
-        });
-        sessions.clear();
-        CloseHelper.quietClose(requests);
+            sessions.get(i).end(ReadCode.CLOSING, "the server ends", nowNs);
+        }
+
+        sessions.expire(nowNs); // Tells the readers whose streams have room.
+        CloseHelper.quietCloseAll(sessions, requests);
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.belay.sbe.reader.ReadCode;
 import io.belay.sbe.reader.ReadEndEncoder;
 import io.belay.sbe.reader.ReadStartEncoder;
 import io.belay.transport.OutboundStream;
+import io.belay.transport.ServerSession;
 import io.belay.transport.TransportException;
 import org.agrona.CloseHelper;
 import org.agrona.ErrorHandler;
@@ -19,23 +20,19 @@ import org.agrona.ExpandableArrayBuffer;
  * One reader that a {@link ReadServer} sends frames to, over a stream of its own: so its own pace holds up no other. What finds
  * no room there stays in the node's log until it does.
  */
-final class ReadSession implements AutoCloseable
+final class ReadSession extends ServerSession
 {
     /** Of frames in a step: then the others have their turn. */
     private static final int BATCH = 256;
     private static final long END_NS = 2_000_000_000L;
 
-    final long id;
     final String name;
-    final String endpoint;
-    private final OutboundStream stream;
     private final FrameHandler handler = this::send;
     private final ExpandableArrayBuffer staging = new ExpandableArrayBuffer(256);
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
     private final ErrorHandler errors;
     private Supplier<FrameSource> wanted;
     private FrameSource frames;
-    private long heardNs;
     private long aliveNs;
     private long frameCount;
     private int tooLong;
@@ -45,20 +42,11 @@ final class ReadSession implements AutoCloseable
     private String endText;
     private long endNs;
 
-    ReadSession(
-        final long id,
-        final String name,
-        final String endpoint,
-        final OutboundStream stream,
-        final ErrorHandler errors,
-        final long nowNs)
+    ReadSession(final String name, final OutboundStream stream, final ErrorHandler errors, final long nowNs)
     {
-        this.id = id;
+        super(stream);
         this.name = name;
-        this.endpoint = endpoint;
-        this.stream = stream;
         this.errors = errors;
-        heardNs = nowNs;
         aliveNs = nowNs;
     }
 
@@ -66,11 +54,6 @@ final class ReadSession implements AutoCloseable
     void follow(final Supplier<FrameSource> source)
     {
         wanted = source;
-    }
-
-    void hear(final long nowNs)
-    {
-        heardNs = nowNs;
     }
 
     /** The reader is told why, as soon as it can hear. */
@@ -87,25 +70,21 @@ final class ReadSession implements AutoCloseable
     }
 
     /** Whether the reader was told its end, or hears no more. */
-    boolean isOver(final long nowNs, final long silentNs)
+    @Override
+    protected boolean isOver(final long nowNs, final boolean isTimedOut)
     {
-        if (null == endCode)
-        {
-            return nowNs - heardNs > silentNs;
-        }
-
-        return tellEnd() || nowNs - endNs > END_NS;
+        return null == endCode ? isTimedOut : tellEnd() || nowNs - endNs > END_NS;
     }
 
     private boolean tellEnd()
     {
         final byte[] text = endText.getBytes(StandardCharsets.UTF_8);
         final ReadEndEncoder end = new ReadEndEncoder().wrapAndApplyHeader(staging, 0, header);
-        end.code(endCode).session(id).putText(text, 0, text.length);
+        end.code(endCode).session(id()).putText(text, 0, text.length);
 
         try
         {
-            return stream.offer(staging, 0, end.limit());
+            return replies().offer(staging, 0, end.limit());
         }
         catch (final TransportException ex)
         {
@@ -149,7 +128,7 @@ final class ReadSession implements AutoCloseable
     {
         final Map<String, ReadPosition> from = frames.positions();
         final ReadStartEncoder start = new ReadStartEncoder().wrapAndApplyHeader(staging, 0, header);
-        start.session(id);
+        start.session(id());
         final ReadStartEncoder.PositionsEncoder positions = start.positionsCount(from.size());
         from.values().forEach((place) ->
             positions.next().epoch(place.epoch()).position(place.position()).txid(place.txid()));
@@ -157,27 +136,27 @@ final class ReadSession implements AutoCloseable
         final byte[] node = frames.nodeName().getBytes(StandardCharsets.UTF_8);
         start.putNodeName(node, 0, node.length).putMarkets(lines, 0, lines.length);
 
-        return stream.offer(staging, 0, start.limit());
+        return replies().offer(staging, 0, start.limit());
     }
 
     private boolean live()
     {
         final byte[] node = frames.nodeName().getBytes(StandardCharsets.UTF_8);
         final ReadAliveEncoder alive = new ReadAliveEncoder().wrapAndApplyHeader(staging, 0, header);
-        alive.session(id).frames(frameCount).putNodeName(node, 0, node.length);
+        alive.session(id()).frames(frameCount).putNodeName(node, 0, node.length);
 
-        return stream.offer(staging, 0, alive.limit());
+        return replies().offer(staging, 0, alive.limit());
     }
 
     private void send(final CommittedFrame frame)
     {
         final int length = frame.entry().capacity();
-        if (length > stream.messageLengthMax())
+        if (length > replies().messageLengthMax())
         {
             tooLong = length;
             frame.refuse();
         }
-        else if (stream.offer(frame.entry(), 0, length))
+        else if (replies().offer(frame.entry(), 0, length))
         {
             frameCount++;
             isFull = false;
@@ -204,7 +183,8 @@ final class ReadSession implements AutoCloseable
     @Override
     public void close()
     {
-        CloseHelper.quietCloseAll(frames, stream);
+        CloseHelper.quietClose(frames);
         frames = null;
+        super.close();
     }
 }

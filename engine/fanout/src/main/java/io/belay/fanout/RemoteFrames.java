@@ -17,9 +17,9 @@ import io.belay.sbe.reader.ReadEndDecoder;
 import io.belay.sbe.reader.ReadPlacesEncoder;
 import io.belay.sbe.reader.ReadRequestEncoder;
 import io.belay.sbe.reader.ReadStartDecoder;
-import io.belay.transport.InboundStream;
 import io.belay.transport.MessageHandler;
-import io.belay.transport.OutboundStream;
+import io.belay.transport.RetryTimer;
+import io.belay.transport.ServerConnection;
 import io.belay.wire.Crc32c;
 import io.belay.wire.Defect;
 import io.belay.wire.Entry;
@@ -47,19 +47,20 @@ public final class RemoteFrames
     private static final long ELSEWHERE = 0;
 
     private final BelayReader.Context context;
-    private final List<Server> servers;
+    private final List<ServerConnection> servers;
     private final NanoClock clock;
     private final LongSupplier sessionIds;
     private final Long2ObjectHashMap<Place> places = new Long2ObjectHashMap<>();
     private final CommittedFrame frame = new CommittedFrame();
     private final MessageHandler onMessage = this::onMessage;
+    private final RetryTimer retry = new RetryTimer(ASK_INTERVAL_NS);
     private final Crc32c crc = new Crc32c();
     private final ExpandableArrayBuffer staging = new ExpandableArrayBuffer(1024);
     private final MessageHeaderEncoder headerOut = new MessageHeaderEncoder();
     private final MessageHeaderDecoder headerIn = new MessageHeaderDecoder();
     private final ReadAliveEncoder aliveOut = new ReadAliveEncoder();
     private final ReadAliveDecoder aliveIn = new ReadAliveDecoder();
-    private Server server;
+    private ServerConnection server;
     private FrameHandler handler;
     private ReaderException end;
     private String nodeName = "";
@@ -68,24 +69,12 @@ public final class RemoteFrames
     private int source;
     private long session;
     private long sessionNs;
-    private long askedNs;
     private long heardNs;
     private long aliveNs;
     private long elsewhereNs;
     private long frameCount;
     private long sessionFrameCount;
     private long startCount;
-
-    /**
-     * One that may be asked.
-     *
-     * @param requests to it.
-     * @param answers  of it.
-     * @param endpoint at which these arrive.
-     */
-    public record Server(OutboundStream requests, InboundStream answers, String endpoint)
-    {
-    }
 
     /** Where one market stands. */
     private static final class Place
@@ -119,7 +108,7 @@ public final class RemoteFrames
      */
     public RemoteFrames(
         final BelayReader.Context context,
-        final List<Server> servers,
+        final List<ServerConnection> servers,
         final NanoClock clock,
         final LongSupplier sessionIds)
     {
@@ -138,7 +127,7 @@ public final class RemoteFrames
         nodeName = "";
         session = sessionIds.getAsLong();
         sessionNs = nowNs;
-        askedNs = nowNs - ASK_INTERVAL_NS;
+        retry.reset();
     }
 
     private void beginElsewhere(final long nowNs)
@@ -160,7 +149,7 @@ public final class RemoteFrames
         handler = frameHandler;
         final long before = frameCount;
         hasHeard = false;
-        server.answers.poll(onMessage, limit);
+        server.replies().poll(onMessage, limit);
         heardNs = hasHeard ? clock.nanoTime() : heardNs; // A handler may have taken its time.
         if (null != end)
         {
@@ -182,14 +171,14 @@ public final class RemoteFrames
             beginElsewhere(nowNs);
         }
 
-        if (!isStarted && nowNs - askedNs >= ASK_INTERVAL_NS)
+        if (!isStarted && retry.isDue(nowNs) && ask())
         {
-            askedNs = ask() ? nowNs : askedNs;
+            retry.onSent(nowNs);
         }
         else if (isStarted && nowNs - aliveNs >= ALIVE_INTERVAL_NS)
         {
             aliveOut.wrapAndApplyHeader(staging, 0, headerOut).session(session).frames(frameCount).putNodeName(staging, 0, 0);
-            aliveNs = server.requests.offer(staging, 0, aliveOut.limit()) ? nowNs : aliveNs;
+            aliveNs = server.requests().offer(staging, 0, aliveOut.limit()) ? nowNs : aliveNs;
         }
 
         if (isStarted && !context.name.isEmpty() && nowNs - elsewhereNs >= ELSEWHERE_NS)
@@ -202,7 +191,7 @@ public final class RemoteFrames
     }
 
     private boolean tellPlaces(
-        final Server to, final long ofSession, final List<String> names, final Map<String, ReadPosition> known)
+        final ServerConnection to, final long ofSession, final List<String> names, final Map<String, ReadPosition> known)
     {
         final ReadPlacesEncoder told = new ReadPlacesEncoder().wrapAndApplyHeader(staging, 0, headerOut).session(ofSession);
         final ReadPlacesEncoder.PlacesEncoder next = told.placesCount(names.size());
@@ -216,7 +205,7 @@ public final class RemoteFrames
         final byte[] lines = MarketLines.encode(names);
         told.putName(ownName, 0, ownName.length).putMarkets(lines, 0, lines.length);
 
-        return to.requests.offer(staging, 0, told.limit());
+        return to.requests().offer(staging, 0, told.limit());
     }
 
     /** Where it stands, or is to begin. */
@@ -250,14 +239,14 @@ public final class RemoteFrames
                 .known(null == place ? BooleanType.F : BooleanType.T);
         }
 
-        final byte[] ownEndpoint = server.endpoint.getBytes(StandardCharsets.UTF_8);
+        final byte[] ownEndpoint = server.replyEndpoint().getBytes(StandardCharsets.UTF_8);
         final byte[] ownName = context.name.getBytes(StandardCharsets.UTF_8);
         final byte[] lines = MarketLines.encode(names);
         request.putEndpoint(ownEndpoint, 0, ownEndpoint.length)
             .putName(ownName, 0, ownName.length)
             .putMarkets(lines, 0, lines.length);
 
-        return server.requests.offer(staging, 0, request.limit());
+        return server.requests().offer(staging, 0, request.limit());
     }
 
     private boolean onMessage(final DirectBuffer buffer, final int offset, final int length, final int sourceId)

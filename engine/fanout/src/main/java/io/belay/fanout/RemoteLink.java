@@ -9,10 +9,10 @@ import java.util.concurrent.ThreadLocalRandom;
 import io.belay.support.thread.Interrupts;
 import io.belay.transport.AeronStreams;
 import io.belay.transport.Channels;
+import io.belay.transport.Connector;
 import io.belay.transport.DriverNodes;
-import io.belay.transport.HostAddress;
-import io.belay.transport.InboundStream;
 import io.belay.transport.PatientNames;
+import io.belay.transport.ServerConnection;
 import io.belay.transport.SourceListener;
 import io.belay.transport.Streams;
 import io.belay.transport.TransportException;
@@ -31,7 +31,6 @@ final class RemoteLink implements FrameSource
     /** Of requests: an eighth of it names some 15,000 markets. */
     static final int REQUEST_TERM_BYTES = 8 << 20;
 
-    private static final long CONNECT_NS = 5_000_000_000L;
     private static final long IDLE_NS = 20_000_000L;
 
     private final List<String> servers;
@@ -52,14 +51,18 @@ final class RemoteLink implements FrameSource
             () -> ThreadLocalRandom.current().nextLong());
     }
 
-    private RemoteFrames.Server line(final Streams thread, final String server)
+    private static ServerConnection line(final Streams thread, final String server)
     {
-        final InboundStream answers =
-            thread.inbound(Channels.udp(ownAddress(server) + ":0"), FRAME_STREAM_ID, SourceListener.NONE);
-
-        return new RemoteFrames.Server(
-            PatientNames.open(() -> thread.outbound(Channels.udp(server, MTU_BYTES, REQUEST_TERM_BYTES), REQUEST_STREAM_ID)),
-            answers, streams.endpointOf(answers));
+        try
+        {
+            return Connector.connect(thread, server, FRAME_STREAM_ID, SourceListener.NONE, () ->
+                PatientNames.open(() -> thread.outbound(Channels.udp(server, MTU_BYTES, REQUEST_TERM_BYTES), REQUEST_STREAM_ID)));
+        }
+        catch (final IOException | IllegalArgumentException ex)
+        {
+            throw new ReaderException(ReaderException.Code.NO_NODE, "server '" + server +
+                "' cannot be reached. Name its host and port, as in 10.0.0.7:40500", ex);
+        }
     }
 
     /** Returns when the server has said where it begins. */
@@ -92,7 +95,7 @@ final class RemoteLink implements FrameSource
     {
         try
         {
-            return AeronStreams.connect(directory, clientName, CONNECT_NS, errors);
+            return AeronStreams.connect(directory, clientName, Connector.TIMEOUT_NS, errors);
         }
         catch (final TransportException ex)
         {
@@ -112,7 +115,7 @@ final class RemoteLink implements FrameSource
                 return;
             }
 
-            if (System.nanoTime() - startNs > servers.size() * CONNECT_NS || Interrupts.isPending())
+            if (System.nanoTime() - startNs > servers.size() * Connector.TIMEOUT_NS || Interrupts.isPending())
             {
                 throw new ReaderException(ReaderException.Code.NO_NODE, "no server answers at " + String.join(" or ", servers) +
                     ". Start it beside a node there with 'belay serve', and let UDP through, both ways. Where links are " +
@@ -120,20 +123,6 @@ final class RemoteLink implements FrameSource
             }
 
             idle.idle(IDLE_NS);
-        }
-    }
-
-    /** Of this machine, as the server will see it. */
-    private static String ownAddress(final String server)
-    {
-        try
-        {
-            return HostAddress.ownTowards(server);
-        }
-        catch (final IOException | IllegalArgumentException ex)
-        {
-            throw new ReaderException(ReaderException.Code.NO_NODE, "server '" + server +
-                "' cannot be reached. Name its host and port, as in 10.0.0.7:40500", ex);
         }
     }
 

@@ -14,6 +14,7 @@ import io.belay.journal.tools.WalEntries;
 import io.belay.transport.InboundStream;
 import io.belay.transport.MemoryStreams;
 import io.belay.transport.OutboundStream;
+import io.belay.transport.ServerConnection;
 import io.belay.transport.SourceListener;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -78,9 +79,9 @@ class ReadServerTest
         return new RemoteFrames(context, List.of(at(REQUESTS, endpoint)), () -> nowNs, () -> nextSession++);
     }
 
-    private RemoteFrames.Server at(final String channel, final String endpoint)
+    private ServerConnection at(final String channel, final String endpoint)
     {
-        return new RemoteFrames.Server(network.outbound(channel, STREAM), answers, endpoint);
+        return new ServerConnection(network.outbound(channel, STREAM), answers, endpoint);
     }
 
     private static String text(final CommittedFrame frame)
@@ -444,6 +445,29 @@ class ReadServerTest
 
         assertEquals(List.of("1", "2", "3"), read);
         assertEquals(0, reader.reconnectCount());
+    }
+
+    /** Nobody listens at these endpoints, so the refusals stay pending. */
+    @Test
+    void shouldLimitTheStreamsToReadersThatItRefuses()
+    {
+        final int streamsMax = ReadServer.SESSIONS_MAX + ReadServer.REFUSALS_MAX;
+        for (int i = 0; i < streamsMax + 10; i++)
+        {
+            final RemoteFrames reader = reader(new BelayReader.Context());
+            answers.close();
+            reader.poll((frame) -> { }, 1);
+            server.doWork();
+        }
+
+        assertEquals(streamsMax, toReaders.size());
+        nowNs += TimeUnit.SECONDS.toNanos(3);
+        server.doWork();
+        assertEquals(ReadServer.SESSIONS_MAX, server.sessionCount());
+
+        final RemoteFrames late = reader(new BelayReader.Context());
+        final String refusal = assertThrows(ReaderException.class, () -> run(late, 100)).getMessage();
+        assertTrue(refusal.contains("has 256 readers"), refusal);
     }
 
     @Test

@@ -21,11 +21,11 @@ import io.belay.files.FilesConfig;
 import io.belay.files.FilesFolder;
 import io.belay.files.FilesProcess;
 import io.belay.files.NodeHere;
-import io.belay.files.peer.PeerStreams;
 import io.belay.files.pull.Announcement;
 import io.belay.node.ConfigException;
 import io.belay.node.cli.ExitCodes;
 import io.belay.support.process.ServiceManager;
+import io.belay.transport.Connector;
 import io.belay.transport.DriverNodes;
 import org.agrona.CloseHelper;
 import picocli.CommandLine.Command;
@@ -246,7 +246,7 @@ public final class FilesCommand implements Callable<Integer>
             {
                 folder.requireOwn();
                 final long asked = folder.askForWalk();
-                final long patienceNs = System.nanoTime() + 2 * PeerStreams.CONNECT_NS;
+                final long patienceNs = System.nanoTime() + 2 * Connector.TIMEOUT_NS;
                 Map<String, Long> state = folder.state();
                 while (state.getOrDefault(FilesFolder.ANSWERED, 0L) < asked && System.nanoTime() - deadlineNs < 0)
                 {

@@ -4,9 +4,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
-import java.util.HashMap;
-import java.util.Iterator;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -18,9 +15,10 @@ import io.belay.sbe.files.PullResponseEncoder;
 import io.belay.transfer.FileSender;
 import io.belay.transfer.FileTransfer;
 import io.belay.transfer.SenderConfig;
-import io.belay.transport.HostAddress;
 import io.belay.transport.InboundStream;
 import io.belay.transport.OutboundStream;
+import io.belay.transport.ServerSession;
+import io.belay.transport.SessionTable;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
@@ -36,11 +34,13 @@ public final class FileServer extends FileSender<PullRequest>
         MessageHeaderEncoder.ENCODED_LENGTH + PullResponseEncoder.BLOCK_LENGTH + PullResponseEncoder.bytesHeaderLength();
 
     private final InboundStream requests;
-    private final Function<String, OutboundStream> streams;
+    private final Function<String, ServerSession> opener;
     private final Source source;
     private final Pace pace;
     private final Consumer<String> troubles;
-    private final Map<String, Asker> askers = new HashMap<>();
+    /** A session outlasts the transfers that use its stream. */
+    private final SessionTable<ServerSession> sessions =
+        new SessionTable<>(CONFIG.transfersMax(), CONFIG.silenceNs() + 1, this::onBadEndpoint);
     private final UnsafeBuffer message = new UnsafeBuffer(new byte[HEADER_LENGTH + CONFIG.chunkLengthMax()]);
     private final PullResponseEncoder response = new PullResponseEncoder();
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
@@ -51,18 +51,6 @@ public final class FileServer extends FileSender<PullRequest>
     {
         /** @throws NoSuchFileException when it is not here. */
         Served open(Wanted wanted) throws IOException;
-    }
-
-    /** The stream to one endpoint. */
-    private static final class Asker
-    {
-        private final OutboundStream stream;
-        private long heardNs;
-
-        Asker(final OutboundStream stream)
-        {
-            this.stream = stream;
-        }
     }
 
     /**
@@ -81,10 +69,10 @@ public final class FileServer extends FileSender<PullRequest>
     {
         super(CONFIG);
         this.requests = requests;
-        this.streams = streams;
         this.source = source;
         this.pace = pace;
         this.troubles = troubles;
+        opener = streams.andThen(ServerSession::new);
     }
 
     /** Takes requests and sends what is owed; answers how much there was. */
@@ -97,27 +85,24 @@ public final class FileServer extends FileSender<PullRequest>
             return true;
         }, REQUESTS_AT_ONCE);
         final int sent = doWork(nowNs);
-        for (final Iterator<Asker> i = askers.values().iterator(); i.hasNext();)
-        {
-            final Asker asker = i.next();
-            if (nowNs - asker.heardNs > CONFIG.silenceNs())
-            {
-                asker.stream.close();
-                i.remove();
-            }
-        }
+        sessions.expire(nowNs);
 
         return count + sent;
     }
 
-    /** A name would have the driver ask the name service, and serve nobody meanwhile. */
     private void take(final PullRequest request, final long nowNs)
     {
-        if (null != request && HostAddress.isNumeric(request.endpoint()) &&
-            (askers.size() < CONFIG.transfersMax() || askers.containsKey(request.endpoint())))
+        if (null != request && null != sessions.findOrOpen(request.endpoint(), nowNs, opener))
         {
-            askers.computeIfAbsent(request.endpoint(), (endpoint) -> new Asker(streams.apply(endpoint))).heardNs = nowNs;
             onRequest(request, nowNs);
+        }
+    }
+
+    private void onBadEndpoint(final String reason, final RuntimeException cause)
+    {
+        if (null != cause)
+        {
+            troubles.accept("a peer " + reason);
         }
     }
 
@@ -131,8 +116,7 @@ public final class FileServer extends FileSender<PullRequest>
     public void end()
     {
         close();
-        askers.values().forEach((asker) -> asker.stream.close());
-        askers.clear();
+        sessions.close();
     }
 
     private final class Transfer extends FileTransfer<PullRequest>
@@ -210,7 +194,7 @@ public final class FileServer extends FileSender<PullRequest>
         @Override
         protected boolean send(final long offset, final DirectBuffer chunk, final int length)
         {
-            final OutboundStream stream = askers.get(request.endpoint()).stream;
+            final OutboundStream stream = sessions.find(request.endpoint()).replies();
             response.wrapAndApplyHeader(message, 0, header)
                 .code(code).asker(request.asker()).session(request.session()).chunkOffset(offset)
                 .totalLength(null == served ? 0 : served.length()).putBytes(chunk, 0, length);
@@ -223,7 +207,7 @@ public final class FileServer extends FileSender<PullRequest>
         @Override
         protected int chunkLengthMax()
         {
-            final OutboundStream stream = askers.get(request.endpoint()).stream;
+            final OutboundStream stream = sessions.find(request.endpoint()).replies();
 
             return stream.isConnected() ? stream.messageLengthMax() - HEADER_LENGTH : 1;
         }

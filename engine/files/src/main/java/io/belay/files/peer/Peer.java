@@ -4,12 +4,10 @@ import java.util.List;
 
 import io.belay.sbe.files.MessageHeaderDecoder;
 import io.belay.sbe.files.PullResponseDecoder;
-import io.belay.transport.InboundStream;
-import io.belay.transport.OutboundStream;
+import io.belay.transport.ServerConnection;
 import io.belay.wire.Defect;
 import io.belay.wire.Entry;
 import io.belay.wire.MessageGuard;
-import org.agrona.CloseHelper;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -17,48 +15,39 @@ import org.agrona.concurrent.UnsafeBuffer;
 public final class Peer implements AutoCloseable
 {
     private final String name;
-    private final OutboundStream requests;
-    private final InboundStream answers;
-    private final String answerEndpoint;
+    private final ServerConnection connection;
     private final ExpandableArrayBuffer message = new ExpandableArrayBuffer();
     private final PullResponseDecoder response = new PullResponseDecoder();
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final UnsafeBuffer chunk = new UnsafeBuffer(0, 0);
 
-    /**
-     * @param name           of its node, or else its address.
-     * @param requests       to it.
-     * @param answers        from it.
-     * @param answerEndpoint where it sends those.
-     */
-    public Peer(final String name, final OutboundStream requests, final InboundStream answers, final String answerEndpoint)
+    /** @param name of its node, or else its address. */
+    public Peer(final String name, final ServerConnection connection)
     {
         this.name = name;
-        this.requests = requests;
-        this.answers = answers;
-        this.answerEndpoint = answerEndpoint;
+        this.connection = connection;
     }
 
     /** Whether its server listens, or did some seconds ago. */
     public boolean isThere()
     {
-        return requests.isConnected();
+        return connection.requests().isConnected();
     }
 
     String answerEndpoint()
     {
-        return answerEndpoint;
+        return connection.replyEndpoint();
     }
 
     boolean ask(final PullRequest request)
     {
-        return requests.offer(message, 0, request.encode(message));
+        return connection.requests().offer(message, 0, request.encode(message));
     }
 
     /** Gives some answers to those fetches that wait for them; answers how many there were. */
     public int poll(final List<Fetch> fetches, final int limit, final long nowNs)
     {
-        return answers.poll((buffer, offset, length, sourceId) ->
+        return connection.replies().poll((buffer, offset, length, sourceId) ->
         {
             if (Defect.NONE == MessageGuard.check(buffer, offset, length) &&
                 PullResponseDecoder.TEMPLATE_ID == Entry.templateId(buffer, offset))
@@ -74,7 +63,7 @@ public final class Peer implements AutoCloseable
     @Override
     public void close()
     {
-        CloseHelper.quietCloseAll(requests, answers);
+        connection.close();
     }
 
     @Override

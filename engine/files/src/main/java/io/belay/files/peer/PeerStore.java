@@ -16,6 +16,7 @@ import io.belay.files.store.SegmentStore;
 import io.belay.files.store.StoredObject;
 import io.belay.sbe.files.PullKind;
 import io.belay.transfer.ReceiverConfig;
+import io.belay.transport.Connector;
 
 /** The cold tier that a peer keeps in a folder. It is only read, one object at a time. */
 public final class PeerStore implements SegmentStore
@@ -63,7 +64,7 @@ public final class PeerStore implements SegmentStore
     public void init() throws IOException
     {
         final long startNs = System.nanoTime();
-        while (!peer.isThere() && System.nanoTime() - startNs < PeerStreams.CONNECT_NS)
+        while (!peer.isThere() && System.nanoTime() - startNs < Connector.TIMEOUT_NS)
         {
             idle.run();
         }

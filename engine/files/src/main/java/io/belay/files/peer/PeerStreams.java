@@ -8,7 +8,7 @@ import java.util.function.Consumer;
 import io.belay.files.store.Pace;
 import io.belay.transport.AeronStreams;
 import io.belay.transport.Channels;
-import io.belay.transport.HostAddress;
+import io.belay.transport.Connector;
 import io.belay.transport.InboundStream;
 import io.belay.transport.PatientNames;
 import io.belay.transport.SourceListener;
@@ -23,14 +23,9 @@ import org.agrona.concurrent.BackoffIdleStrategy;
 /** The streams of one thread that pulls or serves, over the media driver of its machine, and its sleep. */
 public final class PeerStreams implements AutoCloseable
 {
-    /** Within which a server that runs is heard. */
-    public static final long CONNECT_NS = TimeUnit.SECONDS.toNanos(5);
-
     private static final long MOMENT_NS = TimeUnit.MILLISECONDS.toNanos(2);
     private static final int REQUEST_STREAM_ID = 1201;
     private static final int ANSWER_STREAM_ID = 1202;
-    private static final int REQUEST_MTU_BYTES = 1408;
-    private static final int REQUEST_TERM_BYTES = 64 << 10;
     /** Half of it is on the way to one machine at the most. */
     private static final int ANSWER_TERM_BYTES = 2 << 20;
 
@@ -48,7 +43,7 @@ public final class PeerStreams implements AutoCloseable
     public PeerStreams(final String directory, final ErrorHandler errors)
     {
         this.errors = errors;
-        aeron = AeronStreams.connect(directory, "belay-files", CONNECT_NS, errors);
+        aeron = AeronStreams.connect(directory, "belay-files", Connector.TIMEOUT_NS, errors);
         sleeper = Sleeper.ofAgent(Path.of(directory));
         streams = aeron.ofThread(sleeper);
         idle = new WakeIdleStrategy(sleeper, new BackoffIdleStrategy(10, 20, 50_000, 1_000_000), true);
@@ -61,11 +56,8 @@ public final class PeerStreams implements AutoCloseable
      */
     public Peer connect(final String name, final String endpoint) throws IOException
     {
-        final InboundStream answers =
-            streams.inbound(Channels.udp(HostAddress.ownTowards(endpoint) + ":0"), ANSWER_STREAM_ID, SourceListener.NONE);
-        final String channel = Channels.udp(endpoint, REQUEST_MTU_BYTES, REQUEST_TERM_BYTES);
-
-        return new Peer(name, streams.outboundSoon(channel, REQUEST_STREAM_ID, errors), answers, aeron.endpointOf(answers));
+        return new Peer(name, Connector.connect(streams, endpoint, ANSWER_STREAM_ID, SourceListener.NONE,
+            () -> streams.outboundSoon(Connector.requestChannel(endpoint), REQUEST_STREAM_ID, errors)));
     }
 
     /**

@@ -10,6 +10,7 @@ import java.util.Map;
 import io.belay.files.store.Pace;
 import io.belay.sbe.files.MessageHeaderDecoder;
 import io.belay.sbe.files.PullResponseDecoder;
+import io.belay.transport.ServerConnection;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** Another machine: a real server at the far end of two wires. */
@@ -36,7 +37,7 @@ public final class FakePeer
 
     public FakePeer(final String name)
     {
-        peer = new Peer(name, requests, answers, ENDPOINT);
+        peer = new Peer(name, new ServerConnection(requests, answers, ENDPOINT));
         server = new FileServer(requests, (endpoint) -> sent, this::open, Pace.NONE, troubles::add);
     }
 

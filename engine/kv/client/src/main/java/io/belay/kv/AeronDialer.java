@@ -5,17 +5,17 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Supplier;
 
 import io.belay.client.BelayClient;
 import io.belay.driver.BelayDriver;
 import io.belay.driver.DriverRefusedException;
 import io.belay.kv.wire.StoreStreams;
 import io.belay.transport.AeronStreams;
-import io.belay.transport.Channels;
+import io.belay.transport.Connector;
 import io.belay.transport.DriverNodes;
-import io.belay.transport.HostAddress;
-import io.belay.transport.InboundStream;
 import io.belay.transport.OutboundStream;
+import io.belay.transport.ServerConnection;
 import io.belay.transport.SourceListener;
 import io.belay.transport.Streams;
 import io.belay.transport.TransportException;
@@ -77,21 +77,20 @@ final class AeronDialer implements Copies.Dialer, AutoCloseable
     public CopyLine dial(final String place, final boolean isLocal)
     {
         final Streams streams = aeron.ofCaller(sleeper);
-        InboundStream answers = null;
         try
         {
             // With a correlation id, no two clients of a driver listen to one stream.
             final int streamId = StoreStreams.answerStreamId(aeron.aeron().nextCorrelationId());
-            answers = streams.inbound(
-                isLocal ? Channels.ipc() : Channels.udp(HostAddress.ownTowards(place) + ":0"), streamId, SourceListener.NONE);
-            final OutboundStream requests = streams.outbound(
+            final Supplier<OutboundStream> requests = () -> streams.outbound(
                 StoreStreams.toCopy(isLocal ? "" : place), StoreStreams.requestStreamId(context.store, isLocal ? place : ""));
+            final ServerConnection connection = isLocal ?
+                Connector.connectLocal(streams, streamId, SourceListener.NONE, requests) :
+                Connector.connect(streams, place, streamId, SourceListener.NONE, requests);
 
-            return new CopyLine(place, requests, answers, streamId, isLocal ? "" : aeron.endpointOf(answers));
+            return new CopyLine(place, connection.requests(), connection.replies(), streamId, connection.replyEndpoint());
         }
         catch (final IOException | RuntimeException ex)
         {
-            CloseHelper.quietClose(answers);
             trouble = "; " + place + " cannot be reached: " + ex.getMessage();
             return null;
         }

@@ -11,6 +11,7 @@ import io.belay.sbe.kv.MessageHeaderDecoder;
 import io.belay.sbe.kv.MessageHeaderEncoder;
 import io.belay.sbe.kv.ReadKind;
 import io.belay.sbe.kv.ReadMode;
+import io.belay.transport.RetryTimer;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.MutableDirectBuffer;
@@ -33,11 +34,11 @@ final class Pages
     private final KvPageDecoder page = new KvPageDecoder();
     private final KvPageDecoder probe = new KvPageDecoder();
     private final LongPredicate isAnswered = this::isAnswered;
+    private final RetryTimer retry = new RetryTimer(AGAIN_NS);
     private KvPageDecoder.ItemsDecoder items;
     private long ticket;
     private boolean isThere;
     private CopyLine askedLine;
-    private long askedNs;
     private int keyOffset;
     private int nextOffset;
 
@@ -84,11 +85,11 @@ final class Pages
     private boolean isAnswered(final long nowNs)
     {
         final CopyLine line = copies.chosen();
-        if (!isThere && null != line && (line != askedLine || nowNs - askedNs >= AGAIN_NS) &&
+        if (!isThere && null != line && (line != askedLine || retry.isDue(nowNs)) &&
             line.requests.offer(request, 0, read.limit()))
         {
             askedLine = line;
-            askedNs = nowNs;
+            retry.onSent(nowNs);
         }
 
         return isThere;

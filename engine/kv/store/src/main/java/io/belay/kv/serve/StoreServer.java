@@ -1,7 +1,6 @@
 package io.belay.kv.serve;
 
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.concurrent.TimeUnit;
 
 import io.belay.clock.Hlc;
@@ -18,18 +17,17 @@ import io.belay.sbe.kv.KvStatusEncoder;
 import io.belay.sbe.kv.MessageHeaderDecoder;
 import io.belay.sbe.kv.MessageHeaderEncoder;
 import io.belay.sbe.kv.ReadMode;
-import io.belay.transport.HostAddress;
 import io.belay.transport.InboundStream;
 import io.belay.transport.MessageHandler;
 import io.belay.transport.OutboundStream;
+import io.belay.transport.ServerSession;
+import io.belay.transport.SessionTable;
 import io.belay.wire.Defect;
 import io.belay.wire.Entry;
 import io.belay.wire.MessageGuard;
-import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.collections.ArrayListUtil;
-import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -53,7 +51,7 @@ public final class StoreServer implements AutoCloseable
     private final Opener opener;
     private final Self self;
     private final PageWriter pages;
-    private final Long2ObjectHashMap<ClientSession> sessions = new Long2ObjectHashMap<>();
+    private final SessionTable<ClientSession> sessions = new SessionTable<>(SESSIONS_MAX, DEAF_NS);
     /** That are owed a status or a page. */
     private final ArrayList<ClientSession> owed = new ArrayList<>();
     private final MessageHandler onLocal =
@@ -88,9 +86,8 @@ public final class StoreServer implements AutoCloseable
         void describe(KvStatusEncoder status);
     }
 
-    private static final class ClientSession
+    private final class ClientSession extends ServerSession
     {
-        private final OutboundStream answers;
         private final int streamId;
         private final int sourceId;
         private final boolean isLocal;
@@ -101,12 +98,11 @@ public final class StoreServer implements AutoCloseable
         private long ticket;
         /** That the read waits for; 0 until it needs one. */
         private long tick;
-        private long heardNs;
 
         ClientSession(final OutboundStream answers, final int streamId, final int sourceId, final boolean isLocal)
         {
+            super(answers);
             this.streamId = streamId;
-            this.answers = answers;
             this.sourceId = sourceId;
             this.isLocal = isLocal;
         }
@@ -115,6 +111,20 @@ public final class StoreServer implements AutoCloseable
         boolean isFrom(final int source, final boolean isLocalSource)
         {
             return sourceId == source && isLocal == isLocalSource;
+        }
+
+        /** An idle client sends nothing, so its session lasts while it listens. */
+        @Override
+        protected boolean isOver(final long timeNs, final boolean isTimedOut)
+        {
+            if (isTimedOut)
+            {
+                owed.remove(this); // A client that still waited would have asked again.
+                isStatusOwed = false;
+                isPageOwed = false;
+            }
+
+            return isTimedOut && !replies().isConnected();
         }
     }
 
@@ -153,22 +163,11 @@ public final class StoreServer implements AutoCloseable
 
     private void onHello(final KvHelloDecoder said, final int sourceId, final boolean isLocal)
     {
-        ClientSession session = sessions.get(said.session());
-        if (null == session)
+        final ClientSession known = sessions.find(said.session());
+        final ClientSession session = null != known ? known : open(said, sourceId, isLocal);
+        if (null == session || session.streamId != said.streamId() || !session.isFrom(sourceId, isLocal))
         {
-            // A name would make the driver wait, and who is on another machine may write into no stream of this one.
-            final String endpoint = said.endpoint();
-            if (sessions.size() >= SESSIONS_MAX || !(isLocal ? endpoint.isEmpty() : HostAddress.isNumeric(endpoint)))
-            {
-                return;
-            }
-
-            session = new ClientSession(opener.open(endpoint, said.streamId()), said.streamId(), sourceId, isLocal);
-            sessions.put(said.session(), session);
-        }
-        else if (session.streamId != said.streamId() || !session.isFrom(sourceId, isLocal))
-        {
-            return; // The client knows this replica by two addresses, or another client uses its session id.
+            return; // Refused, or the client knows this replica by two addresses, or another client uses its session id.
         }
 
         owe(session);
@@ -176,9 +175,15 @@ public final class StoreServer implements AutoCloseable
         session.isStatusOwed = true;
     }
 
+    private ClientSession open(final KvHelloDecoder said, final int sourceId, final boolean isLocal)
+    {
+        return sessions.open(said.session(), said.endpoint(), isLocal, nowNs,
+            (endpoint) -> new ClientSession(opener.open(endpoint, said.streamId()), said.streamId(), sourceId, isLocal));
+    }
+
     private void onRead(final DirectBuffer buffer, final int offset, final int length, final int sourceId, final boolean isLocal)
     {
-        final ClientSession session = sessions.get(read.wrapAndApplyHeader(buffer, offset, header).session());
+        final ClientSession session = sessions.find(read.wrapAndApplyHeader(buffer, offset, header).session());
         if (null != session && session.isFrom(sourceId, isLocal) &&
             read.skipFrom() <= Keys.BOUND_LENGTH_MAX && read.toLength() <= Keys.BOUND_LENGTH_MAX)
         {
@@ -193,7 +198,7 @@ public final class StoreServer implements AutoCloseable
 
     private void owe(final ClientSession session)
     {
-        session.heardNs = nowNs;
+        session.onHeard(nowNs);
         if (!session.isStatusOwed && !session.isPageOwed)
         {
             owed.add(session);
@@ -202,7 +207,7 @@ public final class StoreServer implements AutoCloseable
 
     public void onVerdict(final Verdict verdict)
     {
-        final ClientSession session = sessions.get(verdict.session());
+        final ClientSession session = sessions.find(verdict.session());
         if (null != session && session.follows)
         {
             answer.wrapAndApplyHeader(out, 0, headerEncoder).ticket(verdict.ticket()).start(verdict.start())
@@ -214,7 +219,7 @@ public final class StoreServer implements AutoCloseable
 
     private boolean send(final ClientSession session, final int length)
     {
-        return session.answers.offer(out, 0, length);
+        return session.replies().offer(out, 0, length);
     }
 
     /** Sends what is owed and can be said by now. Answers whether a client waits for this copy to apply more. */
@@ -224,7 +229,7 @@ public final class StoreServer implements AutoCloseable
         for (int i = owed.size() - 1; i >= 0; i--)
         {
             final ClientSession session = owed.get(i);
-            if (session.answers.isConnected())
+            if (session.replies().isConnected())
             {
                 session.isStatusOwed = session.isStatusOwed && !send(session, status());
                 session.isPageOwed = session.isPageOwed && !(self.isReady() && isReadAnswered(session));
@@ -238,7 +243,8 @@ public final class StoreServer implements AutoCloseable
 
         if (nowNs - sweptNs >= SWEEP_NS)
         {
-            sweep();
+            sweptNs = nowNs;
+            sessions.expire(nowNs);
         }
 
         return !owed.isEmpty();
@@ -288,26 +294,6 @@ public final class StoreServer implements AutoCloseable
         return true;
     }
 
-    private void sweep()
-    {
-        sweptNs = nowNs;
-        for (final Iterator<ClientSession> all = sessions.values().iterator(); all.hasNext();)
-        {
-            final ClientSession session = all.next();
-            if (nowNs - session.heardNs >= DEAF_NS)
-            {
-                owed.remove(session); // Who still waited would have asked again.
-                session.isStatusOwed = false;
-                session.isPageOwed = false;
-                if (!session.answers.isConnected())
-                {
-                    CloseHelper.quietClose(session.answers);
-                    all.remove();
-                }
-            }
-        }
-    }
-
     public int sessionCount()
     {
         return sessions.size();
@@ -316,8 +302,7 @@ public final class StoreServer implements AutoCloseable
     @Override
     public void close()
     {
-        sessions.values().forEach((session) -> CloseHelper.quietClose(session.answers));
-        sessions.clear();
+        sessions.close();
         owed.clear();
     }
 }
