@@ -8,25 +8,19 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 import io.aeron.exceptions.AeronException;
-import io.belay.coordination.server.SecretsPart;
+import io.belay.coordination.server.StatusRequest;
 import io.belay.node.runtime.NodeReport;
-import io.belay.sbe.group.MessageHeaderDecoder;
-import io.belay.sbe.group.MessageHeaderEncoder;
 import io.belay.sbe.group.StatePartDecoder;
-import io.belay.sbe.group.StateRequestEncoder;
 import io.belay.transport.AcceptedSecrets;
 import io.belay.transport.AeronStreams;
 import io.belay.transport.Channels;
+import io.belay.transport.Connector;
 import io.belay.transport.HostAddress;
 import io.belay.transport.InboundStream;
 import io.belay.transport.OutboundStream;
+import io.belay.transport.RetryTimer;
 import io.belay.transport.SourceListener;
-import io.belay.wire.Defect;
-import io.belay.wire.Entry;
-import io.belay.wire.MessageGuard;
 import org.agrona.CloseHelper;
-import org.agrona.DirectBuffer;
-import org.agrona.ExpandableArrayBuffer;
 
 /**
  * Requests status reports from nodes. Not thread-safe.
@@ -36,16 +30,9 @@ import org.agrona.ExpandableArrayBuffer;
  */
 public final class NodeInquiry implements AutoCloseable
 {
-    /** That firewalls know from the coordinators' answers. */
-    private static final String ANSWER_PORT = ":20126";
     private static final long LOOK_NS = TimeUnit.MILLISECONDS.toNanos(2);
     /** A node that still sends to an earlier asker at this port may answer before this one has joined the stream. */
     private static final long REPEAT_NS = TimeUnit.MILLISECONDS.toNanos(300);
-    private static final long CONNECT_NS = TimeUnit.SECONDS.toNanos(5);
-    private static final int MTU_BYTES = 1408;
-    private static final int TERM_BYTES = 1 << 16;
-    private static final int REPORT_BYTES_MAX = 64 << 20;
-    private static final int PARTS_MAX = 64;
     /** A probe is opened after this fraction of the timeout, by which time a current node has usually connected. */
     private static final int PROBE_DELAY_DIVISOR = 8;
 
@@ -53,20 +40,16 @@ public final class NodeInquiry implements AutoCloseable
     private final Map<String, Question> questions = new TreeMap<>();
     /** By the own address that they come to. */
     private final Map<String, InboundStream> answers = new HashMap<>();
-    private final ExpandableArrayBuffer request = new ExpandableArrayBuffer();
 
     private static final class Question
     {
         private final String endpoint;
-        private final ExpandableArrayBuffer parts = new ExpandableArrayBuffer();
+        private final RetryTimer retry = new RetryTimer(REPEAT_NS);
         private OutboundStream stream;
         private OutboundStream probe;
         private boolean isOldVersion;
-        private String answerEndpoint;
-        private int length;
-        private long dueNs;
+        private StatusRequest request;
         private NodeReport report;
-        private AcceptedSecrets secrets;
 
         Question(final String endpoint)
         {
@@ -80,7 +63,7 @@ public final class NodeInquiry implements AutoCloseable
      */
     public NodeInquiry(final Map<String, String> endpoints, final String aeronDirectory)
     {
-        streams = AeronStreams.connect(aeronDirectory, "belay-node-look", CONNECT_NS, (error) -> { });
+        streams = AeronStreams.connect(aeronDirectory, "belay-node-look", Connector.TIMEOUT_NS, (error) -> { });
         endpoints.forEach((name, endpoint) -> questions.put(name, new Question(endpoint)));
     }
 
@@ -124,7 +107,7 @@ public final class NodeInquiry implements AutoCloseable
         if (null == question.probe && null != question.stream && !question.stream.isConnected())
         {
             question.probe = streams.ofThread(null).outboundSoon(
-                Channels.udp(question.endpoint, MTU_BYTES, TERM_BYTES), NodeReport.PROBE_STREAM_ID, (error) -> { });
+                Connector.requestChannel(question.endpoint), NodeReport.PROBE_STREAM_ID, (error) -> { });
         }
     }
 
@@ -140,23 +123,27 @@ public final class NodeInquiry implements AutoCloseable
     /** Returns the secrets that a node has told during the last look, or null. */
     public AcceptedSecrets secrets(final String node)
     {
-        return questions.get(node).secrets;
+        final StatusRequest request = questions.get(node).request;
+
+        return null == request ? null : request.secrets();
     }
 
     private void begin(final Question question)
     {
         question.report = null;
-        question.secrets = null;
-        question.dueNs = System.nanoTime();
+        question.retry.reset();
+        if (null != question.request)
+        {
+            question.request.forgetSecrets();
+            return;
+        }
+
         try
         {
-            if (null == question.stream)
-            {
-                question.answerEndpoint =
-                    streams.endpointOf(answers.computeIfAbsent(HostAddress.ownTowards(question.endpoint), this::listen));
-                question.stream =
-                    streams.outbound(Channels.udp(question.endpoint, MTU_BYTES, TERM_BYTES), NodeReport.REQUEST_STREAM_ID);
-            }
+            final InboundStream replies = answers.computeIfAbsent(HostAddress.ownTowards(question.endpoint), this::listen);
+            final String replyEndpoint = streams.endpointOf(replies);
+            question.stream = streams.outbound(Connector.requestChannel(question.endpoint), NodeReport.REQUEST_STREAM_ID);
+            question.request = new StatusRequest(question.stream, replyEndpoint);
         }
         catch (final IOException | AeronException | IllegalArgumentException ignore)
         {
@@ -168,7 +155,8 @@ public final class NodeInquiry implements AutoCloseable
     {
         try
         {
-            return streams.inbound(Channels.udp(address + ANSWER_PORT), NodeReport.ANSWER_STREAM_ID, SourceListener.NONE);
+            return streams.inbound(
+                Channels.udp(address + StatusRequest.ANSWER_PORT), NodeReport.ANSWER_STREAM_ID, SourceListener.NONE);
         }
         catch (final AeronException ex)
         {
@@ -178,45 +166,25 @@ public final class NodeInquiry implements AutoCloseable
 
     private void send(final Question question)
     {
-        if (null != question.stream && null == question.report && System.nanoTime() - question.dueNs >= 0)
+        final long nowNs = System.nanoTime();
+        if (null != question.request && null == question.report && question.retry.isDue(nowNs) && question.request.send())
         {
-            final int length = new StateRequestEncoder().wrapAndApplyHeader(request, 0, new MessageHeaderEncoder())
-                .endpoint(question.answerEndpoint).limit();
-            if (question.stream.offer(request, 0, length))
-            {
-                question.dueNs = System.nanoTime() + REPEAT_NS;
-            }
+            question.retry.onSent(nowNs);
         }
     }
 
     private void poll()
     {
-        answers.values().forEach((stream) -> stream.poll(this::onPart, PARTS_MAX));
+        answers.values().forEach((stream) -> StatusRequest.poll(stream, this::onPart));
     }
 
-    private boolean onPart(final DirectBuffer buffer, final int offset, final int length, final int sourceId)
+    private void onPart(final String node, final StatePartDecoder part)
     {
-        if (Defect.NONE != MessageGuard.check(buffer, offset, length) ||
-            StatePartDecoder.TEMPLATE_ID != Entry.templateId(buffer, offset))
+        final Question question = questions.get(node);
+        if (null != question && null != question.request && question.request.onPart(part))
         {
-            return true;
+            question.report = NodeReport.decode(question.request.status().byteArray(), question.request.statusLength());
         }
-
-        final StatePartDecoder part = new StatePartDecoder().wrapAndApplyHeader(buffer, offset, new MessageHeaderDecoder());
-        final Question question = questions.get(part.leaderName());
-        if (null != question && SecretsPart.matches(part))
-        {
-            question.secrets = SecretsPart.decode(part);
-        }
-        else if (null != question && (0 == part.partOffset() || question.length == part.partOffset()) &&
-            part.partOffset() + part.bytesLength() <= Math.min(part.wholeLength(), REPORT_BYTES_MAX))
-        {
-            question.length = (int)part.partOffset() + part.getBytes(question.parts, (int)part.partOffset(), part.bytesLength());
-            question.report = question.length == part.wholeLength() ?
-                NodeReport.decode(question.parts.byteArray(), question.length) : question.report;
-        }
-
-        return true;
     }
 
     @Override

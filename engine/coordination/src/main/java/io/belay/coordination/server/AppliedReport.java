@@ -3,6 +3,7 @@ package io.belay.coordination.server;
 import io.belay.coordination.Place;
 import io.belay.sbe.group.MemberAppliedEncoder;
 import io.belay.sbe.group.MessageHeaderEncoder;
+import io.belay.transport.RetryTimer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.NanoClock;
@@ -13,8 +14,6 @@ import org.agrona.concurrent.NanoClock;
  */
 final class AppliedReport implements Agent
 {
-    private static final long REPEAT_NS = 100_000_000;
-
     private final int memberId;
     private final CoordinatorService service;
     private final CoordinatorLog log;
@@ -22,8 +21,8 @@ final class AppliedReport implements Agent
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
     private final MessageHeaderEncoder headerEncoder = new MessageHeaderEncoder();
     private final MemberAppliedEncoder applied = new MemberAppliedEncoder();
+    private final RetryTimer retry = new RetryTimer();
     private Place told;
-    private long toldNs;
 
     AppliedReport(final int memberId, final CoordinatorService service, final CoordinatorLog log, final NanoClock clock)
     {
@@ -39,10 +38,10 @@ final class AppliedReport implements Agent
         log.need();
         final int work = log.poll((answer, offset, length) -> {});
         final Place place = service.awaited();
-        if (null != place && (!place.equals(told) || clock.nanoTime() - toldNs > REPEAT_NS) && tell(place))
+        if (null != place && (!place.equals(told) || retry.isDue(clock.nanoTime())) && tell(place))
         {
             told = place;
-            toldNs = clock.nanoTime();
+            retry.onSent(clock.nanoTime());
 
             return work + 1;
         }

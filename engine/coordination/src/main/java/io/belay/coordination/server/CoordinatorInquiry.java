@@ -22,6 +22,8 @@ import io.belay.sbe.group.NodeRemovalEncoder;
 import io.belay.sbe.group.NodeRemovedDecoder;
 import io.belay.transport.AcceptedSecrets;
 import io.belay.transport.AeronStreams;
+import io.belay.transport.Connector;
+import io.belay.transport.RetryTimer;
 import io.belay.wire.Defect;
 import io.belay.wire.Entry;
 import io.belay.wire.MessageGuard;
@@ -34,7 +36,6 @@ import org.agrona.concurrent.UnsafeBuffer;
 public final class CoordinatorInquiry implements AutoCloseable
 {
     private static final long LOOK_NS = TimeUnit.MILLISECONDS.toNanos(1);
-    private static final long REPEAT_NS = TimeUnit.MILLISECONDS.toNanos(100);
     /** A member that has not answered when the leader has, and for so long after that, is away. */
     private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(1);
 
@@ -77,8 +78,8 @@ public final class CoordinatorInquiry implements AutoCloseable
     public CoordinatorInquiry(final GroupMembers members, final String aeronDirectory)
     {
         this.members = members;
-        log = new CoordinatorLog(members, aeronDirectory, StateQuestion.ANSWER_PORT, CoordinatorLog.Listener.NONE);
-        streams = AeronStreams.connect(aeronDirectory, "belay-group-look", TimeUnit.SECONDS.toNanos(5), (error) -> {});
+        log = new CoordinatorLog(members, aeronDirectory, StatusRequest.ANSWER_PORT, CoordinatorLog.Listener.NONE);
+        streams = AeronStreams.connect(aeronDirectory, "belay-group-look", Connector.TIMEOUT_NS, (error) -> {});
     }
 
     /**
@@ -149,7 +150,7 @@ public final class CoordinatorInquiry implements AutoCloseable
         try
         {
             questions.add(new StateQuestion(
-                member, member.archiveEndpoint(), members.all().size(), streams, StateQuestion.ANSWER_PORT));
+                member, member.archiveEndpoint(), members.all().size(), streams, StatusRequest.ANSWER_PORT));
         }
         catch (final IOException | AeronException ignore)
         {
@@ -201,7 +202,7 @@ public final class CoordinatorInquiry implements AutoCloseable
         final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
         new NodeRemovalEncoder().wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder()).nodeId(nodeId);
         final long startNs = System.nanoTime();
-        long askNs = startNs;
+        final RetryTimer retry = new RetryTimer();
         while (null == removed || removed.nodeId() != nodeId || BooleanType.T != removed.kept())
         {
             final long nowNs = System.nanoTime();
@@ -211,10 +212,10 @@ public final class CoordinatorInquiry implements AutoCloseable
             }
 
             log.poll(this::onAnswer);
-            if (nowNs - askNs >= 0 &&
+            if (retry.isDue(nowNs) &&
                 log.propose(buffer, 0, MessageHeaderEncoder.ENCODED_LENGTH + NodeRemovalEncoder.BLOCK_LENGTH))
             {
-                askNs = nowNs + REPEAT_NS;
+                retry.onSent(nowNs);
             }
 
             LockSupport.parkNanos(LOOK_NS);

@@ -14,6 +14,7 @@ import io.aeron.exceptions.AeronException;
 import io.belay.coordination.cluster.GroupMembers;
 import io.belay.transport.AeronStreams;
 import io.belay.transport.Channels;
+import io.belay.transport.Connector;
 import io.belay.transport.InboundStream;
 import io.belay.transport.OutboundStream;
 import io.belay.transport.SourceListener;
@@ -33,8 +34,6 @@ record LeaderWord(int leaderId, long recordingId, long logEnd, long committed)
 {
     private static final long REPEAT_NS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final int STREAM_ID = ConsensusModule.Configuration.CONSENSUS_STREAM_ID_DEFAULT;
-    private static final int MTU_BYTES = 1408;
-    private static final int TERM_BYTES = 1 << 16;
     private static final int ANSWER_COUNT_MAX = 10;
 
     /**
@@ -63,7 +62,7 @@ record LeaderWord(int leaderId, long recordingId, long logEnd, long committed)
             .protocolVersion(ConsensusModule.Configuration.PROTOCOL_SEMANTIC_VERSION);
         final Answers answers = new Answers(term);
         try (AeronStreams streams =
-            AeronStreams.connect(aeronDirectory, "belay-group-return", TimeUnit.SECONDS.toNanos(5), (error) -> {});
+            AeronStreams.connect(aeronDirectory, "belay-group-return", Connector.TIMEOUT_NS, (error) -> {});
             InboundStream inbound = streams.inbound(Channels.udp(self.consensusEndpoint()), STREAM_ID, SourceListener.NONE))
         {
             final List<OutboundStream> others = new ArrayList<>();
@@ -86,7 +85,7 @@ record LeaderWord(int leaderId, long recordingId, long logEnd, long committed)
     {
         try
         {
-            others.add(streams.outbound(Channels.udp(member.consensusEndpoint(), MTU_BYTES, TERM_BYTES), STREAM_ID));
+            others.add(streams.outbound(Connector.requestChannel(member.consensusEndpoint()), STREAM_ID));
         }
         catch (final AeronException ignore)
         {

@@ -35,7 +35,7 @@ public final class SecretsPart
     }
 
     /** Sends the part, if the secrets are known. Returns false on back pressure. */
-    public boolean offer(final OutboundStream stream)
+    boolean offer(final OutboundStream stream)
     {
         final AcceptedSecrets accepted = secrets.get();
         if (null == accepted)
@@ -51,7 +51,7 @@ public final class SecretsPart
     }
 
     /** Returns whether a part is of this kind. */
-    public static boolean matches(final StatePartDecoder part)
+    static boolean matches(final StatePartDecoder part)
     {
         return OFFSET == part.partOffset();
     }
@@ -60,7 +60,7 @@ public final class SecretsPart
      * @param part whose name has been read.
      * @return null if it is malformed.
      */
-    public static AcceptedSecrets decode(final StatePartDecoder part)
+    static AcceptedSecrets decode(final StatePartDecoder part)
     {
         final byte[] text = new byte[part.bytesLength()];
         part.getBytes(text, 0, text.length);

@@ -192,7 +192,7 @@ final class Group implements AutoCloseable
         final GroupMembers.Member member = members.named(name);
         try (AeronStreams streams = AeronStreams.connect(aeronDirectory(), "test", TimeUnit.SECONDS.toNanos(5), (error) -> {});
             StateQuestion question =
-                new StateQuestion(member, member.archiveEndpoint(), members.all().size(), streams, StateQuestion.ANSWER_PORT))
+                new StateQuestion(member, member.archiveEndpoint(), members.all().size(), streams, StatusRequest.ANSWER_PORT))
         {
             Await.until("the state of " + name, () ->
             {

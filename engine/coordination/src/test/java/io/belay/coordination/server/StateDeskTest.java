@@ -30,7 +30,7 @@ class StateDeskTest
             AeronStreams streams = AeronStreams.connect(
                 Group.client(driver.aeronDirectoryName()), (error) -> {}, (cause) -> {});
             CoordinatorLog log = new CoordinatorLog(members, driver.aeronDirectoryName(), CoordinatorLog.Listener.NONE);
-            StateQuestion question = new StateQuestion(self, self.archiveEndpoint(), 1, streams, StateQuestion.ANSWER_PORT))
+            StateQuestion question = new StateQuestion(self, self.archiveEndpoint(), 1, streams, StatusRequest.ANSWER_PORT))
         {
             final StateDesk desk = new StateDesk(new CoordinatorService(self.id(), 1, () -> {}), log, self, () -> false,
                 new CurrentReads(self.id(), CoordinatorParts.HEARTBEAT_TIMEOUT_NS), streams, () -> null);

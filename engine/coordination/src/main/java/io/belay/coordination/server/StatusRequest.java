@@ -1,0 +1,110 @@
+package io.belay.coordination.server;
+
+import java.util.function.BiConsumer;
+
+import io.belay.sbe.group.MessageHeaderDecoder;
+import io.belay.sbe.group.MessageHeaderEncoder;
+import io.belay.sbe.group.StatePartDecoder;
+import io.belay.sbe.group.StateRequestEncoder;
+import io.belay.transport.AcceptedSecrets;
+import io.belay.transport.InboundStream;
+import io.belay.transport.OutboundStream;
+import io.belay.wire.Defect;
+import io.belay.wire.Entry;
+import io.belay.wire.MessageGuard;
+import org.agrona.ExpandableArrayBuffer;
+
+/** Asks one {@link StatusServer} for its status, and assembles the parts that come to one endpoint. Not thread-safe. */
+public final class StatusRequest
+{
+    /** Follows the client's own address. Firewalls may be configured for it. */
+    public static final String ANSWER_PORT = ":20126";
+
+    private static final int STATUS_BYTES_MAX = 64 << 20;
+    private static final int PARTS_MAX = 64;
+
+    private final OutboundStream requests;
+    private final ExpandableArrayBuffer request = new ExpandableArrayBuffer();
+    private final int requestLength;
+    private final ExpandableArrayBuffer status = new ExpandableArrayBuffer();
+    private int statusLength;
+    private AcceptedSecrets secrets;
+
+    /** @param requests to the server; the caller closes it. */
+    public StatusRequest(final OutboundStream requests, final String replyEndpoint)
+    {
+        this.requests = requests;
+        requestLength =
+            new StateRequestEncoder().wrapAndApplyHeader(request, 0, new MessageHeaderEncoder()).endpoint(replyEndpoint).limit();
+    }
+
+    /** Hands over each part that has arrived, with the name that it carries: of the node, or of the coordinators' leader. */
+    public static void poll(final InboundStream replies, final BiConsumer<String, StatePartDecoder> handler)
+    {
+        replies.poll((buffer, offset, length, sourceId) ->
+        {
+            if (Defect.NONE == MessageGuard.check(buffer, offset, length) &&
+                StatePartDecoder.TEMPLATE_ID == Entry.templateId(buffer, offset))
+            {
+                final StatePartDecoder part =
+                    new StatePartDecoder().wrapAndApplyHeader(buffer, offset, new MessageHeaderDecoder());
+                handler.accept(part.leaderName(), part);
+            }
+
+            return true;
+        }, PARTS_MAX);
+    }
+
+    /** Returns false if the stream has not accepted the request. */
+    public boolean send()
+    {
+        return requests.offer(request, 0, requestLength);
+    }
+
+    /** Takes a part from {@link #poll}. Returns true if it completes the status. A status with a gap is discarded. */
+    public boolean onPart(final StatePartDecoder part)
+    {
+        if (SecretsPart.matches(part))
+        {
+            secrets = SecretsPart.decode(part);
+            return false;
+        }
+
+        final long offset = part.partOffset();
+        final long end = offset + part.bytesLength();
+        if ((0 != offset && statusLength != offset) || end > Math.min(part.wholeLength(), STATUS_BYTES_MAX))
+        {
+            return false;
+        }
+
+        statusLength = (int)end;
+        status.checkLimit(statusLength);
+        part.getBytes(status, (int)offset, part.bytesLength());
+
+        return statusLength == part.wholeLength();
+    }
+
+    /** Returns the buffer whose first {@link #statusLength} bytes are the status. The next part overwrites it. */
+    public ExpandableArrayBuffer status()
+    {
+        return status;
+    }
+
+    /** Returns the length of the status that was just completed. */
+    public int statusLength()
+    {
+        return statusLength;
+    }
+
+    /** Returns the secrets that the server has told since {@link #forgetSecrets}, or null. */
+    public AcceptedSecrets secrets()
+    {
+        return secrets;
+    }
+
+    /** Discards the secrets of earlier answers. */
+    public void forgetSecrets()
+    {
+        secrets = null;
+    }
+}

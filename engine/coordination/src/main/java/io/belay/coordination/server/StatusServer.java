@@ -1,0 +1,186 @@
+package io.belay.coordination.server;
+
+import java.util.function.Function;
+
+import io.belay.sbe.group.BooleanType;
+import io.belay.sbe.group.MessageHeaderDecoder;
+import io.belay.sbe.group.MessageHeaderEncoder;
+import io.belay.sbe.group.StatePartEncoder;
+import io.belay.sbe.group.StateRequestDecoder;
+import io.belay.transport.InboundStream;
+import io.belay.transport.MessageHandler;
+import io.belay.transport.OutboundStream;
+import io.belay.transport.ServerSession;
+import io.belay.transport.SessionTable;
+import io.belay.wire.Defect;
+import io.belay.wire.Entry;
+import io.belay.wire.MessageGuard;
+import org.agrona.CloseHelper;
+import org.agrona.DirectBuffer;
+import org.agrona.ExpandableArrayBuffer;
+import org.agrona.MutableDirectBuffer;
+import org.agrona.concurrent.NanoClock;
+
+/** Answers each {@link StatusRequest} to a node or coordinator: its secrets, then its status in parts. Not thread-safe. */
+public final class StatusServer implements AutoCloseable
+{
+    private static final int REQUESTS_MAX = 64;
+
+    private final InboundStream requests;
+    private final Function<String, Session> opener;
+    private final SecretsPart secrets;
+    private final Source source;
+    private final NanoClock clock;
+    private final int partBytes;
+    private final SessionTable<Session> sessions;
+    private final MessageHandler onRequest = this::onRequest;
+    private final MessageHeaderDecoder headerDecoder = new MessageHeaderDecoder();
+    private final StateRequestDecoder request = new StateRequestDecoder();
+    private final MessageHeaderEncoder headerEncoder = new MessageHeaderEncoder();
+    private final StatePartEncoder part = new StatePartEncoder();
+    private final ExpandableArrayBuffer message = new ExpandableArrayBuffer();
+
+    /** The limits of the {@link SessionTable}, and the length of a part of the status. */
+    public record Limits(int sessionsMax, long timeoutNs, int partBytes)
+    {
+    }
+
+    /**
+     * Describes a status that has been written.
+     *
+     * @param isCurrent whether it includes all that happened before the request.
+     * @param name      of the node, or of the coordinators' leader.
+     */
+    public record Status(int length, boolean isCurrent, String name)
+    {
+    }
+
+    /** Supplies the status. */
+    @FunctionalInterface
+    public interface Source
+    {
+        /** Writes the status at offset 0. Returns null if a request made at that time cannot be answered yet. */
+        Status write(MutableDirectBuffer target, long requestedNs);
+    }
+
+    private static final class Session extends ServerSession
+    {
+        private final ExpandableArrayBuffer bytes = new ExpandableArrayBuffer();
+        private boolean isOwed;
+        /** Null unless one is being sent. */
+        private Status status;
+        private int sentLength;
+
+        Session(final OutboundStream replies)
+        {
+            super(replies);
+        }
+    }
+
+    /**
+     * @param requests closed with the server.
+     * @param streams  opens a stream to a client's endpoint.
+     */
+    public StatusServer(
+        final Limits limits,
+        final InboundStream requests,
+        final Function<String, OutboundStream> streams,
+        final SecretsPart secrets,
+        final Source source,
+        final NanoClock clock)
+    {
+        this.requests = requests;
+        this.secrets = secrets;
+        this.source = source;
+        this.clock = clock;
+        opener = streams.andThen(Session::new);
+        partBytes = limits.partBytes();
+        sessions = new SessionTable<>(limits.sessionsMax(), limits.timeoutNs());
+    }
+
+    /** Takes requests and sends what is owed. Returns the number of requests and parts. */
+    public int doWork()
+    {
+        int work = requests.poll(onRequest, REQUESTS_MAX);
+        for (int i = 0; i < sessions.size(); i++)
+        {
+            work += answer(sessions.get(i));
+        }
+
+        sessions.expire(clock.nanoTime());
+
+        return work;
+    }
+
+    /** Returns whether a request that is younger than this still awaits its answer. */
+    public boolean owesAnswer(final long ageNs)
+    {
+        for (int i = 0; i < sessions.size(); i++)
+        {
+            if (sessions.get(i).isOwed && clock.nanoTime() - sessions.get(i).heardNs() < ageNs)
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    private boolean onRequest(final DirectBuffer buffer, final int offset, final int length, final int sourceId)
+    {
+        if (Defect.NONE == MessageGuard.check(buffer, offset, length) &&
+            StateRequestDecoder.TEMPLATE_ID == Entry.templateId(buffer, offset))
+        {
+            final String endpoint = request.wrapAndApplyHeader(buffer, offset, headerDecoder).endpoint();
+            final Session session = sessions.findOrOpen(endpoint, clock.nanoTime(), opener);
+            if (null != session)
+            {
+                session.isOwed = true;
+            }
+        }
+
+        return true;
+    }
+
+    private int answer(final Session session)
+    {
+        if (session.isOwed && null == session.status && session.replies().isConnected())
+        {
+            session.status = source.write(session.bytes, session.heardNs());
+            session.sentLength = 0;
+        }
+
+        int count = 0;
+        while (null != session.status && (session.sentLength > 0 || secrets.offer(session.replies())) && sendPart(session))
+        {
+            count++;
+        }
+
+        return count;
+    }
+
+    private boolean sendPart(final Session session)
+    {
+        final Status status = session.status;
+        final int length = Math.min(partBytes, status.length() - session.sentLength);
+        part.wrapAndApplyHeader(message, 0, headerEncoder).partOffset(session.sentLength).wholeLength(status.length())
+            .current(status.isCurrent() ? BooleanType.T : BooleanType.F).leaderName(status.name())
+            .putBytes(session.bytes, session.sentLength, length);
+        if (!session.replies().offer(message, 0, part.limit()))
+        {
+            return false;
+        }
+
+        session.sentLength += length;
+        session.isOwed = session.sentLength < status.length();
+        session.status = session.isOwed ? status : null;
+
+        return true;
+    }
+
+    @Override
+    public void close()
+    {
+        CloseHelper.quietCloseAll(sessions, requests);
+    }
+}
