@@ -4,7 +4,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Decides when a client sends a request that has not been answered. A new request is due at once, and stays due until a stream
- * accepts it. After that it is due once per interval, because a server drops what it has no room for. Not thread-safe.
+ * accepts it. After that it is due once per interval, because a busy server drops requests. Not thread-safe.
  */
 public final class RetryTimer
 {

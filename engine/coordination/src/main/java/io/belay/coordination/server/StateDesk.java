@@ -61,10 +61,11 @@ final class StateDesk implements Agent
         this.isLeader = isLeader;
         this.reads = reads;
         server = new StatusServer(
+            self.name(),
             LIMITS,
             streams.inbound(Channels.udp(self.archiveEndpoint()), REQUEST_STREAM_ID, SourceListener.NONE),
             (endpoint) -> streams.outbound(Channels.udp(endpoint, answerSession(self)), ANSWER_STREAM_ID),
-            new SecretsPart(self.name(), secrets),
+            secrets,
             this::writeState,
             SystemNanoClock.INSTANCE);
     }

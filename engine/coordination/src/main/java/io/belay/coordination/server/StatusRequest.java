@@ -1,5 +1,7 @@
 package io.belay.coordination.server;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.util.function.BiConsumer;
 
 import io.belay.sbe.group.MessageHeaderDecoder;
@@ -64,9 +66,12 @@ public final class StatusRequest
     /** Takes a part from {@link #poll}. Returns true if it completes the status. A status with a gap is discarded. */
     public boolean onPart(final StatePartDecoder part)
     {
-        if (SecretsPart.matches(part))
+        if (StatusServer.SECRETS_OFFSET == part.partOffset())
         {
-            secrets = SecretsPart.decode(part);
+            final byte[] text = new byte[part.bytesLength()];
+            part.getBytes(text, 0, text.length);
+            secrets = AcceptedSecrets.parse(new String(text, UTF_8));
+
             return false;
         }
 

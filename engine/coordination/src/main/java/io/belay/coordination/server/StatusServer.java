@@ -1,12 +1,16 @@
 package io.belay.coordination.server;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 import io.belay.sbe.group.BooleanType;
 import io.belay.sbe.group.MessageHeaderDecoder;
 import io.belay.sbe.group.MessageHeaderEncoder;
 import io.belay.sbe.group.StatePartEncoder;
 import io.belay.sbe.group.StateRequestDecoder;
+import io.belay.transport.AcceptedSecrets;
 import io.belay.transport.InboundStream;
 import io.belay.transport.MessageHandler;
 import io.belay.transport.OutboundStream;
@@ -24,11 +28,15 @@ import org.agrona.concurrent.NanoClock;
 /** Answers each {@link StatusRequest} to a node or coordinator: its secrets, then its status in parts. Not thread-safe. */
 public final class StatusServer implements AutoCloseable
 {
+    /** Marks the part that tells the accepted secrets. No status reaches this offset, so earlier versions ignore the part. */
+    static final long SECRETS_OFFSET = Integer.MAX_VALUE;
+
     private static final int REQUESTS_MAX = 64;
 
+    private final String name;
     private final InboundStream requests;
     private final Function<String, Session> opener;
-    private final SecretsPart secrets;
+    private final Supplier<AcceptedSecrets> secrets;
     private final Source source;
     private final NanoClock clock;
     private final int partBytes;
@@ -78,17 +86,21 @@ public final class StatusServer implements AutoCloseable
     }
 
     /**
+     * @param name     of the node or coordinator.
      * @param requests closed with the server.
      * @param streams  opens a stream to a client's endpoint.
+     * @param secrets  that its media driver accepts; returns null if they are unknown.
      */
     public StatusServer(
+        final String name,
         final Limits limits,
         final InboundStream requests,
         final Function<String, OutboundStream> streams,
-        final SecretsPart secrets,
+        final Supplier<AcceptedSecrets> secrets,
         final Source source,
         final NanoClock clock)
     {
+        this.name = name;
         this.requests = requests;
         this.secrets = secrets;
         this.source = source;
@@ -151,12 +163,27 @@ public final class StatusServer implements AutoCloseable
         }
 
         int count = 0;
-        while (null != session.status && (session.sentLength > 0 || secrets.offer(session.replies())) && sendPart(session))
+        while (null != session.status && (session.sentLength > 0 || sendSecrets(session)) && sendPart(session))
         {
             count++;
         }
 
         return count;
+    }
+
+    private boolean sendSecrets(final Session session)
+    {
+        final AcceptedSecrets accepted = secrets.get();
+        if (null == accepted)
+        {
+            return true;
+        }
+
+        final byte[] text = accepted.text().getBytes(UTF_8);
+        part.wrapAndApplyHeader(message, 0, headerEncoder).partOffset(SECRETS_OFFSET).wholeLength(0).current(BooleanType.F)
+            .leaderName(name).putBytes(text, 0, text.length);
+
+        return session.replies().offer(message, 0, part.limit());
     }
 
     private boolean sendPart(final Session session)

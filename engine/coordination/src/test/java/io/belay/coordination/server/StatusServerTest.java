@@ -2,11 +2,13 @@ package io.belay.coordination.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
 import java.util.List;
 
+import io.belay.transport.AcceptedSecrets;
 import io.belay.transport.InboundStream;
 import io.belay.transport.MemoryStreams;
 import io.belay.transport.OutboundStream;
@@ -28,12 +30,18 @@ class StatusServerTest
     private final InboundStream replies = network.inbound(CLIENT, 1, SourceListener.NONE);
     private final StatusRequest request = new StatusRequest(requests, CLIENT);
     private final StatusServer server = new StatusServer(
-        new StatusServer.Limits(1, TIMEOUT_NS, 16), network.inbound(SERVER, 1, SourceListener.NONE), this::open,
-        new SecretsPart("alpha", () -> null), this::write, this::nowNs);
+        "alpha", new StatusServer.Limits(1, TIMEOUT_NS, 16), network.inbound(SERVER, 1, SourceListener.NONE), this::open,
+        this::secrets, this::write, this::nowNs);
     private final List<String> answers = new ArrayList<>();
     private String status = "ready";
     private int partsUntilLoss = -1;
+    private AcceptedSecrets secrets;
     private long nowNs;
+
+    private AcceptedSecrets secrets()
+    {
+        return secrets;
+    }
 
     private long nowNs()
     {
@@ -92,6 +100,20 @@ class StatusServerTest
         request.send();
         run();
         assertEquals(List.of("alpha: ready"), answers);
+    }
+
+    @Test
+    void shouldTellTheSecretsWithEachStatusIfTheyAreKnown()
+    {
+        request.send();
+        run();
+        assertNull(request.secrets());
+
+        secrets = new AcceptedSecrets("a1", List.of(new AcceptedSecrets.Entry("a1", "node", "")), "");
+        request.send();
+        run();
+        assertEquals(secrets, request.secrets());
+        assertEquals(List.of("alpha: ready", "alpha: ready"), answers);
     }
 
     @Test

@@ -5,7 +5,6 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 
-import io.belay.coordination.server.SecretsPart;
 import io.belay.coordination.server.StatusServer;
 import io.belay.transport.AcceptedSecrets;
 import io.belay.transport.Channels;
@@ -40,11 +39,12 @@ final class ReportDesk implements Agent
         final ToIntFunction<MutableDirectBuffer> report)
     {
         server = new StatusServer(
+            name,
             LIMITS,
             requests,
             (endpoint) ->
                 streams.outboundSoon(Channels.udp(endpoint, MTU_BYTES, TERM_BYTES), NodeReport.ANSWER_STREAM_ID, (error) -> { }),
-            new SecretsPart(name, secrets),
+            secrets,
             (target, requestedNs) -> new StatusServer.Status(report.applyAsInt(target), true, name),
             SystemNanoClock.INSTANCE);
     }
