@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 import io.belay.journal.cycle.Envelope;
+import io.belay.journal.cycle.JournalPaths;
 import io.belay.wire.Crc32c;
 import io.belay.wire.Entry;
 import io.belay.wire.FrameBatch;
@@ -55,7 +56,10 @@ class StoredBatchTest
         final Path image = corruptBatchAt(22);
 
         assertEquals(0, FuzzImage.verify(image));
-        assertEquals(21, CutJournal.recovered(image, mode()));
+        try (ChronicleJournal journal = journals.open(image))
+        {
+            assertEquals(21, Journals.readAll(journal.newReader(1)));
+        }
     }
 
     @Test
@@ -82,7 +86,7 @@ class StoredBatchTest
     @Test
     void shouldReportAMalformedBatchWhoseChecksumsAreValid() throws IOException
     {
-        final Path path = CutJournal.files(imageOfThreeBatches()).get(1);
+        final Path path = new JournalPaths(imageOfThreeBatches()).cycleFiles().get(1);
         final int envelope = offsetOf(path, 2) + Integer.BYTES;
         final UnsafeBuffer bytes = new UnsafeBuffer(Files.readAllBytes(path));
         final Crc32c crc = new Crc32c();
@@ -300,7 +304,7 @@ class StoredBatchTest
     private Path corruptBatchAt(final long sequence) throws IOException
     {
         final Path image = imageOfThreeBatches();
-        final Path path = CutJournal.files(image).get(1);
+        final Path path = new JournalPaths(image).cycleFiles().get(1);
         final byte[] bytes = Files.readAllBytes(path);
         bytes[offsetOf(path, sequence) + frames.batch(sequence, COUNT, 100, true).length()] ^= 1;
         Files.write(path, bytes);
