@@ -71,7 +71,7 @@ public record JournalConfig(
     }
 
     /**
-     * A journal with all defaults, which keeps everything.
+     * A journal with all defaults. It keeps everything, and writes in {@link WriteMode#DIRECT} as nodes do.
      *
      * @param directory of the journal.
      * @return its configuration.
@@ -80,7 +80,7 @@ public record JournalConfig(
     {
         return new JournalConfig(
             directory, CYCLE_BYTES_DEFAULT, ENTRY_BYTES_MAX_DEFAULT, CYCLE_BYTES_DEFAULT, 0, 0, RESERVE_BYTES_DEFAULT,
-            CHECKED_BYTES_DEFAULT, WriteMode.QUEUE);
+            CHECKED_BYTES_DEFAULT, WriteMode.DIRECT);
     }
 
     /**

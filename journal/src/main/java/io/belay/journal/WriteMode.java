@@ -10,7 +10,7 @@ public enum WriteMode
     QUEUE,
     /**
      * By one direct, synchronous write a batch, past the page cache, in the blocks of the file system. Where it has none of 64
-     * KiB or less, or refuses that, by synchronous writes through the page cache.
+     * KiB or less, or refuses that, by synchronous writes through the page cache. This is the default.
      */
     DIRECT
 }

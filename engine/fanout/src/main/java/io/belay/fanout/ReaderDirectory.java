@@ -15,7 +15,6 @@ import io.belay.journal.JournalException;
 import io.belay.journal.JournalFiles;
 import io.belay.journal.KeptNames;
 import io.belay.journal.Permission;
-import io.belay.journal.WriteMode;
 import io.belay.support.thread.Interrupts;
 import io.belay.transport.DriverNodes;
 import org.agrona.CloseHelper;
@@ -72,8 +71,7 @@ public final class ReaderDirectory implements AutoCloseable
         try
         {
             // Programs that embed a reader need not open the JDK to Chronicle Queue that way.
-            journal = ChronicleJournal.open(
-                JournalConfig.of(journalIn(path)).withWriteMode(WriteMode.DIRECT), SystemEpochClock.INSTANCE);
+            journal = ChronicleJournal.open(JournalConfig.of(journalIn(path)), SystemEpochClock.INSTANCE);
             file = ResumeFile.open(path.resolve(POSITION));
 
             return new ReaderDirectory(path, journal, file);

@@ -16,6 +16,7 @@ import io.belay.journal.CycleCursor;
 import io.belay.journal.CycleFile;
 import io.belay.journal.JournalConfig;
 import io.belay.journal.JournalFiles;
+import io.belay.journal.WriteMode;
 import io.belay.journal.cycle.Envelope;
 import io.belay.journal.tools.NextSchema;
 import io.belay.journal.tools.WalEntries;
@@ -27,7 +28,8 @@ import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * A real journal with small files, and ways to damage it.
+ * A real journal with small files, and ways to damage it. It writes in the mode QUEUE, in which an entry is in the file before
+ * it is synced: the tests read open journals, and need tails that are not durable yet.
  */
 public final class TestJournal implements AutoCloseable
 {
@@ -58,7 +60,8 @@ public final class TestJournal implements AutoCloseable
                 .withEntryBytesMax(ENTRY_BYTES_MAX)
                 .withCycleBytes(CYCLE_BYTES)
                 .withRetention(retentionBytes, 0)
-                .withReserveBytes(0),
+                .withReserveBytes(0)
+                .withWriteMode(WriteMode.QUEUE),
             clock);
     }
 

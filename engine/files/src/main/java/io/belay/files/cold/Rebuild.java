@@ -33,7 +33,6 @@ import io.belay.journal.SnapshotFiles;
 import io.belay.journal.SnapshotHead;
 import io.belay.journal.SnapshotStore;
 import io.belay.journal.StoredSnapshot;
-import io.belay.journal.WriteMode;
 import io.belay.sbe.wal.Alone;
 import io.belay.wire.Epoch;
 import io.belay.wire.MarketId;
@@ -155,8 +154,7 @@ public final class Rebuild
     @SuppressWarnings("try") // The runner only has to run.
     private Map<String, Rebuilt> write(final boolean isResumed) throws IOException
     {
-        final JournalConfig config = JournalConfig.of(directory.work().resolve(JOURNAL))
-            .withEntryBytesMax(ENTRY_BYTES_MAX).withWriteMode(WriteMode.DIRECT);
+        final JournalConfig config = JournalConfig.of(directory.work().resolve(JOURNAL)).withEntryBytesMax(ENTRY_BYTES_MAX);
         try (ChronicleJournal opened = ChronicleJournal.openWithId(
             config, SystemEpochClock.INSTANCE, isRehearsal() ? Rehearsal::journalId : LongUnaryOperator.identity());
             AgentRunner housekeeping = keepHouse(opened))
