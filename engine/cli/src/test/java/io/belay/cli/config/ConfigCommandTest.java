@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.belay.system.CommandRun;
@@ -176,8 +177,17 @@ class ConfigCommandTest
     }
 
     @Test
-    void shouldPrintTheTablesOfTheManual()
+    void shouldPrintTheTablesOfTheManual() throws IOException
     {
-        assertEquals(new KnownKeys().nodeTable() + "\n" + new KnownKeys().storeTable(), assertEnds(0, "config", "docs").out());
+        final String manual = settingsTableOf("OPERATIONS.md") + "\n" + settingsTableOf("STORE.md");
+
+        assertEquals(manual, assertEnds(0, "config", "docs").out());
+    }
+
+    private static String settingsTableOf(final String page) throws IOException
+    {
+        return Stream.of(Files.readString(Path.of("..", page)).split("\n\n"))
+            .filter((paragraph) -> paragraph.contains("| default | range | meaning |"))
+            .collect(Collectors.joining("", "", "\n"));
     }
 }
