@@ -41,6 +41,16 @@ class LatencyTableTest
         assertTrue(print(true, 1000).get(2).startsWith("  sent to acknowledged  "));
     }
 
+    @Test
+    void shouldGiveAllColumnsOfFiguresOneWidth() throws IOException
+    {
+        assertEquals(List.of(
+            "title",
+            "                         p50    p90    p99  p99.9    max",
+            "  due to acknowledged    1.0    1.0    1.0    1.0    1.0"),
+            print(false, 1000));
+    }
+
     private List<String> print(final boolean asap, final long valueNs) throws IOException
     {
         final Path log = directory.resolve("latency.hlog");

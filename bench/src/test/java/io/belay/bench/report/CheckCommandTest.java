@@ -190,6 +190,10 @@ class CheckCommandTest
     {
         assertEquals(1, check(writeAllocating("base", 0), writeAllocating("now", 24)));
         assertTrue(out.toString().matches("(?s).*allocated\\.owner +0\\.00 +24\\.0 +- +B  WORSE.*"), out.toString());
+        assertEquals(List.of(
+            "what                                                                     base         new    change  ",
+            "belay, 1 in flight, 256 bytes: p50                                       1.25        1.25     +0.0%  x floor"),
+            out.toString().lines().limit(2).toList());
     }
 
     @Test

@@ -64,7 +64,7 @@ public final class SnapshotCommand implements Callable<Integer>
         {
             final SnapshotOutcome outcome = client.snapshot(market, txid, file, timeoutNs, SnapshotProgress.NONE);
             final PrintWriter out = spec.commandLine().getOut();
-            out.println(options.isJson() ? json(outcome) : text(outcome));
+            out.println(options.isJson() ? json(market, txid, outcome) : text(outcome));
             out.flush();
 
             return outcome.isStored() ? ExitCodes.OK : ExitCodes.NEGATIVE;
@@ -90,7 +90,7 @@ public final class SnapshotCommand implements Callable<Integer>
             (outcome.text().isEmpty() ? "" : "; " + outcome.text());
     }
 
-    private String json(final SnapshotOutcome outcome)
+    static String json(final String market, final long txid, final SnapshotOutcome outcome)
     {
         return "{\"market\":" + JsonText.quote(market) + ",\"txid\":" + txid + ",\"result\":\"" + outcome.result() +
             "\",\"bytes\":" + outcome.bytesLength() + ",\"sha256\":\"" + outcome.sha256() + "\",\"text\":" +

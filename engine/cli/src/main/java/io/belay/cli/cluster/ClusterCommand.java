@@ -122,7 +122,7 @@ public final class ClusterCommand implements Callable<Integer>
                 throw new UnreachableException("no coordinator answers, so nobody knows of files now");
             }
 
-            FileTable.print(findings.state().files(), nodeNames(), out);
+            FileTable.print(findings.state().files().all(), nodeNames(), out);
             printSource(findings, out);
 
             return null == findings.leader() ? ExitCodes.UNREACHABLE : ExitCodes.OK;

@@ -2,13 +2,13 @@ package io.belay.cli.cluster;
 
 import java.io.PrintWriter;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
 import io.belay.cli.status.StatusText;
-import io.belay.coordination.FileManifest;
 import io.belay.coordination.KnownFile;
 import io.belay.coordination.NodeFiles;
 import io.belay.journal.Sha256;
@@ -34,11 +34,11 @@ final class FileTable
     {
     }
 
-    static void print(final FileManifest manifest, final Map<Integer, String> nodeNames, final PrintWriter out)
+    static void print(final Collection<NodeFiles> reports, final Map<Integer, String> nodeNames, final PrintWriter out)
     {
         final Map<File, List<String>> held = new TreeMap<>(File.ORDER);
         final Map<File, List<String>> gone = new TreeMap<>(File.ORDER);
-        for (final NodeFiles node : manifest.all())
+        for (final NodeFiles node : reports)
         {
             final String name = nodeNames.getOrDefault(node.nodeId(), "id " + node.nodeId());
             for (final KnownFile known : node.files())

@@ -260,7 +260,7 @@ public final class ChangeOptions
             .append(change.text().isEmpty() ? "" : "; " + change.text()).toString();
     }
 
-    private static String json(final String what, final Change change)
+    static String json(final String what, final Change change)
     {
         return "{\"change\":" + JsonText.quote(what) + ",\"ending\":\"" + change.ending() + "\",\"owner\":" +
             JsonText.quote(change.owner()) + ",\"standby\":" + JsonText.quote(change.standby()) + ",\"w\":" +

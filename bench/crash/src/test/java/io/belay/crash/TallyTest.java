@@ -1,0 +1,26 @@
+package io.belay.crash;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.util.List;
+import java.util.Map;
+
+import org.junit.jupiter.api.Test;
+
+class TallyTest
+{
+    @Test
+    void shouldListFaultsThatWereDoneOrSkipped()
+    {
+        final Tally tally = new Tally(7, Map.of("kill-standby", "needs root"));
+        tally.done().put("kill-owner", 12);
+
+        assertEquals(List.of(
+            "fault                        done",
+            "kill-owner                     12",
+            "kill-standby                    0  skipped: needs root",
+            "all                            12",
+            "processes killed in them        0"),
+            tally.table().subList(0, 5));
+    }
+}

@@ -1,0 +1,29 @@
+package io.belay.cli.common;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.belay.client.Change;
+import org.junit.jupiter.api.Test;
+
+class ChangeJsonTest
+{
+    @Test
+    void shouldWriteHowAChangeEnded()
+    {
+        final Change change = new Change(Change.Ending.DONE, 3 << 16 | 2, 2, "beta", "alpha", 1_500, "a \"note\"");
+
+        assertEquals("""
+            {"change":"hand ADA over to beta","ending":"DONE","owner":"beta","standby":"alpha","w":2,"epoch":"3.2",\
+            "durationNs":1500,"text":"a \\"note\\""}""", ChangeOptions.json("hand ADA over to beta", change));
+    }
+
+    @Test
+    void shouldWriteAForecastAsPlanned()
+    {
+        final Forecast forecast = Forecast.done("promote beta", "beta", "", "by force").losing("txid 7").notKnowing("alpha");
+
+        assertEquals("""
+            {"change":"promote beta","ending":"PLANNED","expected":"DONE","owner":"beta","standby":"","w":1,"text":"by force",\
+            "mayLose":true,"loss":"txid 7","unknown":"alpha"}""", forecast.json());
+    }
+}
