@@ -7,7 +7,6 @@ import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
@@ -17,6 +16,7 @@ import java.util.regex.Pattern;
 
 import io.belay.support.text.PlainText;
 import io.belay.support.text.StrictProperties;
+import io.belay.support.text.TextTable;
 
 /**
  * A property file as people save it: in UTF-8 or UTF-16, with or without a byte-order mark, with any line ends, with
@@ -74,19 +74,11 @@ public final class PropertyFile
      */
     public static List<String> lines(final Collection<DriverSetting> settings)
     {
-        final List<String> assignments = settings.stream()
-            .map((setting) -> escaped(setting.key()).replaceAll("[:= ]", "\\\\$0") + '=' + escaped(setting.value()))
-            .toList();
-        final int width = assignments.stream().mapToInt(String::length).max().orElse(0);
-        final List<String> lines = new ArrayList<>();
-        for (final DriverSetting setting : settings)
-        {
-            final String assignment = assignments.get(lines.size());
-            lines.add(assignment + " ".repeat(width - assignment.length()) + "  # " +
-                setting.origin().replaceAll("\\p{Cntrl}", "?"));
-        }
+        final TextTable<DriverSetting> table = new TextTable<>(List.copyOf(settings));
+        table.left("", (setting) -> escaped(setting.key()).replaceAll("[:= ]", "\\\\$0") + '=' + escaped(setting.value()));
+        table.left("", (setting) -> "# " + setting.origin().replaceAll("\\p{Cntrl}", "?"));
 
-        return lines;
+        return table.rows().toList();
     }
 
     private static String escaped(final String text)

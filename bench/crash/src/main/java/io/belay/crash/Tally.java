@@ -13,6 +13,7 @@ import io.belay.bench.audit.Fate;
 import io.belay.bench.audit.Violations;
 import io.belay.bench.audit.Violations.Kind;
 import io.belay.bench.result.BenchJson;
+import io.belay.support.text.TextTable;
 
 /**
  * The sum of a run.
@@ -77,20 +78,17 @@ final class Tally
     /** For people. */
     List<String> table()
     {
-        final List<String> lines = new ArrayList<>();
-        lines.add(String.format(Locale.ROOT, "%-26s %6s", "fault", "done"));
-        for (final FaultKind kind : Faults.ALL)
-        {
-            final String name = kind.name();
-            if (done.containsKey(name) || skipped.containsKey(name))
-            {
-                lines.add(String.format(Locale.ROOT, "%-26s %6d%s", name, done.getOrDefault(name, 0),
-                    skipped.containsKey(name) ? "  skipped: " + skipped.get(name) : ""));
-            }
-        }
+        final Map<String, Integer> counts = new LinkedHashMap<>();
+        Faults.ALL.stream().map(FaultKind::name).filter((name) -> done.containsKey(name) || skipped.containsKey(name))
+            .forEach((name) -> counts.put(name, done.getOrDefault(name, 0)));
+        counts.put("all", done.values().stream().mapToInt(Integer::intValue).sum());
+        counts.put("processes killed in them", kills);
 
-        lines.add(String.format(Locale.ROOT, "%-26s %6d", "all", done.values().stream().mapToInt(Integer::intValue).sum()));
-        lines.add(String.format(Locale.ROOT, "%-26s %6d", "processes killed in them", kills));
+        final TextTable<String> table = new TextTable<>(List.copyOf(counts.keySet()));
+        table.left("fault", (name) -> name).width(26);
+        table.right("done", (name) -> counts.get(name).toString()).width(6).gap(1);
+        table.left("", (name) -> skipped.containsKey(name) ? "skipped: " + skipped.get(name) : "");
+        final List<String> lines = new ArrayList<>(table.lines().map(String::stripTrailing).toList());
         lines.add(String.format(Locale.ROOT,
             "seed %d, %,d rounds in %,d s: appends acknowledged %,d, refused %,d, unknown %,d; " +
             "lost %,d, doubled %,d, altered %,d, other violations %,d",

@@ -1,16 +1,15 @@
 package io.belay.bench.demo;
 
 import java.util.Arrays;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.belay.bench.latency.LatencyReport;
 import io.belay.bench.latency.Stage;
 import io.belay.bench.result.BenchJson;
+import io.belay.support.text.TextTable;
 
 /**
  * Shows the latencies of a run, to people in microseconds and to programs in nanoseconds.
@@ -24,30 +23,28 @@ final class LatencyTable
     {
     }
 
-    /** Columns are as wide as their longest figure and a blank before it. */
+    /** All columns of figures are as wide as the longest figure. */
     static void print(final Screen screen, final LatencyReport report, final boolean asap, final String title)
     {
         screen.line(title);
-        final Map<String, List<String>> rows = new LinkedHashMap<>();
-        rows.put("", List.of(NAMES));
-        for (final Stage stage : Stage.values())
+        final List<Stage> stages = Stream.of(Stage.values()).filter((stage) -> report.count(stage) > 0).toList();
+        final Stream<String> figures =
+            stages.stream().flatMap((stage) -> Arrays.stream(PERCENTILES).mapToObj((each) -> micros(report, stage, each)));
+        final int width = TextTable.widthOf(Stream.concat(Stream.of(NAMES), figures), 0);
+        final TextTable<Stage> table = new TextTable<>(stages);
+        table.left("", (stage) -> stage.label(asap));
+        for (int i = 0; i < NAMES.length; i++)
         {
-            if (report.count(stage) > 0)
-            {
-                rows.put(stage.label(asap), Arrays.stream(PERCENTILES)
-                    .mapToObj((each) -> String.format(Locale.ROOT, "%,.1f", report.valueNs(stage, each) / 1000.0)).toList());
-            }
+            final double percentile = PERCENTILES[i];
+            table.right(NAMES[i], (stage) -> micros(report, stage, percentile)).width(width);
         }
 
-        final int labelWidth = width(rows.keySet().stream());
-        final int width = 2 + width(rows.values().stream().flatMap(List::stream));
-        rows.forEach((label, cells) -> screen.line("  " + label + " ".repeat(labelWidth - label.length()) +
-            cells.stream().map((cell) -> " ".repeat(width - cell.length()) + cell).collect(Collectors.joining())));
+        table.lines().forEach((line) -> screen.line("  " + line));
     }
 
-    private static int width(final Stream<String> cells)
+    private static String micros(final LatencyReport report, final Stage stage, final double percentile)
     {
-        return cells.mapToInt(String::length).max().orElse(0);
+        return String.format(Locale.ROOT, "%,.1f", report.valueNs(stage, percentile) / 1000.0);
     }
 
     static Map<String, Object> json(final LatencyReport report, final Stage stage)

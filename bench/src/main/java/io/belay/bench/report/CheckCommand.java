@@ -9,6 +9,7 @@ import java.util.concurrent.Callable;
 
 import io.belay.cli.common.InputPath;
 import io.belay.node.cli.ExitCodes;
+import io.belay.support.text.TextTable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -80,14 +81,13 @@ public final class CheckCommand implements Callable<Integer>
         final PrintWriter out = spec.commandLine().getOut();
         final List<Change> worse = comparison.changes().stream()
             .filter((each) -> each.isRegression(tolerance)).toList();
-        final int width = comparison.changes().stream().mapToInt((each) -> each.what().length()).max().orElse(0);
-        final String format = "%-" + Math.max(WHAT_WIDTH_MIN, width) + "s  %10s  %10s  %8s  %s%n";
-        out.printf(Locale.ROOT, format, "what", "base", "new", "change", "");
-        for (final Change each : comparison.changes())
-        {
-            out.printf(Locale.ROOT, format, each.what(), value(each, each.base()), value(each, each.now()),
-                percent(each), unit(each) + (worse.contains(each) ? "  WORSE" : ""));
-        }
+        final TextTable<Change> table = new TextTable<>(comparison.changes());
+        table.left("what", Change::what).atLeast(WHAT_WIDTH_MIN);
+        table.right("base", (each) -> value(each, each.base())).width(10);
+        table.right("new", (each) -> value(each, each.now())).width(10);
+        table.right("change", CheckCommand::percent).width(8);
+        table.left("", (each) -> unit(each) + (worse.contains(each) ? "  WORSE" : ""));
+        table.lines().forEach(out::println);
         comparison.losses().forEach((each) -> out.println("NO LONGER VALID  " + each));
         comparison.remarks().forEach(out::println);
 

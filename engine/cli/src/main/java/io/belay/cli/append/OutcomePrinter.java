@@ -5,7 +5,10 @@ import java.io.PrintWriter;
 import io.belay.client.Held;
 import io.belay.client.HeldHandler;
 import io.belay.client.Outcome;
+import io.belay.client.OutcomeKind;
+import io.belay.client.RefusalCode;
 import io.belay.support.process.OutputReader;
+import io.belay.support.text.JsonLine;
 
 /**
  * Writes how appends ended, a line each, and when they were held if it has heard that.
@@ -14,6 +17,7 @@ final class OutcomePrinter implements HeldHandler
 {
     private final PrintWriter out;
     private final boolean isJson;
+    private final JsonLine json = new JsonLine();
     private boolean isHeld;
     private long heldTimeNs;
 
@@ -26,8 +30,12 @@ final class OutcomePrinter implements HeldHandler
     /** The client does not even send it. */
     void tooLong(final long line)
     {
-        write(isJson ? "{\"line\":" + line + ",\"outcome\":\"REFUSED\",\"code\":\"FRAME_TOO_LONG\"}" :
-            "REFUSED FRAME_TOO_LONG line=" + line);
+        if (isJson)
+        {
+            beginJson(line, OutcomeKind.REFUSED, RefusalCode.FRAME_TOO_LONG);
+        }
+
+        write(isJson ? json.take() : "REFUSED FRAME_TOO_LONG line=" + line);
     }
 
     @Override
@@ -42,7 +50,7 @@ final class OutcomePrinter implements HeldHandler
     {
         final long latencyNs = System.nanoTime() - startNs;
         final long heldNs = heldTimeNs - startNs;
-        write(isJson ? json(outcome, line, latencyNs, whyUnknown) + (isHeld ? ",\"heldNs\":" + heldNs + "}" : "}") :
+        write(isJson ? json(outcome, line, latencyNs, heldNs, whyUnknown) :
             text(outcome, line, latencyNs, whyUnknown) + (isHeld ? " held-us=" + heldNs / 1000 : ""));
         isHeld = false;
     }
@@ -64,13 +72,33 @@ final class OutcomePrinter implements HeldHandler
         return outcome.kind() + " " + (outcome.isUnknown() ? whyUnknown : outcome.code()) + " line=" + line;
     }
 
-    private static String json(
-        final Outcome outcome, final long line, final long latencyNs, final String whyUnknown)
+    private String json(final Outcome outcome, final long line, final long latencyNs, final long heldNs, final String whyUnknown)
     {
-        return "{\"line\":" + line + ",\"outcome\":\"" + outcome.kind() + "\",\"code\":\"" + outcome.code() +
-            (outcome.isUnknown() ? "\",\"why\":\"" + whyUnknown : "") + "\",\"txid\":" + outcome.txid() +
-            ",\"epoch\":" + outcome.epoch() + ",\"hlc\":" + outcome.hlc() + ",\"hlcText\":\"" + outcome.hlc() +
-            "\",\"w\":" + outcome.w() + ",\"latencyNs\":" + latencyNs;
+        beginJson(line, outcome.kind(), outcome.code());
+        if (outcome.isUnknown())
+        {
+            json.text("why", whyUnknown);
+        }
+
+        json.number("txid", outcome.txid());
+        json.number("epoch", outcome.epoch());
+        json.begin("hlc").append(outcome.hlc()); // Unlike number(), this format has hlcText for small values too.
+        json.text("hlcText", Long.toString(outcome.hlc()));
+        json.number("w", outcome.w());
+        json.number("latencyNs", latencyNs);
+        if (isHeld)
+        {
+            json.number("heldNs", heldNs);
+        }
+
+        return json.take();
+    }
+
+    private void beginJson(final long line, final OutcomeKind kind, final RefusalCode code)
+    {
+        json.number("line", line);
+        json.text("outcome", kind.toString());
+        json.text("code", code.toString());
     }
 
     private void write(final String text)

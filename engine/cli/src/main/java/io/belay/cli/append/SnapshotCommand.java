@@ -14,7 +14,7 @@ import io.belay.client.BelayClient;
 import io.belay.client.SnapshotOutcome;
 import io.belay.client.SnapshotProgress;
 import io.belay.node.cli.ExitCodes;
-import io.belay.support.text.JsonText;
+import io.belay.support.text.JsonLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -92,8 +92,14 @@ public final class SnapshotCommand implements Callable<Integer>
 
     static String json(final String market, final long txid, final SnapshotOutcome outcome)
     {
-        return "{\"market\":" + JsonText.quote(market) + ",\"txid\":" + txid + ",\"result\":\"" + outcome.result() +
-            "\",\"bytes\":" + outcome.bytesLength() + ",\"sha256\":\"" + outcome.sha256() + "\",\"text\":" +
-            JsonText.quote(outcome.text()) + "}";
+        final JsonLine line = new JsonLine();
+        line.text("market", market);
+        line.number("txid", txid);
+        line.text("result", outcome.result().toString());
+        line.number("bytes", outcome.bytesLength());
+        line.text("sha256", outcome.sha256());
+        line.text("text", outcome.text());
+
+        return line.take();
     }
 }

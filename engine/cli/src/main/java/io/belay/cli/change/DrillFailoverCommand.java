@@ -16,7 +16,7 @@ import io.belay.client.Change;
 import io.belay.node.NodeStatus;
 import io.belay.node.cli.ExitCodes;
 import io.belay.node.status.ShownMarkets;
-import io.belay.support.text.JsonText;
+import io.belay.support.text.JsonLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -198,12 +198,24 @@ final class DrillFailoverCommand implements Callable<Integer>
     private void report(final boolean isPassed, final boolean isHome, final MarketPair home)
     {
         final PrintWriter out = spec.commandLine().getOut();
-        out.println(options.isJson() ?
-            "{\"drill\":\"failover\",\"market\":" + JsonText.quote(market) + ",\"passed\":" + isPassed + ",\"back\":" + isHome +
-                ",\"pauseOverNs\":" + pauseNs(there) + ",\"pauseBackNs\":" + pauseNs(back) + ",\"heldNs\":" + heldNs + "}" :
+        out.println(options.isJson() ? json(isPassed, isHome) :
             (isPassed ? "passed" : "NOT PASSED") + ": pause " + pause(there) + " over, " + pause(back) + " back; " +
                 (isHome ? home.owner() + " owns " + market : market + " is not back on two disks"));
         out.flush();
+    }
+
+    private String json(final boolean isPassed, final boolean isHome)
+    {
+        final JsonLine line = new JsonLine();
+        line.text("drill", "failover");
+        line.text("market", market);
+        line.flag("passed", isPassed);
+        line.flag("back", isHome);
+        line.numberOrNull("pauseOverNs", pauseNs(there));
+        line.numberOrNull("pauseBackNs", pauseNs(back));
+        line.number("heldNs", heldNs);
+
+        return line.take();
     }
 
     private static Long pauseNs(final Change change)

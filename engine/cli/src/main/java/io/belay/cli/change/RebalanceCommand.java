@@ -14,7 +14,7 @@ import io.belay.client.Operator;
 import io.belay.node.NodeStatus;
 import io.belay.node.cli.ExitCodes;
 import io.belay.node.status.ShownMarkets;
-import io.belay.support.text.JsonText;
+import io.belay.support.text.JsonLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -113,7 +113,7 @@ public final class RebalanceCommand implements Callable<Integer>
         final String what = "hand " + place.market() + " over to " + place.standby();
         if (isDryRun)
         {
-            print(options.isJson() ? "{\"change\":" + JsonText.quote(what) + ",\"ending\":\"PLANNED\"}" : "would " + what);
+            print(options.isJson() ? plannedJson(what) : "would " + what);
             moved(plan, place);
 
             return true;
@@ -162,11 +162,25 @@ public final class RebalanceCommand implements Callable<Integer>
             (stuck.isEmpty() ? "" : "; refused, or not live on two disks: " + named + " (see 'belay status')");
     }
 
+    private static String plannedJson(final String what)
+    {
+        final JsonLine line = new JsonLine();
+        line.text("change", what);
+        line.text("ending", "PLANNED");
+
+        return line.take();
+    }
+
     private String json(final RebalancePlan plan)
     {
-        return "{\"balanced\":" + plan.isBalanced() + ",\"moved\":" + movedCount + ",\"owned\":{" +
-            plan.counts().entrySet().stream()
-                .map((node) -> JsonText.quote(node.getKey()) + ":" + node.getValue()).collect(Collectors.joining(",")) +
-            "},\"stuck\":[" + plan.stuck().stream().map(JsonText::quote).collect(Collectors.joining(",")) + "]}";
+        final JsonLine line = new JsonLine();
+        line.flag("balanced", plan.isBalanced());
+        line.number("moved", movedCount);
+        line.beginObject("owned");
+        plan.counts().forEach(line::number);
+        line.endObject();
+        line.texts("stuck", plan.stuck());
+
+        return line.take();
     }
 }

@@ -32,7 +32,7 @@ final class CoordinatorTable
         final int addressMax = Math.max(ADDRESS_WIDTH, width - nameWidth - "  BEHIND:".length());
         final Function<GroupMembers.Member, String> address = (member) -> ClusterText.cutHost(addressOf(member), addressMax);
         final int addressWidth = TextTable.widthOf(members.all().stream().map(address), ADDRESS_WIDTH);
-        printRows(members, findings, formatOf(nameWidth, addressWidth), address, out);
+        printRows(members, findings, nameWidth, addressWidth, address, out);
         if (null == findings.leader() && findings.reached().isEmpty())
         {
             out.println("coordinators that seal their links answer only who has their secret (--secret-file)");
@@ -48,7 +48,7 @@ final class CoordinatorTable
     /** Prints exactly what 77afd287 printed: fixed widths, and no advice that was added later. */
     static void printAsReleased(final GroupMembers members, final CoordinatorInquiry.Findings findings, final PrintWriter out)
     {
-        printRows(members, findings, formatOf(NAME_WIDTH, ADDRESS_WIDTH), CoordinatorTable::addressOf, out);
+        printRows(members, findings, NAME_WIDTH, ADDRESS_WIDTH, CoordinatorTable::addressOf, out);
     }
 
     private static String addressOf(final GroupMembers.Member member)
@@ -56,28 +56,27 @@ final class CoordinatorTable
         return member.host() + ":" + member.port();
     }
 
-    private static String formatOf(final int nameWidth, final int addressWidth)
+    private static String state(final GroupMembers.Member member, final CoordinatorInquiry.Findings findings)
     {
-        return "%-" + nameWidth + "s %-" + addressWidth + "s %s%n";
+        return !findings.reached().contains(member.name()) ? "AWAY" : !findings.takesPart(member) ? "BEHIND: it runs, " +
+            "and does not follow the others. It still catches up, or their files have another address for it; " +
+            "start it again when it stays so" :
+            member.equals(findings.leader()) ? "LEADS" : "THERE";
     }
 
     private static void printRows(
         final GroupMembers members,
         final CoordinatorInquiry.Findings findings,
-        final String format,
+        final int nameWidth,
+        final int addressWidth,
         final Function<GroupMembers.Member, String> address,
         final PrintWriter out)
     {
-        out.printf(format, "MEMBER", "ADDRESS", "STATE");
-        for (final GroupMembers.Member member : members.all())
-        {
-            out.printf(format, member.name(), address.apply(member),
-                !findings.reached().contains(member.name()) ? "AWAY" : !findings.takesPart(member) ? "BEHIND: it runs, " +
-                    "and does not follow the others. It still catches up, or their files have another address for it; " +
-                    "start it again when it stays so" :
-                member.equals(findings.leader()) ? "LEADS" : "THERE");
-        }
-
+        final TextTable<GroupMembers.Member> table = new TextTable<>(members.all(), 1);
+        table.left("MEMBER", GroupMembers.Member::name).width(nameWidth);
+        table.left("ADDRESS", address).width(addressWidth);
+        table.left("STATE", (member) -> state(member, findings));
+        table.lines().forEach(out::println);
         if (null == findings.leader())
         {
             out.println(2 * findings.reached().size() > members.all().size() ?

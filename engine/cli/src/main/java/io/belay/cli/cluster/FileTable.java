@@ -58,13 +58,15 @@ final class FileTable
             return;
         }
 
-        final String format = "%-" + TextTable.widthOf(held.keySet().stream().map(File::market), 20) + "s %14s %14s  %-16s  %-" +
-            TextTable.widthOf(held.values().stream().map((nodes) -> String.join(", ", nodes)), 16) + "s %s%n";
-        out.printf(format, "SNAPSHOT OF", "TXID", "BYTES", "SHA-256", "HELD BY", "GONE FROM");
-        held.forEach((file, nodes) -> out.printf(format,
-            TerminalText.of(file.market()), StatusText.number(file.txid()), StatusText.number(file.bytesLength()),
-            file.sha256().hex().substring(0, DIGITS),
-            nodes.isEmpty() ? "nobody" : String.join(", ", nodes), String.join(", ", gone.get(file))));
+        final TextTable<File> table = new TextTable<>(List.copyOf(held.keySet()), 1);
+        table.left("SNAPSHOT OF", (file) -> TerminalText.of(file.market())).atLeast(20);
+        table.right("TXID", (file) -> StatusText.number(file.txid())).width(14);
+        table.right("BYTES", (file) -> StatusText.number(file.bytesLength())).width(14);
+        table.left("SHA-256", (file) -> file.sha256().hex().substring(0, DIGITS)).gap(2);
+        table.left("HELD BY", (file) -> held.get(file).isEmpty() ? "nobody" : String.join(", ", held.get(file)))
+            .atLeast(16).gap(2);
+        table.left("GONE FROM", (file) -> String.join(", ", gone.get(file)));
+        table.lines().forEach(out::println);
         out.println("as each node has told last: one that is away may have lost its disk since");
     }
 

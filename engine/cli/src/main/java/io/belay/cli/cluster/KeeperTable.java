@@ -3,6 +3,7 @@ package io.belay.cli.cluster;
 import java.io.PrintWriter;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
 import java.util.Map;
 
 import io.belay.coordination.HeldBy;
@@ -14,6 +15,7 @@ import io.belay.support.text.TextTable;
 final class KeeperTable
 {
     private static final int MARKET_WIDTH = 20;
+    private static final int SINCE_WIDTH = 20;
     private static final int OWNER_WIDTH = 12;
 
     private KeeperTable()
@@ -39,19 +41,31 @@ final class KeeperTable
         final int ownerWidth,
         final PrintWriter out)
     {
-        final String format = "%-" + marketWidth + "s %-20s %-" + ownerWidth + "s %s%n";
-        out.printf(format, "MARKET", "SINCE", "OWNER", "STANDBY");
-        rights.forEach((market, right) ->
-        {
-            final HeldBy heldBy = right.heldBy();
-            final boolean isAlone = right.isHeld();
-            final int ownerId = isAlone ? right.nodeId() : heldBy.owner().nodeId();
-            final int otherId = ownerId == heldBy.owner().nodeId() ? heldBy.standby().nodeId() : heldBy.owner().nodeId();
-            final String other = name(otherId, nodeNames);
-            final Instant since = Instant.ofEpochMilli(right.sinceMs()).truncatedTo(ChronoUnit.SECONDS);
-            out.printf(format, TerminalText.of(market), since, name(ownerId, nodeNames), 0 == otherId ? other :
-                isAlone ? "none: " + other + " is away" : other + silence(heldBy, nodeNames));
-        });
+        final TextTable<Map.Entry<String, Right>> table = new TextTable<>(List.copyOf(rights.entrySet()), 1);
+        table.left("MARKET", (row) -> TerminalText.of(row.getKey())).width(marketWidth);
+        table.left("SINCE", (row) -> since(row.getValue())).width(SINCE_WIDTH);
+        table.left("OWNER", (row) -> name(ownerId(row.getValue()), nodeNames)).width(ownerWidth);
+        table.left("STANDBY", (row) -> standby(row.getValue(), nodeNames));
+        table.lines().forEach(out::println);
+    }
+
+    private static String since(final Right right)
+    {
+        return Instant.ofEpochMilli(right.sinceMs()).truncatedTo(ChronoUnit.SECONDS).toString();
+    }
+
+    private static int ownerId(final Right right)
+    {
+        return right.isHeld() ? right.nodeId() : right.heldBy().owner().nodeId();
+    }
+
+    private static String standby(final Right right, final Map<Integer, String> nodeNames)
+    {
+        final HeldBy heldBy = right.heldBy();
+        final int otherId = ownerId(right) == heldBy.owner().nodeId() ? heldBy.standby().nodeId() : heldBy.owner().nodeId();
+        final String other = name(otherId, nodeNames);
+
+        return 0 == otherId ? other : right.isHeld() ? "none: " + other + " is away" : other + silence(heldBy, nodeNames);
     }
 
     /** So it is for a moment after the first start, and when one of the two asks other coordinators. */

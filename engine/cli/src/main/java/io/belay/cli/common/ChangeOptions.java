@@ -18,7 +18,7 @@ import io.belay.node.NodeStatus;
 import io.belay.node.cli.ExitCodes;
 import io.belay.node.config.Durations;
 import io.belay.node.status.ShownMarkets;
-import io.belay.support.text.JsonText;
+import io.belay.support.text.JsonLine;
 import io.belay.support.text.Paragraph;
 import io.belay.wire.Epoch;
 import io.belay.wire.MarketId;
@@ -262,9 +262,16 @@ public final class ChangeOptions
 
     static String json(final String what, final Change change)
     {
-        return "{\"change\":" + JsonText.quote(what) + ",\"ending\":\"" + change.ending() + "\",\"owner\":" +
-            JsonText.quote(change.owner()) + ",\"standby\":" + JsonText.quote(change.standby()) + ",\"w\":" +
-            change.w() + ",\"epoch\":\"" + Epoch.toString(change.epoch()) + "\",\"durationNs\":" +
-            change.durationNs() + ",\"text\":" + JsonText.quote(change.text()) + "}";
+        final JsonLine line = new JsonLine();
+        line.text("change", what);
+        line.text("ending", change.ending().toString());
+        line.text("owner", change.owner());
+        line.text("standby", change.standby());
+        line.number("w", change.w());
+        line.text("epoch", Epoch.toString(change.epoch()));
+        line.number("durationNs", change.durationNs());
+        line.text("text", change.text());
+
+        return line.take();
     }
 }

@@ -1,6 +1,6 @@
 package io.belay.cli.common;
 
-import io.belay.support.text.JsonText;
+import io.belay.support.text.JsonLine;
 import io.belay.support.text.Paragraph;
 
 /**
@@ -56,9 +56,18 @@ public record Forecast(String change, String owner, String standby, int w, Strin
     /** Its ending is that of the dry run of 'rebalance', so that no script takes it for done. */
     String json()
     {
-        return "{\"change\":" + JsonText.quote(change) + ",\"ending\":\"PLANNED\",\"expected\":\"" +
-            (isDone() ? "DONE" : "REFUSED") + "\",\"owner\":" + JsonText.quote(owner) + ",\"standby\":" +
-            JsonText.quote(standby) + ",\"w\":" + w + ",\"text\":" + JsonText.quote(how) + ",\"mayLose\":" + !loss.isEmpty() +
-            ",\"loss\":" + JsonText.quote(loss) + ",\"unknown\":" + JsonText.quote(unknown) + "}";
+        final JsonLine line = new JsonLine();
+        line.text("change", change);
+        line.text("ending", "PLANNED");
+        line.text("expected", isDone() ? "DONE" : "REFUSED");
+        line.text("owner", owner);
+        line.text("standby", standby);
+        line.number("w", w);
+        line.text("text", how);
+        line.flag("mayLose", !loss.isEmpty());
+        line.text("loss", loss);
+        line.text("unknown", unknown);
+
+        return line.take();
     }
 }

@@ -69,10 +69,8 @@ final class DoctorReport
     {
         final JsonLine line = new JsonLine();
         line.flag("ok", isFit);
-        line.beginList("checks");
-        for (final Check check : checks)
+        line.objects("checks", checks, (check) ->
         {
-            line.beginObject(null);
             line.text("check", check.name());
             line.lead("node", check.subject().isEmpty() ? null : check.subject());
             line.text("is", check.is());
@@ -80,10 +78,7 @@ final class DoctorReport
             line.text("result", check.result().toString());
             line.lead("why", check.why().isEmpty() ? null : check.why());
             line.lead("mend", check.mend().isEmpty() ? null : check.mend());
-            line.endObject();
-        }
-
-        line.endList();
+        });
 
         return line.take();
     }

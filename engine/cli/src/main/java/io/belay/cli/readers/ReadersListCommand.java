@@ -122,17 +122,12 @@ final class ReadersListCommand implements Callable<Integer>
         StatusJson.reader(line, shown.reader());
         line.text("node", shown.node());
         line.flag("lagKnown", shown.isLagKnown());
-        line.beginList("places");
-        for (final ShownReader.Place place : shown.places())
+        line.objects("places", shown.places(), (place) ->
         {
-            line.beginObject(null);
             line.text("market", place.market());
             line.number("txid", place.txid());
             line.number("lagFrames", place.lagFrames());
-            line.endObject();
-        }
-
-        line.endList();
+        });
 
         return line.take();
     }

@@ -74,6 +74,7 @@ final class ConfigListing
         out.println("]}");
     }
 
+    /** Not JsonText: the released output has numeric escapes for tabs and line breaks, and none above the blank. */
     private static String quoted(final String text)
     {
         final StringBuilder json = new StringBuilder("\"");

@@ -6,8 +6,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 
 import io.belay.cli.common.FilesAction;
 import io.belay.cli.common.MachineOptions;
@@ -23,6 +23,7 @@ import io.belay.node.history.Event;
 import io.belay.node.history.EventFile;
 import io.belay.node.status.NodeMarkFile;
 import io.belay.support.text.TerminalText;
+import io.belay.support.text.TextTable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -92,8 +93,7 @@ public final class EventsCommand implements Callable<Integer>
         }
 
         events.sort(Comparator.comparingLong(Event::timeMs));
-        final int width = events.stream().mapToInt((event) -> event.node().length()).max().orElse(0);
-        events.forEach((event) -> spec.commandLine().getOut().println(Format.JSON == format ? event.json() : text(event, width)));
+        (Format.JSON == format ? events.stream().map(Event::json) : text(events)).forEach(spec.commandLine().getOut()::println);
 
         return ExitCodes.OK;
     }
@@ -122,16 +122,25 @@ public final class EventsCommand implements Callable<Integer>
             spec.commandLine(), "--since: '" + since + "' is no time; say 2h, 90s, or '2026-11-21 09:30'");
     }
 
-    private static String text(final Event event, final int nodeWidth)
+    private static Stream<String> text(final List<Event> events)
+    {
+        final TextTable<Event> table = new TextTable<>(events, 1);
+        table.left("", Event::time);
+        table.left("", Event::node);
+        table.left("", Event::kind).width(12);
+        table.left("", EventsCommand::describe);
+
+        return table.rows().map((row) -> TerminalText.of(row).replace('\n', ' '));
+    }
+
+    private static String describe(final Event event)
     {
         final String markets =
             event.markets().size() > NAMED_MAX ? event.markets().size() + " markets" : String.join(", ", event.markets());
 
-        return TerminalText.of(String.format(Locale.ROOT, "%s %s %-12s %s%s%s%s%s", event.time(),
-            event.node() + " ".repeat(nodeWidth - event.node().length()), event.kind(),
-            markets.isEmpty() ? "" : markets + ": ", event.what(),
-            event.durationNs() > 0 ? " (" + ShortFigure.time(event.durationNs()) + ")" : "",
-            null == event.caller() ? "" : ", by " + event.caller().inWords(),
-            event.cause().isEmpty() ? "" : "; " + event.cause())).replace('\n', ' ');
+        return (markets.isEmpty() ? "" : markets + ": ") + event.what() +
+            (event.durationNs() > 0 ? " (" + ShortFigure.time(event.durationNs()) + ")" : "") +
+            (null == event.caller() ? "" : ", by " + event.caller().inWords()) +
+            (event.cause().isEmpty() ? "" : "; " + event.cause());
     }
 }

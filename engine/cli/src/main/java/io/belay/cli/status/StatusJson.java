@@ -2,7 +2,6 @@ package io.belay.cli.status;
 
 import java.util.List;
 import java.util.Locale;
-import java.util.function.Consumer;
 
 import io.belay.node.Figure;
 import io.belay.node.MarketField;
@@ -12,7 +11,6 @@ import io.belay.node.SeenCoordinators;
 import io.belay.node.runtime.BatchStorage;
 import io.belay.node.status.SeenLink;
 import io.belay.support.text.JsonLine;
-import io.belay.support.text.JsonText;
 import io.belay.support.text.Line;
 import io.belay.wire.MarketId;
 
@@ -40,10 +38,10 @@ public final class StatusJson
     {
         final StatusJson json = new StatusJson(status, rates);
         json.node();
-        json.list("markets", markets, json::market);
+        json.line.objects("markets", markets, json::market);
         json.figure(Figure.of(NodeField.ERRORS), status);
-        json.list("errors", status.errors(), json::error);
-        json.list("readers", status.readers(), (reader) -> reader(json.line, reader));
+        json.line.objects("errors", status.errors(), json::error);
+        json.line.objects("readers", status.readers(), (reader) -> reader(json.line, reader));
 
         return json.line.take();
     }
@@ -51,20 +49,11 @@ public final class StatusJson
     /** Of a node that cannot be read now. */
     static String waiting(final String why)
     {
-        return "{\"alive\":false,\"why\":" + JsonText.quote(why) + "}";
-    }
+        final JsonLine line = new JsonLine();
+        line.flag("alive", false);
+        line.text("why", why);
 
-    private <T> void list(final String name, final List<T> list, final Consumer<T> members)
-    {
-        line.beginList(name);
-        for (final T each : list)
-        {
-            line.beginObject(null);
-            members.accept(each);
-            line.endObject();
-        }
-
-        line.endList();
+        return line.take();
     }
 
     private <T> void figure(final Figure<T> figure, final T seen)
@@ -144,18 +133,11 @@ public final class StatusJson
     {
         final SeenCoordinators seen = status.coordinators();
         line.beginObject("coordinators");
-        names("names", seen.names());
+        line.texts("names", seen.names());
         textOrNull("leader", seen.leader());
         line.flag("silent", seen.isSilent());
-        names("away", seen.away());
+        line.texts("away", seen.away());
         line.endObject();
-    }
-
-    private void names(final String name, final List<String> names)
-    {
-        line.beginList(name);
-        names.forEach((each) -> line.text(null, each));
-        line.endList();
     }
 
     private void rates()

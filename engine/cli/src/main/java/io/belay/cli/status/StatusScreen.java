@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -17,6 +18,7 @@ import io.belay.node.NodeCounters.NodeField;
 import io.belay.node.NodeStatus;
 import io.belay.node.status.SeenLink;
 import io.belay.support.text.TerminalText;
+import io.belay.support.text.TextTable;
 
 /**
  * One picture of a node that is watched: figures in short, in at most so many columns and rows.
@@ -25,6 +27,8 @@ final class StatusScreen
 {
     private static final int NAME_LENGTH = 14;
     private static final int STATE_LENGTH = 10;
+    private static final int FIGURE_LENGTH = 5;
+    private static final int STATE_AND_RATE_LENGTH = STATE_LENGTH + 1 + FIGURE_LENGTH;
     /** What a row has beside the market's name. */
     private static final int FIGURES_LENGTH = 65;
     private static final int ERRORS_MAX = 3;
@@ -174,13 +178,7 @@ final class StatusScreen
         final int shown = Math.min(markets.size(), Math.max(ROWS_MIN, room));
         line(String.format("%-" + (nameLength + 18) + "s|-- own journal -|---- standby ----|--- acks --",
             status.alive() ? "" : "AS LAST SEEN"));
-        line(String.format(Locale.ROOT, "%-" + nameLength + "s %-10s %5s %5s %5s %5s %5s %5s %5s %5s %5s",
-            "MARKET", "STATE", "/s", "LAG", "BYTES", "TIME", "LAG", "BYTES", "TIME", "P50", "P99"));
-        for (final NodeStatus.Market market : markets.subList(0, shown))
-        {
-            line(row(market, nameLength));
-        }
-
+        marketTable(markets.subList(0, shown), nameLength).lines().forEach(this::line);
         if (shown < markets.size())
         {
             line(String.format(Locale.ROOT, "and %,d more of %,d, sorted by %s (--sort, --market, --rows)",
@@ -188,28 +186,39 @@ final class StatusScreen
         }
     }
 
-    private String row(final NodeStatus.Market market, final int nameLength)
+    private TextTable<NodeStatus.Market> marketTable(final List<NodeStatus.Market> markets, final int nameLength)
     {
-        final String rate = ShortFigure.count(rates.framesPerSecond(market));
-        // The long states are those of a market that takes nothing.
-        final String state = market.state().length() > STATE_LENGTH ?
-            String.format(Locale.ROOT, "%-16s", cut(market.state(), STATE_LENGTH + 6)) :
-            String.format(Locale.ROOT, "%-10s %5s", market.state(), rate);
-        final boolean hasLag = market.isOwner();
-        final boolean hasStandby = hasLag && 2 == market.w();
-        final boolean isKnown = market.isLagKnown();
+        final TextTable<NodeStatus.Market> table = new TextTable<>(markets, 1);
+        table.left("MARKET", (market) -> cut(market.name(), nameLength)).width(nameLength);
+        table.left(stateAndRate("STATE", "/s"), (market) ->
+            stateAndRate(market.state(), ShortFigure.count(rates.framesPerSecond(market)))).width(STATE_AND_RATE_LENGTH);
+        figure(table, "LAG", (market) -> lag(market.isOwner(), true, market.ownLag()));
+        figure(table, "BYTES", (market) -> lag(market.isOwner(), true, market.ownLagBytes()));
+        figure(table, "TIME", (market) -> ShortFigure.time(market.ownLagNs()));
+        figure(table, "LAG", (market) -> standbyLag(market, market.standbyLag()));
+        figure(table, "BYTES", (market) -> standbyLag(market, market.standbyLagBytes()));
+        figure(table, "TIME", (market) -> ShortFigure.time(market.standbyLagNs()));
+        figure(table, "P50", (market) -> ShortFigure.time(market.ackP50Ns()));
+        figure(table, "P99", (market) -> ShortFigure.time(market.ackP99Ns()));
 
-        return String.format(Locale.ROOT, "%-" + nameLength + "s %s %5s %5s %5s %5s %5s %5s %5s %5s",
-            cut(market.name(), nameLength),
-            state,
-            lag(hasLag, true, market.ownLag()),
-            lag(hasLag, true, market.ownLagBytes()),
-            ShortFigure.time(market.ownLagNs()),
-            lag(hasStandby, isKnown, market.standbyLag()),
-            lag(hasStandby, isKnown, market.standbyLagBytes()),
-            ShortFigure.time(market.standbyLagNs()),
-            ShortFigure.time(market.ackP50Ns()),
-            ShortFigure.time(market.ackP99Ns()));
+        return table;
+    }
+
+    private static <T> void figure(final TextTable<T> table, final String heading, final Function<T, String> cell)
+    {
+        table.right(heading, cell).width(FIGURE_LENGTH);
+    }
+
+    /** A long state takes the place of the rate: such a market accepts no appends. */
+    private static String stateAndRate(final String state, final String rate)
+    {
+        return state.length() > STATE_LENGTH ?
+            cut(state, STATE_AND_RATE_LENGTH) : String.format(Locale.ROOT, "%-10s %5s", state, rate);
+    }
+
+    private static String standbyLag(final NodeStatus.Market market, final long lag)
+    {
+        return lag(market.isOwner() && 2 == market.w(), market.isLagKnown(), lag);
     }
 
     private static String lag(final boolean isThere, final boolean isKnown, final long lag)
@@ -239,14 +248,17 @@ final class StatusScreen
             return;
         }
 
-        line(String.format("%-20s %-11s %5s %5s %5s %10s %5s", "READER", "STATE", "/s", "LAG", "TIME", "RECONNECTS", "KEPT"));
-        readers.stream()
-            .sorted(Comparator.comparingLong(NodeStatus.Reader::lagFrames).reversed())
-            .limit(READERS_MAX)
-            .forEach((reader) -> line(String.format(Locale.ROOT, "%-20s %-11s %5s %5s %5s %10s %5s  %s",
-                cut(StatusText.oneLine(reader.name()), 20), reader.state(), ShortFigure.count(reader.framesPerSecond()),
-                ShortFigure.count(reader.lagFrames()), ShortFigure.time(reader.lagNs()),
-                ShortFigure.count(reader.reconnectCount()), StatusText.kept(reader), StatusText.oneLine(reader.error()))));
+        final TextTable<NodeStatus.Reader> table = new TextTable<>(readers.stream()
+            .sorted(Comparator.comparingLong(NodeStatus.Reader::lagFrames).reversed()).limit(READERS_MAX).toList(), 1);
+        table.left("READER", (reader) -> cut(StatusText.oneLine(reader.name()), 20)).width(20);
+        table.left("STATE", (reader) -> reader.state().toString()).width(11);
+        figure(table, "/s", (reader) -> ShortFigure.count(reader.framesPerSecond()));
+        figure(table, "LAG", (reader) -> ShortFigure.count(reader.lagFrames()));
+        figure(table, "TIME", (reader) -> ShortFigure.time(reader.lagNs()));
+        table.right("RECONNECTS", (reader) -> ShortFigure.count(reader.reconnectCount()));
+        figure(table, "KEPT", StatusText::kept);
+        table.left("", (reader) -> StatusText.oneLine(reader.error())).gap(2);
+        table.lines().forEach(this::line);
         if (readers.size() > READERS_MAX)
         {
             line(String.format(Locale.ROOT, "and %,d more readers, less far behind", readers.size() - READERS_MAX));

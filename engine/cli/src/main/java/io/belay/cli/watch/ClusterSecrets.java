@@ -57,33 +57,23 @@ public record ClusterSecrets(List<Member> members)
     {
         if (!members.isEmpty())
         {
-            line.beginList("secrets");
-            members.forEach((member) -> write(line, member));
-            line.endList();
+            line.objects("secrets", members, (member) -> write(line, member));
         }
     }
 
     private static void write(final JsonLine line, final Member member)
     {
-        line.beginObject(null);
         line.text(member.kind, member.name);
         line.lead("sends", null == member.secrets ? null : member.secrets.sends());
         if (null != member.secrets)
         {
             line.lead("problem", member.secrets.problem().isEmpty() ? null : member.secrets.problem());
-            line.beginList("accepts");
-            for (final AcceptedSecrets.Entry entry : member.secrets.accepts())
+            line.objects("accepts", member.secrets.accepts(), (entry) ->
             {
-                line.beginObject(null);
                 line.text("id", entry.id());
                 line.text("role", entry.role());
                 line.text("name", entry.name());
-                line.endObject();
-            }
-
-            line.endList();
+            });
         }
-
-        line.endObject();
     }
 }

@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 import io.belay.node.Figure;
@@ -126,33 +125,18 @@ public record ClusterView(
         final JsonLine line = new JsonLine();
         line.text("time", time.toString());
         line.text("verdict", verdict().word());
-        line.beginList("reasons");
-        reasons().forEach((reason) -> line.text(null, reason));
-        line.endList();
-        list(line, "nodes", nodes, (node) -> node(line, node));
-        list(line, "coordinators", coordinators, (each) ->
+        line.texts("reasons", reasons());
+        line.objects("nodes", nodes, (node) -> node(line, node));
+        line.objects("coordinators", coordinators, (each) ->
         {
             line.text("coordinator", each.name);
             line.text("address", each.address);
             line.text("state", each.state);
         });
-        list(line, "markets", markets, (market) -> market(line, market));
+        line.objects("markets", markets, (market) -> market(line, market));
         secrets.writeTo(line);
 
         return line.take();
-    }
-
-    private static <T> void list(final JsonLine line, final String name, final List<T> list, final Consumer<T> members)
-    {
-        line.beginList(name);
-        for (final T each : list)
-        {
-            line.beginObject(null);
-            members.accept(each);
-            line.endObject();
-        }
-
-        line.endList();
     }
 
     private static void node(final JsonLine line, final NodeView node)

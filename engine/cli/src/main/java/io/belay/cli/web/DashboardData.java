@@ -7,7 +7,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.belay.cli.status.StatusJson;
@@ -56,10 +55,14 @@ final class DashboardData implements AutoCloseable
                 events.addAll(new EventFile(node.directory()).newest());
             }
 
-            json = "{\"timeMs\":" + System.currentTimeMillis() + ",\"cluster\":" + view + ",\"statuses\":[" +
-                String.join(",", statuses) + "],\"files\":[" + String.join(",", files) + "],\"events\":[" + events.stream()
-                .sorted(Comparator.comparingLong(Event::timeMs)).skip(Math.max(0, events.size() - EVENTS_MAX)).map(Event::json)
-                .collect(Collectors.joining(",")) + "]}";
+            events.sort(Comparator.comparingLong(Event::timeMs));
+            final JsonLine line = new JsonLine();
+            line.number("timeMs", System.currentTimeMillis());
+            line.nested("cluster", view);
+            line.nested("statuses", statuses);
+            line.nested("files", files);
+            line.nested("events", events.stream().skip(Math.max(0, events.size() - EVENTS_MAX)).map(Event::json).toList());
+            json = line.take();
             madeNs = System.nanoTime();
         }
 

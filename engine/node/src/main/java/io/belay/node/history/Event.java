@@ -101,9 +101,7 @@ public record Event(
         line.text("time", time());
         line.text("node", node);
         line.text("kind", kind);
-        line.beginList("markets");
-        markets.forEach((market) -> line.text(null, market));
-        line.endList();
+        line.texts("markets", markets);
         line.text("what", what);
         line.text("cause", cause);
         line.number("durationNs", durationNs);

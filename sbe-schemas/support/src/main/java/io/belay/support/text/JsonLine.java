@@ -1,5 +1,6 @@
 package io.belay.support.text;
 
+import java.util.List;
 import java.util.Locale;
 
 /**
@@ -46,6 +47,18 @@ public final class JsonLine extends Line
         }
     }
 
+    public void numberOrNull(final String name, final Long value)
+    {
+        if (null == value)
+        {
+            absent(name);
+        }
+        else
+        {
+            number(name, value);
+        }
+    }
+
     @Override
     public void unsigned(final String name, final long value)
     {
@@ -73,6 +86,20 @@ public final class JsonLine extends Line
     public void rounded(final String name, final double value, final int decimals)
     {
         begin(name).append(Double.isNaN(value) ? "null" : String.format(Locale.ROOT, "%." + decimals + "f", value));
+    }
+
+    /** A value that another line has written. */
+    public void nested(final String name, final String json)
+    {
+        begin(name).append(json);
+    }
+
+    /** A list of values that other lines have written. */
+    public void nested(final String name, final List<String> jsons)
+    {
+        beginList(name);
+        jsons.forEach((json) -> nested(null, json));
+        endList();
     }
 
     @Override

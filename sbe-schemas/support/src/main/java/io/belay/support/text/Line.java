@@ -1,5 +1,8 @@
 package io.belay.support.text;
 
+import java.util.List;
+import java.util.function.Consumer;
+
 /**
  * One line of output, member by member: the same calls make a line for people or a JSON object.
  * <p>
@@ -107,6 +110,28 @@ public abstract class Line
     {
         out.append(']');
         isFirst = false;
+    }
+
+    /** A list with an object for each element, whose members the consumer writes to this line. */
+    public final <T> void objects(final String name, final List<T> elements, final Consumer<T> members)
+    {
+        beginList(name);
+        for (final T element : elements)
+        {
+            beginObject(null);
+            members.accept(element);
+            endObject();
+        }
+
+        endList();
+    }
+
+    /** A list of texts. */
+    public final void texts(final String name, final List<String> values)
+    {
+        beginList(name);
+        values.forEach((value) -> text(null, value));
+        endList();
     }
 
     /**

@@ -6,47 +6,95 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * A row for people of each thing that is shown: each column is as wide as what stands in it, so that a table fits into a terminal
- * where it can.
+ * A table for people, with one row for each element of a list. By default a column is as wide as its longest cell, so that the
+ * table fits into a terminal where it can.
  */
 public final class TextTable<T>
 {
-    private static final String GAP = "  ";
+    private static final int GAP_DEFAULT = 2;
 
     private final List<T> shown;
-    /** Each has its heading and its cells, padded to one width. */
-    private final List<List<String>> columns = new ArrayList<>();
+    private final int gap;
+    private final List<Column> columns = new ArrayList<>();
+
+    /** A heading and its cells. */
+    public static final class Column
+    {
+        private final List<String> cells;
+        private final boolean isRight;
+        private int width;
+        private int gap;
+
+        private Column(final List<String> cells, final boolean isRight, final int gap)
+        {
+            this.cells = cells;
+            this.isRight = isRight;
+            this.gap = gap;
+            width = widthOf(cells.stream(), 0);
+        }
+
+        /** Fixes the width. A longer cell is not cut: it shifts the rest of its row. */
+        public Column width(final int fixedWidth)
+        {
+            width = fixedWidth;
+
+            return this;
+        }
+
+        public Column atLeast(final int widthMin)
+        {
+            return width(Math.max(width, widthMin));
+        }
+
+        /** Sets the number of blanks before this column. */
+        public Column gap(final int blanks)
+        {
+            gap = blanks;
+
+            return this;
+        }
+
+        private String cell(final int row, final boolean isLast)
+        {
+            final String text = cells.get(row);
+            final String blanks = " ".repeat(Math.max(0, width - text.length()));
+
+            return isRight ? blanks + text : text + (isLast ? "" : blanks);
+        }
+    }
 
     public TextTable(final List<T> shown)
     {
+        this(shown, GAP_DEFAULT);
+    }
+
+    /** @param gap number of blanks between two columns. */
+    public TextTable(final List<T> shown, final int gap)
+    {
         this.shown = shown;
+        this.gap = gap;
     }
 
-    public void left(final String heading, final Function<T, String> cell)
+    public Column left(final String heading, final Function<T, String> cell)
     {
-        column(heading, cell, false);
+        return column(heading, cell, false);
     }
 
-    public void right(final String heading, final Function<T, String> cell)
+    public Column right(final String heading, final Function<T, String> cell)
     {
-        column(heading, cell, true);
+        return column(heading, cell, true);
     }
 
-    private void column(final String heading, final Function<T, String> cell, final boolean isRight)
+    private Column column(final String heading, final Function<T, String> cell, final boolean isRight)
     {
-        final List<String> cells = Stream.concat(Stream.of(heading), shown.stream().map(cell)).toList();
-        final int width = widthOf(cells.stream(), 0);
-        columns.add(cells.stream().map((text) ->
-        {
-            final String blanks = " ".repeat(width - text.length());
+        final Column column = new Column(Stream.concat(Stream.of(heading), shown.stream().map(cell)).toList(), isRight, gap);
+        columns.add(column);
 
-            return isRight ? blanks + text : text + blanks;
-        }).toList());
+        return column;
     }
 
     public static int widthOf(final Stream<String> cells, final int widthMin)
@@ -54,7 +102,19 @@ public final class TextTable<T>
         return cells.mapToInt(String::length).reduce(widthMin, Math::max);
     }
 
-    /** Prints nothing when there is no row but the headings. */
+    /** Returns the headings, even if there is no row, and then the rows. A line whose last cell is empty ends in blanks. */
+    public Stream<String> lines()
+    {
+        return lines(columns);
+    }
+
+    /** Returns the {@link #lines} without the headings. */
+    public Stream<String> rows()
+    {
+        return lines().skip(1);
+    }
+
+    /** Prints the lines without trailing blanks, and nothing if there is no row. */
     public void print(final PrintWriter out)
     {
         print(columns, out);
@@ -73,11 +133,11 @@ public final class TextTable<T>
             return;
         }
 
-        final boolean hasNotes = columns.get(columns.size() - 1).get(0).isBlank();
-        final List<List<String>> part = new ArrayList<>(columns.subList(0, 1));
-        for (final List<String> column : columns.subList(1, columns.size() - (hasNotes ? 1 : 0)))
+        final boolean hasNotes = columns.get(columns.size() - 1).cells.get(0).isBlank();
+        final List<Column> part = new ArrayList<>(columns.subList(0, 1));
+        for (final Column column : columns.subList(1, columns.size() - (hasNotes ? 1 : 0)))
         {
-            if (part.size() > 1 && lengthOf(part) + GAP.length() + column.get(0).length() > width)
+            if (part.size() > 1 && lengthOf(part) + column.gap + column.width > width)
             {
                 print(part, out);
                 part.subList(1, part.size()).clear();
@@ -98,8 +158,8 @@ public final class TextTable<T>
         final Map<String, List<String>> namesByNote = new LinkedHashMap<>();
         for (int row = 1; row <= shown.size(); row++)
         {
-            namesByNote.computeIfAbsent(columns.get(columns.size() - 1).get(row).strip(), (note) -> new ArrayList<>())
-                .add(columns.get(0).get(row).strip());
+            namesByNote.computeIfAbsent(columns.get(columns.size() - 1).cells.get(row).strip(), (note) -> new ArrayList<>())
+                .add(columns.get(0).cells.get(row).strip());
         }
 
         namesByNote.remove("");
@@ -107,14 +167,30 @@ public final class TextTable<T>
             Paragraph.fold("- " + String.join(", ", names) + ": " + note, width).forEach(out::println));
     }
 
-    private static int lengthOf(final List<List<String>> part)
+    private static int lengthOf(final List<Column> part)
     {
-        return part.stream().mapToInt((column) -> column.get(0).length() + GAP.length()).sum() - GAP.length();
+        return part.stream().mapToInt((column) -> column.gap + column.width).sum() - part.get(0).gap;
     }
 
-    private void print(final List<List<String>> part, final PrintWriter out)
+    private void print(final List<Column> part, final PrintWriter out)
     {
-        IntStream.range(0, shown.isEmpty() ? 0 : 1 + shown.size()).forEach((row) ->
-            out.println(part.stream().map((column) -> column.get(row)).collect(Collectors.joining(GAP)).stripTrailing()));
+        if (!shown.isEmpty())
+        {
+            lines(part).map(String::stripTrailing).forEach(out::println);
+        }
+    }
+
+    private Stream<String> lines(final List<Column> part)
+    {
+        return IntStream.rangeClosed(0, shown.size()).mapToObj((row) ->
+        {
+            final StringBuilder line = new StringBuilder();
+            for (int i = 0; i < part.size(); i++)
+            {
+                line.append(" ".repeat(0 == i ? 0 : part.get(i).gap)).append(part.get(i).cell(row, i == part.size() - 1));
+            }
+
+            return line.toString();
+        });
     }
 }

@@ -2,6 +2,9 @@ package io.belay.support.text;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import java.util.Arrays;
+import java.util.List;
+
 import org.junit.jupiter.api.Test;
 
 class JsonLineTest
@@ -16,6 +19,19 @@ class JsonLineTest
         assertEquals(
             "{\"a\\\"b\":\"\\\"\\\\\\n\\r\\t\\u0000\\u001f\\u007f\\u009b\\u2028\\u202e\\u2066\\ud83dé€\ud83d\ude00\"}",
             line.take());
+    }
+
+    @Test
+    void shouldSeparateListsAndNestedValues()
+    {
+        line.objects("none", List.<Long>of(), (each) -> line.number("n", each));
+        line.objects("two", Arrays.asList(1L, null), (each) -> line.numberOrNull("n", each));
+        line.texts("texts", List.of("a", "\""));
+        line.nested("one", "{\"b\":1}");
+        line.nested("many", List.of("{}", "null"));
+
+        assertEquals("""
+            {"none":[],"two":[{"n":1},{"n":null}],"texts":["a","\\""],"one":{"b":1},"many":[{},null]}""", line.take());
     }
 
     @Test
