@@ -30,7 +30,7 @@ public record Verification(int exitCode, long tailBytes)
                 return new Verification(ExitCode.OK, check.figures().tailBytes);
             }
 
-            return new Verification(Finding.Kind.NEWER_FORMAT == finding.kind() ? ExitCode.PRECONDITION : ExitCode.CORRUPT, 0);
+            return new Verification(Finding.Kind.NEWER_FORMAT == finding.kind() ? ExitCode.PRECONDITION : ExitCode.CORRUPTION, 0);
         }
         catch (final IOException | UncheckedIOException ex)
         {

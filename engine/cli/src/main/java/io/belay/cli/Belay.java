@@ -69,7 +69,6 @@ import io.belay.node.ConfigException;
 import io.belay.node.NodeRefusedException;
 import io.belay.node.cli.ExitCodes;
 import io.belay.node.status.ProductVersion;
-import io.belay.support.process.ExitCode;
 import io.belay.support.process.OutputReader;
 import io.belay.support.process.StandardOutput;
 import io.belay.support.process.StopSignal;
@@ -329,7 +328,7 @@ public final class Belay implements Callable<Integer>
                 case NO_DRIVER, DRIVER_LOST, NO_NODE, NODE_LOST, TIMEOUT, CLOSED -> ExitCodes.UNREACHABLE;
                 case SEVERAL_NODES -> ExitCodes.USAGE;
                 case REFUSED, UNKNOWN_MARKET, NOT_OWNER, REPLACED -> ExitCodes.PRECONDITION;
-                case INTERRUPTED -> ExitCode.INTERRUPTED;
+                case INTERRUPTED -> ExitCodes.INTERRUPTED;
             };
         }
 
@@ -341,7 +340,7 @@ public final class Belay implements Callable<Integer>
                 case UNKNOWN_MARKET, RETIRED, ANOTHER_HISTORY, NO_POSITIONS, NO_JOURNAL, REPLACED, REFUSED ->
                     ExitCodes.PRECONDITION;
                 case DAMAGED -> ExitCodes.CORRUPTION;
-                case INTERRUPTED -> ExitCode.INTERRUPTED;
+                case INTERRUPTED -> ExitCodes.INTERRUPTED;
             };
         }
 

@@ -1,5 +1,7 @@
 package io.belay.node;
 
+import io.belay.support.process.ExitCode;
+
 /**
  * Why a node can no longer do its work.
  *
@@ -29,17 +31,17 @@ public record NodeFailure(Kind kind, String message, Throwable cause)
     public enum Kind
     {
         /** No media driver answers. */
-        DRIVER_MISSING(4),
+        DRIVER_MISSING(ExitCode.UNREACHABLE),
         /** The media driver is gone. */
-        DRIVER_LOST(4),
+        DRIVER_LOST(ExitCode.UNREACHABLE),
         /** The directory, an endpoint or the media driver cannot be used as configured. */
-        NOT_USABLE(6),
+        NOT_USABLE(ExitCode.PRECONDITION),
         /** This process stood still for so long that the media driver gave it up. */
-        NOT_RUN(7),
+        NOT_RUN(ExitCode.NOT_RUN),
         /** The journal's disk refused. */
-        JOURNAL_FAILED(70),
+        JOURNAL_FAILED(ExitCode.INTERNAL),
         /** An agent met what it cannot go on from. */
-        AGENT_FAILED(70);
+        AGENT_FAILED(ExitCode.INTERNAL);
 
         private final int exitCode;
 

@@ -13,7 +13,7 @@ import io.belay.journal.JournalFiles;
 import io.belay.journal.OutputFile;
 import io.belay.journal.tools.CommandException;
 import io.belay.journal.tools.read.EntryFilter;
-import io.belay.support.process.ExitCode;
+import io.belay.node.cli.ExitCodes;
 import io.belay.support.text.JsonLine;
 import picocli.CommandLine.Option;
 
@@ -40,7 +40,7 @@ final class BenchmarkOptions
     {
         if (!isAskedFor && null != jsonFile)
         {
-            throw new CommandException(ExitCode.USAGE, "--json goes with --benchmark");
+            throw new CommandException(ExitCodes.USAGE, "--json goes with --benchmark");
         }
 
         return isAskedFor;
@@ -62,7 +62,7 @@ final class BenchmarkOptions
     {
         if (rounds < 1)
         {
-            throw new CommandException(ExitCode.USAGE, "--rounds must be 1 or more, not " + rounds);
+            throw new CommandException(ExitCodes.USAGE, "--rounds must be 1 or more, not " + rounds);
         }
 
         final List<ReplayBenchmark.Row> rows = new ReplayBenchmark(files, filter).run(rounds);
@@ -72,7 +72,7 @@ final class BenchmarkOptions
             write(rows);
         }
 
-        return ExitCode.OK;
+        return ExitCodes.OK;
     }
 
     private void write(final List<ReplayBenchmark.Row> rows) throws CommandException
@@ -85,7 +85,7 @@ final class BenchmarkOptions
         }
         catch (final IOException ex)
         {
-            throw new CommandException(ExitCode.PRECONDITION, "--json: " + ex.getMessage(), ex);
+            throw new CommandException(ExitCodes.PRECONDITION, "--json: " + ex.getMessage(), ex);
         }
     }
 }

@@ -14,7 +14,7 @@ import io.belay.cli.journal.output.Progress;
 import io.belay.journal.JournalFiles;
 import io.belay.journal.tools.CommandException;
 import io.belay.journal.tools.read.EntryFilter;
-import io.belay.support.process.ExitCode;
+import io.belay.node.cli.ExitCodes;
 import io.belay.support.text.Line;
 import io.belay.wire.MarketNames;
 import org.agrona.concurrent.SystemNanoClock;
@@ -85,7 +85,7 @@ public final class DiffCommand extends JournalCommand
         final EntryFilter filter = rangeOptions.filter(marketOptions.resolve(names, files, others));
         if (filter.hasSequence())
         {
-            throw new CommandException(ExitCode.USAGE, "two journals count their sequences differently: --from and " +
+            throw new CommandException(ExitCodes.USAGE, "two journals count their sequences differently: --from and " +
                 "--to take a position, a txid or a time here");
         }
 
@@ -146,7 +146,7 @@ public final class DiffCommand extends JournalCommand
             note(notes, "no market is in both journals: nothing was compared");
         }
 
-        int exitCode = divergences.isEmpty() && !isNothing ? ExitCode.OK : ExitCode.NEGATIVE;
+        int exitCode = divergences.isEmpty() && !isNothing ? ExitCodes.OK : ExitCodes.NEGATIVE;
         for (final DiffSide side : List.of(a, b))
         {
             if (null != side.hole())
@@ -155,7 +155,7 @@ public final class DiffCommand extends JournalCommand
             }
         }
 
-        return ExitCode.OK == exitCode ?
+        return ExitCodes.OK == exitCode ?
             tellAbsent(notes, "each of the two", diff.absent(), names, "") : exitCode;
     }
 }

@@ -13,7 +13,7 @@ import io.belay.journal.tools.read.EntryFilter;
 import io.belay.journal.tools.read.EntryView;
 import io.belay.journal.tools.read.EntryWalk;
 import io.belay.journal.tools.read.Hole;
-import io.belay.support.process.ExitCode;
+import io.belay.node.cli.ExitCodes;
 import io.belay.wire.MarketNames;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -72,7 +72,7 @@ public final class DumpCommand extends JournalCommand
         dead = DeadEntries.find(files, filter.firstSequence());
         final int exitCode = print(files, output, notes);
 
-        return ExitCode.OK == exitCode ? tellAbsent(
+        return ExitCodes.OK == exitCode ? tellAbsent(
             notes, "the journal", AbsentMarkets.of(files, filter.marketIds()), names, "") : exitCode;
     }
 
@@ -89,7 +89,7 @@ public final class DumpCommand extends JournalCommand
 
             if (!isAtEnd)
             {
-                return ExitCode.OK;
+                return ExitCodes.OK;
             }
 
             return conclude(notes, null == walk.finding() ?

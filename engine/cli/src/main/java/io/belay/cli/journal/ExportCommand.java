@@ -21,7 +21,7 @@ import io.belay.journal.tools.ReplayTarget;
 import io.belay.journal.tools.read.AbsentMarkets;
 import io.belay.journal.tools.read.DeadEntries;
 import io.belay.journal.tools.read.EntryFilter;
-import io.belay.support.process.ExitCode;
+import io.belay.node.cli.ExitCodes;
 import io.belay.wire.MarketNames;
 import org.agrona.concurrent.SystemNanoClock;
 import picocli.CommandLine.Command;
@@ -121,7 +121,7 @@ public final class ExportCommand extends JournalCommand
             output.line(row.print(frame, dead.contains(frame)));
             if (output.isClosed())
             {
-                throw new CommandException(ExitCode.OUTPUT_CLOSED, null);
+                throw new CommandException(ExitCodes.OUTPUT_CLOSED, null);
             }
 
             return true;
@@ -194,12 +194,12 @@ public final class ExportCommand extends JournalCommand
         {
             note(notes, replay.resumeWords());
 
-            return ExitCode.INTERRUPTED;
+            return ExitCodes.INTERRUPTED;
         }
 
-        final int exitCode = null == replay.hole() ? ExitCode.OK : conclude(notes, replay.hole());
+        final int exitCode = null == replay.hole() ? ExitCodes.OK : conclude(notes, replay.hole());
 
-        return ExitCode.OK == exitCode ? tellAbsent(
+        return ExitCodes.OK == exitCode ? tellAbsent(
             notes, "the journal", AbsentMarkets.of(files, filter.marketIds()), names, "") : exitCode;
     }
 }

@@ -16,7 +16,7 @@ import io.belay.journal.Permission;
 import io.belay.journal.tools.CommandException;
 import io.belay.journal.tools.read.Finding;
 import io.belay.journal.tools.read.Hole;
-import io.belay.support.process.ExitCode;
+import io.belay.node.cli.ExitCodes;
 import io.belay.wire.MarketId;
 import io.belay.wire.MarketNames;
 import org.agrona.collections.LongHashSet;
@@ -52,7 +52,7 @@ abstract class JournalCommand implements Callable<Integer>
             final int exitCode = run(open(directory), output, notes);
             output.flush();
 
-            return output.isClosed() ? ExitCode.OUTPUT_CLOSED : exitCode;
+            return output.isClosed() ? ExitCodes.OUTPUT_CLOSED : exitCode;
         }
         catch (final CommandException ex)
         {
@@ -66,7 +66,7 @@ abstract class JournalCommand implements Callable<Integer>
         }
         catch (final ClosedByInterruptException ex)
         {
-            return ExitCode.INTERRUPTED;
+            return ExitCodes.INTERRUPTED;
         }
         catch (final IOException | UncheckedIOException ex)
         {
@@ -74,14 +74,14 @@ abstract class JournalCommand implements Callable<Integer>
             note(notes, ex instanceof AccessDeniedException denied ? Permission.refusal(Path.of(denied.getFile())) :
                 "cannot read " + directory + ": " + ex.getMessage());
 
-            return ExitCode.PRECONDITION;
+            return ExitCodes.PRECONDITION;
         }
         catch (final InternalError ex)
         {
             output.flush();
             note(notes, "cannot read " + directory + ": " + pageWords() + " (" + ex.getMessage() + ")");
 
-            return ExitCode.PRECONDITION;
+            return ExitCodes.PRECONDITION;
         }
         finally
         {
@@ -118,11 +118,11 @@ abstract class JournalCommand implements Callable<Integer>
         }
         catch (final AccessDeniedException ex)
         {
-            throw new CommandException(ExitCode.PRECONDITION, Permission.refusal(Path.of(ex.getFile())), ex);
+            throw new CommandException(ExitCodes.PRECONDITION, Permission.refusal(Path.of(ex.getFile())), ex);
         }
         catch (final NoSuchFileException ex)
         {
-            throw new CommandException(ExitCode.PRECONDITION, words(ex), ex);
+            throw new CommandException(ExitCodes.PRECONDITION, words(ex), ex);
         }
     }
 
@@ -150,7 +150,7 @@ abstract class JournalCommand implements Callable<Integer>
     {
         if (limit < 1)
         {
-            throw new CommandException(ExitCode.USAGE, "--limit must be 1 or more, not " + limit);
+            throw new CommandException(ExitCodes.USAGE, "--limit must be 1 or more, not " + limit);
         }
     }
 
@@ -167,7 +167,7 @@ abstract class JournalCommand implements Callable<Integer>
             note(notes, hole.tailWords());
         }
 
-        return ExitCode.OK;
+        return ExitCodes.OK;
     }
 
     /**
@@ -185,7 +185,7 @@ abstract class JournalCommand implements Callable<Integer>
                 ")" + tail);
         }
 
-        return marketIds.isEmpty() ? ExitCode.OK : ExitCode.PRECONDITION;
+        return marketIds.isEmpty() ? ExitCodes.OK : ExitCodes.PRECONDITION;
     }
 
     /** Tells of damage, and what to do. */
@@ -195,6 +195,6 @@ abstract class JournalCommand implements Callable<Integer>
         note(notes, (isNewer ? "" : "corrupt: ") + finding);
         note(notes, finding.advice());
 
-        return isNewer ? ExitCode.PRECONDITION : ExitCode.CORRUPT;
+        return isNewer ? ExitCodes.PRECONDITION : ExitCodes.CORRUPTION;
     }
 }

@@ -10,7 +10,7 @@ import java.util.List;
 import io.belay.journal.JournalFiles;
 import io.belay.journal.KeptNames;
 import io.belay.journal.tools.CommandException;
-import io.belay.support.process.ExitCode;
+import io.belay.node.cli.ExitCodes;
 import io.belay.wire.MarketId;
 import io.belay.wire.MarketNames;
 import org.agrona.collections.LongHashSet;
@@ -60,7 +60,7 @@ final class MarketOptions
         }
         catch (final IllegalArgumentException ex)
         {
-            throw new CommandException(ExitCode.USAGE, ex.getMessage(), ex);
+            throw new CommandException(ExitCodes.USAGE, ex.getMessage(), ex);
         }
 
         for (final JournalFiles journal : journals)
@@ -94,7 +94,7 @@ final class MarketOptions
         }
         catch (final IOException ex)
         {
-            throw new CommandException(ExitCode.USAGE, "--names: cannot read " + file + ": " + reason(ex), ex);
+            throw new CommandException(ExitCodes.USAGE, "--names: cannot read " + file + ": " + reason(ex), ex);
         }
     }
 

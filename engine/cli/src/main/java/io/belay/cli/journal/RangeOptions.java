@@ -5,7 +5,7 @@ import java.time.ZoneId;
 import io.belay.journal.tools.CommandException;
 import io.belay.journal.tools.read.Bound;
 import io.belay.journal.tools.read.EntryFilter;
-import io.belay.support.process.ExitCode;
+import io.belay.node.cli.ExitCodes;
 import org.agrona.collections.LongHashSet;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -52,7 +52,7 @@ final class RangeOptions
         if (1 != marketIds.size() && (isOfOneMarket(from) || isOfOneMarket(to)))
         {
             throw new CommandException(
-                ExitCode.USAGE, "each market counts its own positions and txids: such a bound needs exactly one " +
+                ExitCodes.USAGE, "each market counts its own positions and txids: such a bound needs exactly one " +
                     "--market");
         }
 

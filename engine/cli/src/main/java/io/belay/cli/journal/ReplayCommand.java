@@ -22,7 +22,7 @@ import io.belay.journal.tools.ReplayTarget;
 import io.belay.journal.tools.read.AbsentMarkets;
 import io.belay.journal.tools.read.DeadEntries;
 import io.belay.journal.tools.read.EntryFilter;
-import io.belay.support.process.ExitCode;
+import io.belay.node.cli.ExitCodes;
 import io.belay.support.text.Line;
 import io.belay.wire.MarketNames;
 import org.agrona.concurrent.SystemNanoClock;
@@ -201,7 +201,7 @@ public final class ReplayCommand extends JournalCommand
         }
         catch (final CommandException ex)
         {
-            result = ExitCode.OUTPUT_CLOSED == ex.exitCode() ? null : FAILED; // Nobody is left to be told.
+            result = ExitCodes.OUTPUT_CLOSED == ex.exitCode() ? null : FAILED; // Nobody is left to be told.
             throw ex;
         }
         finally
@@ -222,7 +222,7 @@ public final class ReplayCommand extends JournalCommand
         {
             note(notes, replay.resumeWords());
 
-            return ExitCode.INTERRUPTED;
+            return ExitCodes.INTERRUPTED;
         }
 
         for (final Map<String, Object> line : target.results())
@@ -230,9 +230,9 @@ public final class ReplayCommand extends JournalCommand
             output.line(print(line));
         }
 
-        final int exitCode = null == replay.hole() ? ExitCode.OK : conclude(notes, replay.hole());
+        final int exitCode = null == replay.hole() ? ExitCodes.OK : conclude(notes, replay.hole());
 
-        return ExitCode.OK == exitCode ? tellAbsent(
+        return ExitCodes.OK == exitCode ? tellAbsent(
             notes, "the journal", AbsentMarkets.of(files, filter.marketIds()), names, "") : exitCode;
     }
 

@@ -14,7 +14,7 @@ import io.belay.journal.SnapshotFiles;
 import io.belay.journal.StoredSnapshot;
 import io.belay.journal.tools.CommandException;
 import io.belay.journal.tools.read.AbsentMarkets;
-import io.belay.support.process.ExitCode;
+import io.belay.node.cli.ExitCodes;
 import io.belay.wire.MarketId;
 import io.belay.wire.MarketNames;
 import org.agrona.collections.LongHashSet;
@@ -62,7 +62,7 @@ public final class RestoreCommand extends JournalCommand
                 note(notes, "there is no snapshot of market " + market + ", and its frames up to txid " + snapshot.txid() +
                     " were lost before 'belay rebuild --after-gap': replay from txid:" + (snapshot.txid() + 1));
 
-                return ExitCode.NEGATIVE;
+                return ExitCodes.NEGATIVE;
             }
 
             files.copy(snapshot, target);
@@ -77,21 +77,21 @@ public final class RestoreCommand extends JournalCommand
                 output.line(words);
             }
 
-            return ExitCode.OK;
+            return ExitCodes.OK;
         }
         catch (final OutputFile.WriteException ex)
         {
-            throw ex.isOfStandardOutput() ? new CommandException(ExitCode.OUTPUT_CLOSED, null, ex) :
-                new CommandException(ExitCode.PRECONDITION, ex.getMessage(), ex);
+            throw ex.isOfStandardOutput() ? new CommandException(ExitCodes.OUTPUT_CLOSED, null, ex) :
+                new CommandException(ExitCodes.PRECONDITION, ex.getMessage(), ex);
         }
         catch (final IllegalArgumentException ex)
         {
-            throw new CommandException(ExitCode.USAGE, ex.getMessage(), ex);
+            throw new CommandException(ExitCodes.USAGE, ex.getMessage(), ex);
         }
         catch (final SnapshotException ex)
         {
             throw new CommandException(SnapshotException.Reason.DAMAGED == ex.reason() ?
-                ExitCode.CORRUPT : ExitCode.PRECONDITION, ex.getMessage(), ex);
+                ExitCodes.CORRUPTION : ExitCodes.PRECONDITION, ex.getMessage(), ex);
         }
     }
 
@@ -101,9 +101,9 @@ public final class RestoreCommand extends JournalCommand
         marketIds.add(marketId);
         final MarketNames names = new MarketNames();
         names.add(market);
-        if (ExitCode.OK != tellAbsent(notes, "the journal", AbsentMarkets.of(journal, marketIds), names, ""))
+        if (ExitCodes.OK != tellAbsent(notes, "the journal", AbsentMarkets.of(journal, marketIds), names, ""))
         {
-            return ExitCode.PRECONDITION;
+            return ExitCodes.PRECONDITION;
         }
 
         journal.refresh();
@@ -113,7 +113,7 @@ public final class RestoreCommand extends JournalCommand
             "and retention has deleted all frames before sequence " + first + ": unless the market began " +
                 "later, its state cannot be had from here. Look at the other node, or in a backup"));
 
-        return ExitCode.NEGATIVE;
+        return ExitCodes.NEGATIVE;
     }
 
     /** The directory may be the node's or, inside it, the journal's. */

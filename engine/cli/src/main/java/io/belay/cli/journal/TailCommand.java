@@ -14,7 +14,7 @@ import io.belay.journal.tools.read.EntryFilter;
 import io.belay.journal.tools.read.EntryView;
 import io.belay.journal.tools.read.EntryWalk;
 import io.belay.journal.tools.read.Hole;
-import io.belay.support.process.ExitCode;
+import io.belay.node.cli.ExitCodes;
 import io.belay.wire.MarketNames;
 import org.agrona.SystemUtil;
 import picocli.CommandLine.Command;
@@ -108,7 +108,7 @@ public final class TailCommand extends JournalCommand
             {
                 if (Thread.currentThread().isInterrupted())
                 {
-                    return ExitCode.INTERRUPTED;
+                    return ExitCodes.INTERRUPTED;
                 }
 
                 tellRetired(walk, notes);
@@ -132,7 +132,7 @@ public final class TailCommand extends JournalCommand
             note(notes, "another journal stands here now: begin again with --from txid:" + (nextTxid > 0 ? nextTxid :
                 "N, one --market at a time, N being the txid behind the last one taken"));
 
-            return ExitCode.PRECONDITION;
+            return ExitCodes.PRECONDITION;
         }
 
         if (isDefect)
@@ -140,7 +140,7 @@ public final class TailCommand extends JournalCommand
             return conclude(notes, Hole.judge(files, walk.finding()));
         }
 
-        return follow ? ExitCode.OK :
+        return follow ? ExitCodes.OK :
             tellAbsent(notes, "the journal", AbsentMarkets.of(files, filter.marketIds()), names, "");
     }
 
@@ -158,12 +158,12 @@ public final class TailCommand extends JournalCommand
     {
         if (null != last && rangeOptions.hasFrom())
         {
-            throw new CommandException(ExitCode.USAGE, "reading begins either with the last entries (-n) or at --from");
+            throw new CommandException(ExitCodes.USAGE, "reading begins either with the last entries (-n) or at --from");
         }
 
         if ((null != last && last < 0) || limit < 1)
         {
-            throw new CommandException(ExitCode.USAGE, "-n must be 0 or more and --limit 1 or more");
+            throw new CommandException(ExitCodes.USAGE, "-n must be 0 or more and --limit 1 or more");
         }
 
         try
@@ -171,14 +171,14 @@ public final class TailCommand extends JournalCommand
             final long intervalNs = SystemUtil.parseDuration("--interval", interval);
             if (intervalNs < TimeUnit.MILLISECONDS.toNanos(1))
             {
-                throw new CommandException(ExitCode.USAGE, "--interval must be 1ms or more, not " + interval);
+                throw new CommandException(ExitCodes.USAGE, "--interval must be 1ms or more, not " + interval);
             }
 
             return intervalNs;
         }
         catch (final NumberFormatException ex)
         {
-            throw new CommandException(ExitCode.USAGE, "--interval: " + ex.getMessage(), ex);
+            throw new CommandException(ExitCodes.USAGE, "--interval: " + ex.getMessage(), ex);
         }
     }
 

@@ -22,6 +22,7 @@ import io.belay.driver.Preflight;
 import io.belay.driver.PropertiesSource;
 import io.belay.driver.TimerSlack;
 import io.belay.driver.seal.Secret;
+import io.belay.node.cli.ExitCodes;
 import io.belay.support.process.ServiceManager;
 import io.belay.support.process.StopSignal;
 import picocli.CommandLine.Command;
@@ -58,7 +59,6 @@ import picocli.CommandLine.Spec;
     })
 public final class DriverCommand implements Callable<Integer>
 {
-    private static final int EXIT_PRECONDITION = 6;
     private static final String PROFILE_KEY = "belay.driver.profile";
 
     @Parameters(
@@ -122,7 +122,7 @@ public final class DriverCommand implements Callable<Integer>
             err.println("belay driver: " + ex.getMessage());
             err.flush();
 
-            return EXIT_PRECONDITION;
+            return ExitCodes.PRECONDITION;
         }
     }
 

@@ -15,7 +15,8 @@ import java.util.Set;
 public final class StandardOutput extends OutputStream
 {
     /** Corrupt data, appends that are not durable, and a defect. Other exit codes would make a script trust the output. */
-    private static final Set<Integer> WORSE_THAN_LOST_OUTPUT = Set.of(ExitCode.CORRUPT, 5, 70);
+    private static final Set<Integer> WORSE_THAN_LOST_OUTPUT =
+        Set.of(ExitCode.CORRUPTION, ExitCode.NOT_DURABLE, ExitCode.INTERNAL);
     private static final StandardOutput OF_PROCESS = new StandardOutput();
 
     private final FileOutputStream out = new FileOutputStream(FileDescriptor.out);

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 
 import io.belay.journal.tools.CommandException;
-import io.belay.support.process.ExitCode;
+import io.belay.node.cli.ExitCodes;
 import io.belay.support.process.OutputReader;
 import io.belay.support.process.StandardOutput;
 
@@ -29,7 +29,7 @@ public final class Output
     {
         if (OutputReader.isGone())
         {
-            throw new CommandException(ExitCode.OUTPUT_CLOSED, null);
+            throw new CommandException(ExitCodes.OUTPUT_CLOSED, null);
         }
     }
 
@@ -41,8 +41,8 @@ public final class Output
      */
     public static CommandException refusal(final IOException failure)
     {
-        return OutputReader.isGone(failure) ? new CommandException(ExitCode.OUTPUT_CLOSED, null, failure) :
-            new CommandException(ExitCode.OUTPUT_LOST, StandardOutput.words(failure), failure);
+        return OutputReader.isGone(failure) ? new CommandException(ExitCodes.OUTPUT_CLOSED, null, failure) :
+            new CommandException(ExitCodes.OUTPUT_LOST, StandardOutput.words(failure), failure);
     }
 
     public void line(final String line)

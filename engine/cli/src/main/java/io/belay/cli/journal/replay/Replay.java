@@ -15,7 +15,7 @@ import io.belay.journal.tools.read.EntryFilter;
 import io.belay.journal.tools.read.EntryView;
 import io.belay.journal.tools.read.Hole;
 import io.belay.journal.tools.read.LiveWalk;
-import io.belay.support.process.ExitCode;
+import io.belay.node.cli.ExitCodes;
 import org.agrona.concurrent.BackoffIdleStrategy;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.SystemNanoClock;
@@ -166,7 +166,7 @@ public final class Replay
         if (!frame.hasPayload())
         {
             throw new CommandException(
-                ExitCode.CORRUPT, walk.finding("a frame that says it has more bytes than there are").toString());
+                ExitCodes.CORRUPTION, walk.finding("a frame that says it has more bytes than there are").toString());
         }
 
         resumeSequence = frame.sequence();

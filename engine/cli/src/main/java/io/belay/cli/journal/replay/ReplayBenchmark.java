@@ -15,7 +15,7 @@ import io.belay.journal.tools.CommandException;
 import io.belay.journal.tools.read.DeadEntries;
 import io.belay.journal.tools.read.EntryFilter;
 import io.belay.journal.tools.read.EntryWalk;
-import io.belay.support.process.ExitCode;
+import io.belay.node.cli.ExitCodes;
 import io.belay.support.text.Line;
 import org.agrona.concurrent.SystemNanoClock;
 
@@ -117,7 +117,7 @@ public final class ReplayBenchmark
 
         if (0 == frames)
         {
-            throw new CommandException(ExitCode.PRECONDITION, "there is no frame to replay");
+            throw new CommandException(ExitCodes.PRECONDITION, "there is no frame to replay");
         }
 
         final double[] ratios = new double[rounds];
@@ -202,7 +202,7 @@ public final class ReplayBenchmark
         frames = replay.frames();
         if (null != replay.hole() && replay.hole().isLoss())
         {
-            throw new CommandException(ExitCode.CORRUPT, "corrupt: " + replay.hole().finding());
+            throw new CommandException(ExitCodes.CORRUPTION, "corrupt: " + replay.hole().finding());
         }
 
         return System.nanoTime() - beginNs;

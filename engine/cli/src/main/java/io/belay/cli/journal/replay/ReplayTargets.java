@@ -13,7 +13,7 @@ import io.belay.journal.tools.CommandException;
 import io.belay.journal.tools.ReplayOrder;
 import io.belay.journal.tools.ReplayTarget;
 import io.belay.journal.tools.ReplayTargetProvider;
-import io.belay.support.process.ExitCode;
+import io.belay.node.cli.ExitCodes;
 
 /**
  * Finds the target that a name means: those that need nothing but this room, then those that other rooms add.
@@ -58,7 +58,7 @@ public final class ReplayTargets
             }
         }
 
-        throw new CommandException(ExitCode.USAGE, "--target: '" + order.name() + "' is none of: " + forms());
+        throw new CommandException(ExitCodes.USAGE, "--target: '" + order.name() + "' is none of: " + forms());
     }
 
     private String forms()

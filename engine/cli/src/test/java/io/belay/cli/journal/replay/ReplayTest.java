@@ -23,7 +23,7 @@ import io.belay.journal.tools.WalEntries;
 import io.belay.journal.tools.read.Bound;
 import io.belay.journal.tools.read.DeadEntries;
 import io.belay.journal.tools.read.EntryFilter;
-import io.belay.support.process.ExitCode;
+import io.belay.node.cli.ExitCodes;
 import org.agrona.collections.LongHashSet;
 import org.agrona.concurrent.SystemNanoClock;
 import org.junit.jupiter.api.AfterEach;
@@ -62,7 +62,7 @@ class ReplayTest
 
             if (frame.txid() == failingTxid)
             {
-                throw new CommandException(ExitCode.PRECONDITION, "no");
+                throw new CommandException(ExitCodes.PRECONDITION, "no");
             }
 
             txids.add(frame.txid());
