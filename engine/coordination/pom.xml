@@ -27,6 +27,10 @@
     </dependency>
     <dependency>
       <groupId>io.belay</groupId>
+      <artifactId>belay-wake</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.belay</groupId>
       <artifactId>belay-transport</artifactId>
       <type>test-jar</type>
       <scope>test</scope>

@@ -1,6 +1,6 @@
 package io.belay.driver;
 
-import org.agrona.concurrent.BackoffIdleStrategy;
+import io.belay.wake.Backoffs;
 import org.agrona.concurrent.IdleStrategy;
 
 /**
@@ -15,10 +15,7 @@ import org.agrona.concurrent.IdleStrategy;
  */
 public final class ParkAtOnce implements IdleStrategy
 {
-    private static final long PARK_NS_MIN = 50_000;
-    private static final long PARK_NS_MAX = 1_000_000;
-
-    private final IdleStrategy parks = new BackoffIdleStrategy(0, 0, PARK_NS_MIN, PARK_NS_MAX);
+    private final IdleStrategy parks = Backoffs.parkAtOnce();
 
     @Override
     public void idle(final int workCount)

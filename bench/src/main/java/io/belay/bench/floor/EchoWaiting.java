@@ -2,9 +2,9 @@ package io.belay.bench.floor;
 
 import io.aeron.AvailableImageHandler;
 import io.aeron.ExclusivePublication;
+import io.belay.wake.Backoffs;
 import io.belay.wake.Sleeper;
 import io.belay.wake.WakeIdleStrategy;
-import org.agrona.concurrent.BackoffIdleStrategy;
 import org.agrona.concurrent.IdleStrategy;
 
 /**
@@ -26,7 +26,7 @@ final class EchoWaiting implements AutoCloseable
     EchoWaiting(final Sleeper sleeper)
     {
         this.sleeper = sleeper;
-        idle = new WakeIdleStrategy(sleeper, new BackoffIdleStrategy(10, 20, 50_000, 1_000_000), true);
+        idle = new WakeIdleStrategy(sleeper, Backoffs.spinBriefly(), true);
     }
 
     /** Whoever waits so is woken for all that comes to a subscription with this listener; null, who polls, for none. */

@@ -34,7 +34,7 @@ final class ImportRules
         entry("fanout", new Room("engine/fanout", "wire", "wake", "journal", "driver", "transport")),
         entry("files", new Room("engine/files", "wire", "wake", "journal", "transfer", "transport", "clock", "fanout")),
         entry("kv", new Room("engine/kv", "wire", "wake", "journal", "driver", "transport", "clock", "client", "fanout")),
-        entry("coordination", new Room("engine/coordination", "wire", "journal", "transport", "clock", "replication")),
+        entry("coordination", new Room("engine/coordination", "wire", "wake", "journal", "transport", "clock", "replication")),
         entry("node", new Room(
             "engine/node", "wire", "wake", "journal", "driver", "transport", "clock", "client", "replication", "fanout",
             "files", "kv", "coordination")),

@@ -22,13 +22,13 @@ import io.belay.transport.NodeNotFoundException;
 import io.belay.transport.NodeSearch;
 import io.belay.transport.Nodes;
 import io.belay.transport.ReachableNodes;
+import io.belay.wake.Backoffs;
 import io.belay.wire.LibraryVersions;
 import io.belay.wire.MarketId;
 import org.agrona.BitUtil;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.ErrorHandler;
-import org.agrona.concurrent.BackoffIdleStrategy;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.SystemNanoClock;
@@ -517,9 +517,6 @@ public final class BelayClient implements AutoCloseable
     /** What a client is made of. Each setter answers this context; a connect takes a copy. */
     public static final class Context
     {
-        private static final int YIELD_COUNT = 5_000;
-        private static final long PARK_NS_MIN = 50_000;
-        private static final long PARK_NS_MAX = 1_000_000;
         private static final long OUTCOME_TIMEOUT_NS = 2_000_000_000L;
         /** A node is started again within that time, mostly also its machine. */
         private static final long RESEND_TIMEOUT_NS = 120_000_000_000L;
@@ -785,7 +782,7 @@ public final class BelayClient implements AutoCloseable
                 .batchAppends(isBatching)
                 .outcomeTimeoutNs(outcomeTimeoutNs)
                 .connectTimeoutNs(connectTimeoutNs)
-                .idleStrategy(null == idleStrategy ? newIdleStrategy() : idleStrategy)
+                .idleStrategy(null == idleStrategy ? Backoffs.yieldLong() : idleStrategy)
                 .errorHandler(errorHandler);
 
             copy.isNewClient = isNewClient || 0 == clientId;
@@ -794,11 +791,6 @@ public final class BelayClient implements AutoCloseable
             copy.remoteNodes.putAll(remoteNodes);
 
             return copy.outcomeHandler(outcomeHandler);
-        }
-
-        private static IdleStrategy newIdleStrategy()
-        {
-            return new BackoffIdleStrategy(0, YIELD_COUNT, PARK_NS_MIN, PARK_NS_MAX);
         }
 
         /** Two processes with one id would be taken for one client, so it must not come from the time of day. */

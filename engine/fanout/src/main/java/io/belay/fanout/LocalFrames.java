@@ -7,10 +7,10 @@ import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 
 import io.belay.transport.DriverNodes;
+import io.belay.wake.Backoffs;
 import io.belay.wake.Sleeper;
 import io.belay.wake.WakeIdleStrategy;
 import org.agrona.CloseHelper;
-import org.agrona.concurrent.BackoffIdleStrategy;
 import org.agrona.concurrent.YieldingIdleStrategy;
 
 /** Frames of a node of this machine. When that dies they come from another one, as soon as there is one. */
@@ -164,7 +164,7 @@ final class LocalFrames implements FrameSource
     /** Sleeps beside a node that does, and else looks often. */
     static WakeIdleStrategy idleStrategy(final Sleeper sleeper)
     {
-        return new WakeIdleStrategy(sleeper, new BackoffIdleStrategy(10, 20, 50_000, 1_000_000), true);
+        return new WakeIdleStrategy(sleeper, Backoffs.spinBriefly(), true);
     }
 
     private void begin(final int row, final String market, final ReadPosition known)

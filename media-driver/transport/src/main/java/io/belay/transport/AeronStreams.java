@@ -13,6 +13,7 @@ import io.aeron.exceptions.ConductorServiceTimeoutException;
 import io.aeron.exceptions.DriverTimeoutException;
 import io.aeron.exceptions.RegistrationException;
 import io.belay.support.thread.Interrupts;
+import io.belay.wake.ConductorSleep;
 import io.belay.wake.Sleeper;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.status.CountersReader;

@@ -1,6 +1,9 @@
 /**
- * Threads that block when they find nothing, and are woken by whoever writes for them, in whichever process that is. For
- * machines whose processor time is capped: there whatever polls uses the cap up, and then everything stands still.
+ * How threads wait: idle strategies, and the policies that decide when a yield pays off. Their constants were tuned by
+ * measurement. Strategies that driver settings name by class stay in {@code io.belay.driver}.
+ * <p>
+ * Where CPU time is capped, polling uses up the cap and then all threads stall. There, threads block when they find nothing, and
+ * are woken by the thread that writes for them, in whichever process that is.
  * <p>
  * Where to begin: {@link io.belay.wake.Sleeper} is the idle strategy of such a thread, and notes what it writes.
  * <pre>

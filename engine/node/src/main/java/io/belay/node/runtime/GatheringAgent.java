@@ -1,6 +1,7 @@
 package io.belay.node.runtime;
 
 import io.belay.replication.OwnerAgent;
+import io.belay.wake.WaitBackoff;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.NanoClock;
 
@@ -22,7 +23,7 @@ final class GatheringAgent implements Agent
     private final Runnable yielding;
     private final NanoClock clock;
     private final long gatherNs;
-    private final VainWaits waits = new VainWaits();
+    private final WaitBackoff waits = new WaitBackoff();
     private boolean isGathering;
     private boolean isSynced;
     private long sinceNs;
@@ -120,7 +121,7 @@ final class GatheringAgent implements Agent
             if (more > 0)
             {
                 lastNs = clock.nanoTime();
-                waitedNs = waitedNs < VainWaits.LATE_NS ? 0 : waitedNs; // A late wait is the last one.
+                waitedNs = waitedNs < WaitBackoff.LATE_NS ? 0 : waitedNs; // A late wait is the last one.
             }
         }
 

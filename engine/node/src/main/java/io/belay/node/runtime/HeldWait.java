@@ -2,6 +2,7 @@ package io.belay.node.runtime;
 
 import java.util.function.LongSupplier;
 
+import io.belay.wake.WaitBackoff;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.NanoClock;
 
@@ -20,7 +21,7 @@ final class HeldWait implements Agent
     private final Runnable yielding;
     private final NanoClock clock;
     /** A standby of an earlier version never says it, and one that is far away not in time. */
-    private final VainWaits waits = new VainWaits();
+    private final WaitBackoff waits = new WaitBackoff();
     private boolean isWaiting;
     private long awaitedWords;
     private long sinceNs;

@@ -14,7 +14,6 @@ import java.util.function.LongSupplier;
 
 import io.belay.clock.HybridLogicalClock;
 import io.belay.coordination.CoordinatorArbiter;
-import io.belay.coordination.CoordinatorIdleStrategy;
 import io.belay.coordination.FileReports;
 import io.belay.coordination.server.CoordinatorLog;
 import io.belay.coordination.server.CoordinatorReserve;
@@ -56,8 +55,10 @@ import io.belay.transport.AeronStreams;
 import io.belay.transport.InboundStream;
 import io.belay.transport.NodeCounter;
 import io.belay.transport.RemoteNode;
+import io.belay.wake.CoordinatorIdleStrategy;
 import io.belay.wake.Sleeper;
 import io.belay.wake.WakeIdleStrategy;
+import io.belay.wake.YieldAfterWork;
 import org.agrona.CloseHelper;
 import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.concurrent.Agent;
@@ -66,6 +67,7 @@ import org.agrona.concurrent.BusySpinIdleStrategy;
 import org.agrona.concurrent.CompositeAgent;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.NanoClock;
+import org.agrona.concurrent.SleepingIdleStrategy;
 import org.agrona.concurrent.SystemEpochClock;
 import org.agrona.concurrent.SystemNanoClock;
 import org.agrona.concurrent.YieldingIdleStrategy;
@@ -413,8 +415,7 @@ public final class NodeWiring implements AutoCloseable
         final AgentThreads threads = new AgentThreads(failures::onAgentError);
         failures.watch(threads);
         closeables.push(threads);
-        final HistoryAgent events = new HistoryAgent(history);
-        threads.start(events, events);
+        threads.start(new HistoryAgent(history), new SleepingIdleStrategy(GaugedAgent.INTERVAL_NS)); // A command unparks it.
         threads.start(reports, reports.idleStrategy());
         threads.start(journal.housekeeping(), new HousekeepingIdleStrategy());
         threads.start(snapshots, new BackoffIdleStrategy(0, 0, SNAPSHOT_PARK_MIN_NS, SNAPSHOT_PARK_MAX_NS));
@@ -446,7 +447,7 @@ public final class NodeWiring implements AutoCloseable
             new HeldWait(
                 journalAgent, replication.journal()::ownHeldCount, replication.owner()::standbyHeldCount, yielding, nanoClock),
             new NodeNetwork(sleepers, links.lent(), links.mtuBytes(config)),
-            new AwakeWait(nanoClock, yielding),
+            new YieldAfterWork(nanoClock, yielding),
             config.heartbeatIntervalNs() / OwnDisk.LOOKS_A_BEAT);
     }
 

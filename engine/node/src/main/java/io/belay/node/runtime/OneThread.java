@@ -3,6 +3,7 @@ package io.belay.node.runtime;
 import java.util.function.LongSupplier;
 
 import io.belay.replication.OwnerAgent;
+import io.belay.wake.YieldAfterWork;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.CompositeAgent;
@@ -21,7 +22,7 @@ final class OneThread implements Agent
     private final Agent journal;
     private final Agent both;
     private final Network network;
-    private final AwakeWait awake;
+    private final YieldAfterWork awake;
     private final OwnerStandIn standIn;
 
     /** The way of messages to other threads and machines. */
@@ -52,7 +53,7 @@ final class OneThread implements Agent
         final LongSupplier takenCount,
         final Agent journal,
         final Network network,
-        final AwakeWait awake,
+        final YieldAfterWork awake,
         final long lookNs)
     {
         this.owner = owner;

@@ -19,6 +19,7 @@ import io.belay.node.Cluster;
 import io.belay.node.JournalContent;
 import io.belay.node.RunningNode;
 import io.belay.replication.OwnerAgent;
+import io.belay.wake.YieldAfterWork;
 import org.agrona.IoUtil;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -190,7 +191,8 @@ class OneThreadTest
 
     private OneThread thread(final Agent owner, final Agent journal)
     {
-        return new OneThread(owner, () -> isCatchingUp ? 0 : workDone, journal, new Wire(), new AwakeWait(() -> 0, () -> {}), 1);
+        return new OneThread(
+            owner, () -> isCatchingUp ? 0 : workDone, journal, new Wire(), new YieldAfterWork(() -> 0, () -> {}), 1);
     }
 
     private Agent agent(final String name, final Integer... works)

@@ -1,4 +1,4 @@
-package io.belay.transport;
+package io.belay.wake;
 
 import java.util.concurrent.locks.LockSupport;
 
@@ -8,7 +8,7 @@ import org.agrona.concurrent.IdleStrategy;
  * How the thread waits by which an Aeron client hears its driver: long as a rule, since it hardly ever hears anything, briefly
  * while a stream is being opened, which others wait for.
  */
-final class ConductorSleep implements IdleStrategy
+public final class ConductorSleep implements IdleStrategy
 {
     private static final long OPENING_NS = 100_000_000L;
     private static final long BRIEF_NS = 1_000_000L;
@@ -20,13 +20,13 @@ final class ConductorSleep implements IdleStrategy
     /**
      * @param longNs how long it sleeps while no stream is being opened.
      */
-    ConductorSleep(final long longNs)
+    public ConductorSleep(final long longNs)
     {
         this.longNs = longNs;
     }
 
     /** From any thread: a stream is being opened. */
-    void beBrief()
+    public void beBrief()
     {
         openedNs = System.nanoTime();
         LockSupport.unpark(sleeper);

@@ -1,4 +1,4 @@
-package io.belay.node.runtime;
+package io.belay.wake;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -7,13 +7,13 @@ import java.util.List;
 
 import org.junit.jupiter.api.Test;
 
-class AwakeWaitTest
+class YieldAfterWorkTest
 {
-    private static final long YIELD_NS = AwakeWait.WAIT_NS / 3;
+    private static final long YIELD_NS = YieldAfterWork.WAIT_NS / 3;
 
     private long nowNs;
     private long yieldNs = YIELD_NS;
-    private final AwakeWait awake = new AwakeWait(() -> nowNs, () -> nowNs += yieldNs);
+    private final YieldAfterWork awake = new YieldAfterWork(() -> nowNs, () -> nowNs += yieldNs);
 
     @Test
     void shouldLetAThreadSleepThatHasHadNoWork()
@@ -35,7 +35,7 @@ class AwakeWaitTest
         }
 
         assertEquals(List.of(0, 2, 6, 14, 30), waitedAfter);
-        assertEquals(5 * AwakeWait.WAIT_NS, nowNs);
+        assertEquals(5 * YieldAfterWork.WAIT_NS, nowNs);
     }
 
     @Test

@@ -1,4 +1,4 @@
-package io.belay.node.runtime;
+package io.belay.wake;
 
 import org.agrona.concurrent.NanoClock;
 
@@ -6,13 +6,13 @@ import org.agrona.concurrent.NanoClock;
  * Keeps a thread awake for a moment after work, where more has come by then of late: falling asleep and being woken takes longer
  * than the answer of a standby, or the next append of a client that has just had its outcome.
  */
-final class AwakeWait
+public final class YieldAfterWork
 {
     static final long WAIT_NS = 210_000;
 
     private final NanoClock clock;
     private final Runnable yielding;
-    private final VainWaits waits = new VainWaits();
+    private final WaitBackoff waits = new WaitBackoff();
     private boolean hasWorked;
     private boolean isWaiting;
     private long sinceNs;
@@ -21,14 +21,14 @@ final class AwakeWait
     /**
      * @param yielding lets others run for a moment.
      */
-    AwakeWait(final NanoClock clock, final Runnable yielding)
+    public YieldAfterWork(final NanoClock clock, final Runnable yielding)
     {
         this.clock = clock;
         this.yielding = yielding;
     }
 
     /** Answers what to tell the idle strategy of a duty cycle: its work, or 1 while the thread is to stay awake. */
-    int after(final int work)
+    public int after(final int work)
     {
         if (isWaiting && (work > 0 || waitedNs >= WAIT_NS))
         {
@@ -51,7 +51,7 @@ final class AwakeWait
         return isWaiting ? 1 : work;
     }
 
-    boolean isWaiting()
+    public boolean isWaiting()
     {
         return isWaiting;
     }

@@ -1,4 +1,4 @@
-package io.belay.coordination;
+package io.belay.wake;
 
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;

@@ -1,4 +1,4 @@
-package io.belay.transport;
+package io.belay.wake;
 
 import java.util.concurrent.TimeUnit;
 
