@@ -34,6 +34,7 @@ import io.belay.transport.TransportException;
 import io.belay.wake.SharedAccess;
 import io.belay.wake.Sleeper;
 import io.belay.wake.WakeIdleStrategy;
+import io.belay.wake.YieldThrottle;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.BackoffIdleStrategy;
 import org.agrona.concurrent.SystemNanoClock;
@@ -68,7 +69,7 @@ final class ServingCopy implements StoreServer.Self, AutoCloseable
     private final ClientLog log;
     private final Upkeep upkeep;
     private final StoreServer server;
-    private final Courtesy courtesy = new Courtesy(Thread::yield, SystemNanoClock.INSTANCE);
+    private final YieldThrottle yieldThrottle = new YieldThrottle(Thread::yield, SystemNanoClock.INSTANCE);
     private final FrameHandler onFrame = this::onFrame;
     private LifeLocks.Held sign;
     private InboundStream localRequests;
@@ -173,7 +174,7 @@ final class ServingCopy implements StoreServer.Self, AutoCloseable
         sleeper.ring();
         while (store.flushSome(PUTS_A_TURN))
         {
-            courtesy.letOthersRun();
+            yieldThrottle.letOthersRun();
         }
 
         final boolean isAwaited = server.answer(nowNs);

@@ -1,10 +1,10 @@
-package io.belay.kv.serve;
+package io.belay.wake;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import org.junit.jupiter.api.Test;
 
-class CourtesyTest
+class YieldThrottleTest
 {
     private static final long WORK_NS = 20_000;
 
@@ -14,14 +14,14 @@ class CourtesyTest
     /** Answers for how long others have run meanwhile. */
     private long work(final int pieces, final long turnNs)
     {
-        final Courtesy courtesy = new Courtesy(() ->
+        final YieldThrottle throttle = new YieldThrottle(() ->
         {
             yieldCount++;
             nowNs += turnNs;
         }, () -> nowNs);
         for (int i = 0; i < pieces; i++)
         {
-            courtesy.letOthersRun();
+            throttle.letOthersRun();
             nowNs += WORK_NS;
         }
 
@@ -31,7 +31,7 @@ class CourtesyTest
     @Test
     void shouldLoseATenthOfItsTimeBesideAThreadThatNeverRests()
     {
-        final long lostNs = work(100_000, 3 * Courtesy.LATE_NS);
+        final long lostNs = work(100_000, 3 * YieldThrottle.LATE_NS);
 
         assertEquals(0.1, (double)lostNs / nowNs, 0.005);
     }
@@ -39,7 +39,7 @@ class CourtesyTest
     @Test
     void shouldGiveWayEachTimeToThoseWhoAreSoonDone()
     {
-        work(1_000, Courtesy.LATE_NS - 1);
+        work(1_000, YieldThrottle.LATE_NS - 1);
 
         assertEquals(1_000, yieldCount);
     }

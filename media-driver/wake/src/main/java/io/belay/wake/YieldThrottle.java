@@ -1,14 +1,15 @@
-package io.belay.kv.serve;
+package io.belay.wake;
 
 import java.util.concurrent.TimeUnit;
 
 import org.agrona.concurrent.NanoClock;
 
 /**
- * Lets others run between the pieces of work for which nobody waits: on few cores the client and the nodes are often woken on
- * this thread's. Beside a thread that never rests each such turn would cost a time slice, so a late return ends them for a while.
+ * Yields between pieces of background work, because on few cores a client or a node is often woken on this thread's core. Next to
+ * a thread that never blocks, each yield would cost a time slice, so a late return suspends yielding for a while.
+ * Not thread-safe.
  */
-final class Courtesy
+public final class YieldThrottle
 {
     static final long LATE_NS = TimeUnit.MILLISECONDS.toNanos(1);
     /** So late returns take a tenth of the time at the most. */
@@ -18,14 +19,14 @@ final class Courtesy
     private final NanoClock clock;
     private long pauseEndNs;
 
-    Courtesy(final Runnable yielding, final NanoClock clock)
+    public YieldThrottle(final Runnable yielding, final NanoClock clock)
     {
         this.yielding = yielding;
         this.clock = clock;
         pauseEndNs = clock.nanoTime();
     }
 
-    void letOthersRun()
+    public void letOthersRun()
     {
         final long startNs = clock.nanoTime();
         if (startNs - pauseEndNs >= 0)
