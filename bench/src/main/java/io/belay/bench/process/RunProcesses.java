@@ -57,17 +57,12 @@ public final class RunProcesses implements AutoCloseable
     }
 
     /**
-     * @param profile of the driver. One that is asked for is measured, also where the driver would advise against it; it
-     *                says so in its log.
-     * @return the media driver.
-     * @throws RunException when it cannot be started.
+     * Starts a media driver.
+     *
+     * @param profile   of the driver. One that is asked for is measured, also where the driver would advise against it; it
+     *                  says so in its log.
+     * @param nodeLines of a node's file; those that configure a driver are passed on.
      */
-    public ChildProcess startDriver(final String profile) throws RunException
-    {
-        return startDriver("driver", profile, directories.aeron(), List.of());
-    }
-
-    /** The same in any directory, with those lines of a node's file that configure a driver. */
     public ChildProcess startDriver(final String name, final String profile, final Path directory, final List<String> nodeLines)
         throws RunException
     {

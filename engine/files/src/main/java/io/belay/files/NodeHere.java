@@ -32,12 +32,6 @@ public record NodeHere(Path directory, Supplier<Set<String>> owned, Supplier<Map
     {
     }
 
-    /** For a node whose status is not available. */
-    public NodeHere(final Path directory, final Supplier<Set<String>> owned)
-    {
-        this(directory, owned, Map::of);
-    }
-
     /** Returns 0 if it is not known. */
     long epochOf(final String market)
     {
