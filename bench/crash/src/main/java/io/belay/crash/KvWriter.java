@@ -2,9 +2,9 @@ package io.belay.crash;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Random;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
-import java.util.concurrent.ThreadLocalRandom;
 
 import io.belay.bench.process.ChildMain;
 import io.belay.kv.lmdb.LmdbStore;
@@ -36,6 +36,7 @@ public final class KvWriter
     private final ExpandableArrayBuffer frame = new ExpandableArrayBuffer();
     private final Executor syncer = Executors.newSingleThreadExecutor();
     private final KvScript script;
+    private final Random random;
     private final KvModel past;
     private final KvModel present;
     private final LmdbStore file;
@@ -55,6 +56,7 @@ public final class KvWriter
         store = new VersionedStore(file, MARKET_ID);
         applier = new Applier(store, (verdict) -> { });
         committedTxid = store.state().txid();
+        random = new Random(script.seed() + committedTxid);
     }
 
     /**
@@ -131,7 +133,7 @@ public final class KvWriter
         store.commit();
         onStored(committedTxid); // A commit waits for the checkpoint before it.
         committedTxid = store.state().txid();
-        dueTxid = committedTxid + 1 + ThreadLocalRandom.current().nextInt(COMMIT_FRAMES_MAX);
+        dueTxid = committedTxid + 1 + random.nextInt(COMMIT_FRAMES_MAX);
     }
 
     private void onStored(final long txid)

@@ -71,7 +71,8 @@ class KvCutsTest
     {
         assumeTrue(null == Volume.whyNot(), Volume::whyNot);
 
-        final int exitCode = cut("--cuts", "2", "--dir", directory.toString());
+        final int exitCode =
+            cut("--cuts", "2", "--seed", System.getProperty("belay.test.seed", "1"), "--dir", directory.toString());
 
         assumeFalse(err.toString().contains("no disk can be mounted here"), err::toString);
         assertEquals(0, exitCode, () -> out + System.lineSeparator() + err);

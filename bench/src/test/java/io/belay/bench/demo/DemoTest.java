@@ -282,7 +282,9 @@ class DemoTest
 
     private int demo(final String... arguments)
     {
-        final String[] all = Stream.concat(Stream.of("demo"), Stream.of(arguments)).toArray(String[]::new);
+        final Stream<String> command = List.of(arguments).contains("--seed") ?
+            Stream.of("demo") : Stream.of("demo", "--seed", System.getProperty("belay.test.seed", "1"));
+        final String[] all = Stream.concat(command, Stream.of(arguments)).toArray(String[]::new);
 
         return Belay.commandLine()
             .setOut(new PrintWriter(out, true))
