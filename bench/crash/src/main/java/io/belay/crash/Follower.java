@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -28,7 +27,9 @@ final class Follower implements AutoCloseable
     private static final int KILLED = 137;
     private static final int NO_NODE = 4;
     private static final int REFUSED = 6;
-    private static final long ARRIVAL_MS = 60_000;
+    private static final long CHECK_INTERVAL_MS = 1_000;
+    /** A restarted reader prints nothing until its JVM has started. */
+    private static final long STALL_LIMIT_MS = Machine.READY_TIMEOUT_MS;
 
     private final Machine machine;
     private final Path file;
@@ -134,12 +135,17 @@ final class Follower implements AutoCloseable
         });
     }
 
+    private synchronized long frameCount()
+    {
+        return epochs.values().stream().mapToLong(List::size).sum();
+    }
+
     /** Nobody appends now: it comes to the end of each market, and has got what the journals hold. */
     Violations check(final Map<Long, Frame> heads, final Map<Long, List<Frame>> journal)
         throws IOException, InterruptedException
     {
-        final long deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(ARRIVAL_MS);
-        while (!Pair.await(ARRIVAL_MS / 60, () -> hasAll(heads)) && System.nanoTime() - deadlineNs < 0)
+        final ProgressWatch watch = new ProgressWatch(STALL_LIMIT_MS);
+        while (!Pair.await(CHECK_INTERVAL_MS, () -> hasAll(heads)) && !watch.hasFailed(frameCount()))
         {
             start();
         }
@@ -148,7 +154,9 @@ final class Follower implements AutoCloseable
         {
             if (!hasAll(heads))
             {
-                violations.add(Kind.GAP, "a reader does not come to the end: " + process.lastWords());
+                violations.add(Kind.GAP, "a reader did not reach the end of the log (" + watch.failure() + "). It has read " +
+                    frameCount() + " of " + heads.values().stream().mapToLong(Frame::txid).sum() + " frames. Its last output: " +
+                    process.lastWords());
             }
 
             epochs.forEach((market, seen) ->

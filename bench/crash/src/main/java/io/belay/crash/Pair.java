@@ -12,6 +12,8 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
 
 import io.belay.bench.audit.Append;
 import io.belay.bench.audit.History;
@@ -43,7 +45,7 @@ final class Pair implements AutoCloseable
         "aeron.socket.so_sndbuf=512k",
         "aeron.socket.so_rcvbuf=512k");
 
-    private static final long LIVE_TIMEOUT_MS = 300_000;
+    private static final long STALL_LIMIT_MS = 300_000;
     /** So many appends more show that a trading process has gone on. */
     private static final int RESUMED = 20;
     /** Then trading rests until it is live, and the round says so. */
@@ -329,7 +331,7 @@ final class Pair implements AutoCloseable
     /** Starts whatever does not run, and waits until all does. */
     void mend() throws IOException, InterruptedException, StuckException
     {
-        final long deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(LIVE_TIMEOUT_MS);
+        final long deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(STALL_LIMIT_MS);
         while (!isAllReady())
         {
             if (System.nanoTime() - deadlineNs > 0)
@@ -448,7 +450,7 @@ final class Pair implements AutoCloseable
     void awaitLive() throws IOException, InterruptedException, StuckException
     {
         final long deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(TRADING_TIMEOUT_MS);
-        awaitMending("not live", () ->
+        awaitMending("not live", this::replicatedPositions, () ->
         {
             if (!isRested && System.nanoTime() - deadlineNs > 0)
             {
@@ -471,7 +473,9 @@ final class Pair implements AutoCloseable
     {
         final List<Trader> traders = traders();
         final long[] wanted = traders.stream().mapToLong((trader) -> trader.history().durableCount() + RESUMED).toArray();
-        awaitMending("a trading process gets no acknowledgements", () ->
+        final LongSupplier acknowledged = () -> IntStream.range(0, wanted.length)
+            .mapToLong((i) -> Math.min(wanted[i], traders.get(i).history().durableCount())).sum();
+        awaitMending("a trading process gets no acknowledgements", acknowledged, () ->
         {
             for (int i = 0; i < wanted.length; i++)
             {
@@ -487,16 +491,16 @@ final class Pair implements AutoCloseable
     }
 
     /** What dies meanwhile, late from a fault that is over, is started again. */
-    private void awaitMending(final String what, final BooleanSupplier condition)
+    private void awaitMending(final String what, final LongSupplier progress, final BooleanSupplier condition)
         throws IOException, InterruptedException, StuckException
     {
-        final long deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(LIVE_TIMEOUT_MS);
+        final ProgressWatch watch = new ProgressWatch(STALL_LIMIT_MS);
         while (!await(MEND_INTERVAL_MS, condition))
         {
             mend();
-            if (System.nanoTime() - deadlineNs > 0)
+            if (watch.hasFailed(progress.getAsLong()))
             {
-                throw stuck(what + " after five minutes: " + states() + traders() + lastWords());
+                throw stuck(what + " (" + watch.failure() + "): " + states() + traders() + lastWords());
             }
         }
     }
@@ -528,13 +532,23 @@ final class Pair implements AutoCloseable
     /** Waits until both nodes are at the same place in every market. */
     void awaitEqual() throws IOException, InterruptedException, StuckException
     {
-        awaitMending("not at the same place",
+        awaitMending("not at the same place", this::replicatedPositions,
             () -> positions(machines.get(0)).equals(positions(machines.get(1))) && isWell());
     }
 
     private String states()
     {
         return machines.stream().map((machine) -> machine.name() + " " + markets(machine)).toList().toString();
+    }
+
+    /** Returns the sum of the positions that both nodes have reached. It grows only while the one that is behind advances. */
+    private long replicatedPositions()
+    {
+        final List<Long> first = positions(machines.get(0));
+        final List<Long> second = positions(machines.get(1));
+
+        return IntStream.range(0, Math.min(first.size(), second.size()))
+            .mapToLong((i) -> Math.min(first.get(i), second.get(i))).sum();
     }
 
     private static List<Long> positions(final Machine machine)
@@ -552,7 +566,8 @@ final class Pair implements AutoCloseable
     {
         wish(History.Wish.REST);
         final long[] counts = {-1};
-        if (!await(Machine.END_TIMEOUT_MS, () ->
+        final ProgressWatch watch = new ProgressWatch(Machine.END_TIMEOUT_MS);
+        while (!await(MEND_INTERVAL_MS, () ->
         {
             final long before = counts[0];
             counts[0] = traders().stream().mapToLong((trader) -> trader.history().count()).sum();
@@ -560,7 +575,10 @@ final class Pair implements AutoCloseable
             return before == counts[0] && traders().stream().allMatch(Trader::isAtRest);
         }))
         {
-            throw stuck("a trading process does not come to rest");
+            if (watch.hasFailed(durableCount()))
+            {
+                throw stuck("a trading process still has appends in flight (" + watch.failure() + ")");
+            }
         }
     }
 

@@ -21,7 +21,7 @@ final class Volume implements AutoCloseable
 {
     /** Of an image; blocks are taken only when they are written. No xfs is smaller than 300 MiB. */
     private static final long BYTES = 1L << 30;
-    private static final long UNMOUNT_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(30);
+    private static final long STALL_LIMIT_MS = 60_000;
     private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final String SWITCH = "power-switch";
     private static final String BALLAST = "ballast";
@@ -178,9 +178,9 @@ final class Volume implements AutoCloseable
             return;
         }
 
-        final long deadlineNs = System.nanoTime() + UNMOUNT_TIMEOUT_NS;
+        final ProgressWatch watch = new ProgressWatch(STALL_LIMIT_MS);
         IOException failure = null;
-        while (System.nanoTime() - deadlineNs < 0)
+        while (true)
         {
             try
             {
@@ -189,42 +189,65 @@ final class Volume implements AutoCloseable
                     Program.run("umount", mountPoint.toString());
                     isMounted = false;
                 }
-
-                if (!isAttached())
-                {
-                    return; // Mounting the image while its device is there would show what was stopped.
-                }
             }
             catch (final IOException ex)
             {
                 failure = ex; // A process that was killed may take a moment to be gone.
             }
 
+            final Path device = loopDevice();
+            if (!isMounted && null == device)
+            {
+                return; // Mounting the image while its device is there would show what was stopped.
+            }
+
+            if (watch.hasFailed(ioCounters(device).hashCode()))
+            {
+                throw new IOException("cannot release " + image + " (" + watch.failure() + "): " + (isMounted ?
+                    "it cannot be unmounted; see 'fuser -m " + mountPoint + "'" :
+                    "it is unmounted, but " + device + " stays attached; see 'lsns -t mnt' for namespaces that may hold it"),
+                    failure);
+            }
+
             LockSupport.parkNanos(RETRY_NS);
         }
-
-        throw new IOException(image + " stays in use", failure);
     }
 
-    private boolean isAttached() throws IOException
+    /** Returns the directory in sysfs of the device that the image is attached to, or null. */
+    private Path loopDevice() throws IOException
     {
         try (Stream<Path> devices = Files.list(Path.of("/sys/block")))
         {
-            return devices.anyMatch((device) ->
-            {
-                try
-                {
-                    return Files.readString(device.resolve("loop/backing_file")).strip().equals(image.toString());
-                }
-                catch (final FileSystemException ignore)
-                {
-                    return false; // It has none, or not any more.
-                }
-                catch (final IOException ex)
-                {
-                    return true; // Not known: look again.
-                }
-            });
+            return devices.filter(this::isAttachedTo).findAny().orElse(null);
+        }
+    }
+
+    private boolean isAttachedTo(final Path device)
+    {
+        try
+        {
+            return Files.readString(device.resolve("loop/backing_file")).strip().equals(image.toString());
+        }
+        catch (final FileSystemException ignore)
+        {
+            return false; // It has none, or not any more.
+        }
+        catch (final IOException ex)
+        {
+            return true; // Not known: look again.
+        }
+    }
+
+    /** The counters change as long as the device has requests in flight or completes them. Empty if there is no device. */
+    private static String ioCounters(final Path device)
+    {
+        try
+        {
+            return null == device ? "" : Files.readString(device.resolve("stat"));
+        }
+        catch (final IOException ignore)
+        {
+            return ""; // The device has just been removed.
         }
     }
 

@@ -9,8 +9,8 @@
  * <b>A round</b> has one to six faults, one after the other or at once, some while the pair still recovers or starts. After each,
  * before anything is repaired, every append that was acknowledged on two disks must be in both journals. Then what died is
  * started, and trading goes on. At the end every market must be on two disks, and every trading process get
- * acknowledgements: within a minute, or within five when trading rests ({@code LIVE ONLY AT REST}). The last round of a
- * pair checks both journals from their first byte.
+ * acknowledgements: within a minute, or else after trading is paused ({@code LIVE ONLY AT REST}). A wait fails when the awaited
+ * work stops advancing ({@code ProgressWatch}). The last round of a pair checks both journals from their first byte.
  * <p>
  * <b>What is checked</b> ({@code HistoryCheck}, {@code QuorumCheck}):
  * <ul>

@@ -113,7 +113,7 @@ final class PrivateMachine implements AutoCloseable
         }
     }
 
-    private String pid()
+    String pid()
     {
         return Long.toString(holder.pid());
     }

@@ -14,6 +14,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 
 import io.belay.bench.audit.Append;
 import io.belay.bench.audit.History;
@@ -34,7 +36,7 @@ final class Site implements AutoCloseable
     private static final History.Room ROOM = new History.Room(1 << 19, 256, 8192, false);
     private static final int SHARED_MEGABYTES = 600;
     private static final long LOOK_MS = 50;
-    private static final long WELL_NS = TimeUnit.SECONDS.toNanos(180);
+    private static final long STALL_LIMIT_MS = 180_000;
 
     final PrivateMachine machine;
     private final Path folder;
@@ -133,27 +135,27 @@ final class Site implements AutoCloseable
     void awaitWell() throws IOException, InterruptedException
     {
         final long startNs = System.nanoTime();
-        while (!isWellSince(startNs))
-        {
-            if (System.nanoTime() - startNs > WELL_NS)
-            {
-                fail("it does not go on by itself: " + this);
-            }
-
-            keepUp();
-            Thread.sleep(LOOK_MS);
-        }
+        awaitAcknowledged(2);
+        await("the readers do not catch up", () -> Math.min(near.txid(), distant.txid()), () -> isWellSince(startNs));
     }
 
     /** Until something is acknowledged that is sent from now on, on so many disks at least. */
     void awaitAcknowledged(final int w) throws IOException, InterruptedException
     {
         final long startNs = System.nanoTime();
-        while (last().stream().noneMatch((append) -> append.isDurable() && append.w() >= w && append.sentNs() - startNs > 0))
+        await("no append is acknowledged at W=" + w, () -> 0,
+            () -> last().stream().anyMatch((append) -> append.isDurable() && append.w() >= w && append.sentNs() - startNs > 0));
+    }
+
+    private void await(final String problem, final LongSupplier progress, final BooleanSupplier condition)
+        throws IOException, InterruptedException
+    {
+        final ProgressWatch watch = new ProgressWatch(STALL_LIMIT_MS);
+        while (!condition.getAsBoolean())
         {
-            if (System.nanoTime() - startNs > WELL_NS)
+            if (watch.hasFailed(progress.getAsLong()))
             {
-                fail("nobody goes on: " + this);
+                fail(problem + " (" + watch.failure() + "): " + this);
             }
 
             keepUp();
