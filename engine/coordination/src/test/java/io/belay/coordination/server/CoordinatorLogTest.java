@@ -1,22 +1,24 @@
 package io.belay.coordination.server;
 
-import static java.util.stream.Collectors.toSet;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
-import java.util.Set;
-import java.util.TreeSet;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 import io.aeron.Aeron;
 import io.aeron.driver.MediaDriver;
+import io.aeron.driver.media.ReceiveChannelEndpoint;
 import io.aeron.driver.status.SystemCounterDescriptor;
-import io.aeron.status.ChannelEndpointStatus;
+import io.aeron.protocol.SetupFlyweight;
 import io.belay.coordination.cluster.GroupMembers;
 import io.belay.transport.Await;
+import io.belay.transport.UdpPorts;
 import org.agrona.CloseHelper;
-import org.agrona.concurrent.status.CountersReader;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -48,8 +50,8 @@ class CoordinatorLogTest
             Aeron aeron = Aeron.connect(Group.client(driver.aeronDirectoryName()));
             CoordinatorLog log = new CoordinatorLog(group.members(), driver.aeronDirectoryName(), CoordinatorLog.Listener.NONE))
         {
-            Await.until("a session", () -> log.poll((buffer, offset, length) -> {}) >= 0 && log.isOpen());
-            Await.until("a rest", () -> log.poll((buffer, offset, length) -> {}) >= 0 && !log.isOpen());
+            Await.until("a session", () -> isOpen(log));
+            Await.until("a rest", () -> !isOpen(log));
             final long startNs = System.nanoTime();
             Await.until("the driver has looked", () ->
                 log.poll((buffer, offset, length) -> {}) >= 0 && System.nanoTime() - startNs > 3 * LIVENESS_NS);
@@ -57,57 +59,105 @@ class CoordinatorLogTest
         }
     }
 
-    /** A firewall also lets in answers, but those of Aeron are new streams to it. */
     @Test
-    void shouldListenAtKnownPortsOnly()
+    void shouldOpenASessionThroughAFirewallOnlyAtThePortThatIsLetIn()
+    {
+        group = new Group(1, directory).startAll();
+        final int port = UdpPorts.free();
+        final Firewall firewall = new Firewall(port, 1);
+        try (MediaDriver driver = firewall.launch(Group.driverContext(10 * LIVENESS_NS));
+            CoordinatorLog atAnyPort =
+                new CoordinatorLog(group.members(), driver.aeronDirectoryName(), CoordinatorLog.Listener.NONE);
+            CoordinatorLog atKnownPort =
+                new CoordinatorLog(group.members(), driver.aeronDirectoryName(), ":" + port, CoordinatorLog.Listener.NONE))
+        {
+            Await.until("a dropped answer", () ->
+            {
+                assertFalse(isOpen(atAnyPort));
+
+                return firewall.hasDropped;
+            });
+            Await.until("a session", () -> isOpen(atKnownPort));
+        }
+    }
+
+    /**
+     * A log whose attempts time out tries an ephemeral port too, as happens on a busy machine. So the test cannot forbid other
+     * sockets; it shows that a coordinator needs none of them.
+     */
+    @Test
+    void shouldJoinThroughAFirewallThatLetsInKnownPortsOnly()
     {
         group = new Group(3, directory);
-        group.start("c1");
-        group.start("c2");
-        final int port = Group.onFreePorts(1).all().get(0).port();
-        Await.until("answers come to that port", () -> isHeardAt(port)); // On a busy machine it may have tried another one.
+        startBehindFirewall("c1");
+        startBehindFirewall("c2");
+        awaitTakingPart("c1", "c2");
 
-        group.start("c3");
-        final GroupMembers.Member late = group.members().named("c3");
-        final Set<Integer> own = IntStream.range(late.port(), late.port() + GroupMembers.PORT_COUNT).boxed().collect(toSet());
-        Await.until("it takes part", () ->
-        {
-            final Set<Integer> ports = listening(Coordinator.aeronDirectory("c3", group.directoryOf("c3")).toString());
-            ports.removeAll(own);
-            assertEquals(Set.of(), ports);
-
-            return group.takesPart("c3");
-        });
+        startBehindFirewall("c3");
+        awaitTakingPart("c1", "c2", "c3");
     }
 
-    private boolean isHeardAt(final int port)
+    private void startBehindFirewall(final String name)
     {
-        try (CoordinatorLog log = new CoordinatorLog(
-            group.members(), group.aeronDirectory(), "127.0.0.1:" + port, CoordinatorLog.Listener.NONE))
-        {
-            Await.until("a session", () -> log.poll((buffer, offset, length) -> {}) >= 0 && log.isOpen());
+        group.start(name, new Firewall(group.members().named(name).port(), GroupMembers.PORT_COUNT)::launch);
+    }
 
-            return Set.of(port).equals(listening(group.aeronDirectory()));
+    /** A coordinator reports its progress through a session, so this needs the answers to its own log. */
+    private void awaitTakingPart(final String... names)
+    {
+        Await.until(List.of(names) + " take part", () ->
+        {
+            final CoordinatorInquiry.Findings findings = group.look(2);
+
+            return null != findings.leader() && Stream.of(names).map(group.members()::named).allMatch(findings::takesPart);
+        }, group::errors);
+    }
+
+    private static boolean isOpen(final CoordinatorLog log)
+    {
+        return log.poll((buffer, offset, length) -> {}) >= 0 && log.isOpen();
+    }
+
+    /**
+     * Lets streams into a driver only at a range of ports, by dropping the messages that set up the others. A real firewall also
+     * lets in replies, but the answers of Aeron Cluster are new streams to it.
+     */
+    private static final class Firewall
+    {
+        private final int firstPort;
+        private final int portCount;
+        private volatile boolean hasDropped;
+
+        Firewall(final int firstPort, final int portCount)
+        {
+            this.firstPort = firstPort;
+            this.portCount = portCount;
         }
-    }
 
-    private static Set<Integer> listening(final String aeronDirectory)
-    {
-        final Set<Integer> ports = new TreeSet<>();
-        try (Aeron aeron = Aeron.connect(Group.client(aeronDirectory)))
+        MediaDriver launch(final MediaDriver.Context context)
         {
-            final CountersReader counters = aeron.countersReader();
-            counters.forEach((id, typeId, key, label) ->
-            {
-                // The driver allocates the counter, then adds the address to its label, and then sets it active.
-                if (label.startsWith("rcv-local-sockaddr") && ChannelEndpointStatus.ACTIVE == counters.getCounterValue(id))
+            return MediaDriver.launch(context.receiveChannelEndpointSupplier((channel, dispatcher, status, driverContext) ->
+                new ReceiveChannelEndpoint(channel, dispatcher, status, driverContext)
                 {
-                    final String complete = counters.getCounterLabel(id);
-                    ports.add(Integer.parseInt(complete.substring(complete.lastIndexOf(':') + 1)));
-                }
-            });
+                    @Override
+                    public void onSetupMessage(
+                        final SetupFlyweight header,
+                        final UnsafeBuffer buffer,
+                        final int length,
+                        final InetSocketAddress source,
+                        final int transportIndex)
+                    {
+                        final int port = udpChannel(transportIndex).remoteData().getPort();
+                        if (port >= firstPort && port < firstPort + portCount)
+                        {
+                            super.onSetupMessage(header, buffer, length, source, transportIndex);
+                        }
+                        else
+                        {
+                            hasDropped = true;
+                        }
+                    }
+                }));
         }
-
-        return ports;
     }
 }

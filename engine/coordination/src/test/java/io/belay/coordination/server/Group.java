@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -104,7 +105,15 @@ final class Group implements AutoCloseable
 
     void start(final String name)
     {
-        running.put(name, launch(members, name, directoryOf(name), (error) -> errors.add(error.toString()), () -> {}));
+        start(name, MediaDriver::launch);
+    }
+
+    void start(final String name, final Function<MediaDriver.Context, MediaDriver> drivers)
+    {
+        final Coordinator member =
+            Coordinator.prepare(members, name, directoryOf(name), drivers, (error) -> errors.add(error.toString()), () -> {});
+        member.start(CoordinatorLog.Listener.NONE);
+        running.put(name, member);
     }
 
     static Coordinator launch(
@@ -143,16 +152,21 @@ final class Group implements AutoCloseable
         return newDriver(TimeUnit.SECONDS.toNanos(10));
     }
 
-    /** One that gives up a client that has said nothing for so long. */
     static MediaDriver newDriver(final long livenessNs)
     {
-        return MediaDriver.launch(new MediaDriver.Context()
+        return MediaDriver.launch(driverContext(livenessNs));
+    }
+
+    /** Configures a driver that gives up a client that has said nothing for so long. */
+    static MediaDriver.Context driverContext(final long livenessNs)
+    {
+        return new MediaDriver.Context()
             .aeronDirectoryName(CommonContext.generateRandomDirName())
             .dirDeleteOnShutdown(true)
             .threadingMode(ThreadingMode.SHARED)
             .timerIntervalNs(livenessNs / 10)
             .clientLivenessTimeoutNs(livenessNs)
-            .sharedIdleStrategy(new BackoffIdleStrategy(0, 0, 50_000, 1_000_000)));
+            .sharedIdleStrategy(new BackoffIdleStrategy(0, 0, 50_000, 1_000_000));
     }
 
     /** One that does not end this process when its driver ends. */
