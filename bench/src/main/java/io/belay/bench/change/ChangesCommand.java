@@ -16,6 +16,7 @@ import io.belay.bench.result.ChangeGoals;
 import io.belay.bench.run.BenchOutput;
 import io.belay.bench.run.Duration;
 import io.belay.bench.run.Findings;
+import io.belay.bench.run.QuickDefault;
 import io.belay.bench.run.SystemOptions;
 import io.belay.bench.system.Site;
 import io.belay.client.BelayClient;
@@ -53,11 +54,17 @@ public final class ChangesCommand implements Callable<Integer>
     private static final int WARM_UP_HANDOVERS = 100;
     private static final long TIMEOUT_NS = 30_000_000_000L;
     private static final long SETTLE_MS = 50;
+    private static final int START_SECONDS = 8;
+    private static final double HANDOVER_SECONDS = 0.08;
+    /** One promotion at W=1 and one at W=2, each with a restart of the killed node. */
+    private static final double PROMOTIONS_SECONDS = 8;
 
+    @QuickDefault("10")
     @Option(names = "--handovers", paramLabel = "N", defaultValue = "100",
         description = "How many hand-overs, after as many that warm up, up to 100. Default: ${DEFAULT-VALUE}.")
     private int handovers;
 
+    @QuickDefault("1")
     @Option(names = "--promotions", paramLabel = "N", defaultValue = "5",
         description = "How many promotions after a kill -9 of the owner. Default: ${DEFAULT-VALUE}.")
     private int promotions;
@@ -65,6 +72,7 @@ public final class ChangesCommand implements Callable<Integer>
     @Mixin
     private FailoverPart failovers;
 
+    @QuickDefault("3s")
     @Option(names = "--warmup", paramLabel = "TIME", defaultValue = "12s", converter = Duration.class,
         description = "Appends before the first change, so that the JVMs have compiled. Default: ${DEFAULT-VALUE}.")
     private Duration warmup;
@@ -102,6 +110,8 @@ public final class ChangesCommand implements Callable<Integer>
     {
         failovers.check();
         PacedTrader.check(rate);
+        found.announce(START_SECONDS + (handovers > 0 ? warmup.seconds() : 0) +
+            (warmUpHandovers() + handovers) * HANDOVER_SECONDS + promotions * PROMOTIONS_SECONDS + failovers.seconds(warmup));
         figures = new ChangeFigures(found);
         try (Site site = new Site(found.directory(), keep))
         {
@@ -118,7 +128,7 @@ public final class ChangesCommand implements Callable<Integer>
         settings.put("appends a second", Integer.toString(rate));
         settings.put("failovers", FailoverPart.conditions());
         found.describe("belay", settings, warmup + " of appends, then " + warmUpHandovers() + " hand-overs");
-        output.write(found.file(system.profile(), 1, false, new ChangeGoals(found.figures()).rows()));
+        output.write(found.file(system.profile(), 1, new ChangeGoals(found.figures()).rows()));
 
         return isSound && 0 == errors ? ExitCodes.OK : ExitCodes.NEGATIVE;
     }

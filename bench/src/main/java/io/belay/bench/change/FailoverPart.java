@@ -20,6 +20,7 @@ import io.belay.bench.process.RunProcesses;
 import io.belay.bench.result.ChangeGoals;
 import io.belay.bench.run.Duration;
 import io.belay.bench.run.Findings;
+import io.belay.bench.run.QuickDefault;
 import io.belay.bench.run.SystemOptions;
 import io.belay.bench.system.Site;
 import org.HdrHistogram.Histogram;
@@ -43,7 +44,12 @@ final class FailoverPart
     /** The setting in which Aeron Cluster says why it has fewer failovers than were asked for. */
     private static final String ENDED_EARLY = "ended early";
     private static final double NS_PER_MS = 1e6;
+    /** Typical times, for the estimate. A failover counts for Belay and Aeron Cluster together, a restart for both nodes. */
+    private static final double START_SECONDS = 25;
+    private static final double FAILOVER_SECONDS = 12;
+    private static final double RESTART_SECONDS = 8;
 
+    @QuickDefault("2")
     @Option(names = "--failovers", paramLabel = "N", defaultValue = "20",
         description = "How many failovers without anybody's help after a kill -9 of the owner, under 1,000 appends/s; then as " +
             "many of Aeron Cluster, where bench/peers was built. Default: ${DEFAULT-VALUE}.")
@@ -66,6 +72,14 @@ final class FailoverPart
         {
             throw new LoadException("--failovers: there cannot be " + count + " of them");
         }
+    }
+
+    /** Estimates how long this part takes. */
+    double seconds(final Duration warmup)
+    {
+        final double work = count * FAILOVER_SECONDS + restarts * RESTART_SECONDS + (null == pressure ? 0 : pressure.seconds());
+
+        return 0 == work ? 0 : START_SECONDS + warmup.seconds() + work;
     }
 
     /** How Belay is run for it. */

@@ -15,6 +15,7 @@ import io.belay.bench.result.Measurement;
 import io.belay.bench.result.RecoveryGoals;
 import io.belay.bench.run.BenchOutput;
 import io.belay.bench.run.Findings;
+import io.belay.bench.run.QuickDefault;
 import io.belay.bench.run.SystemOptions;
 import io.belay.bench.system.Site;
 import io.belay.node.cli.ExitCodes;
@@ -38,10 +39,15 @@ import picocli.CommandLine.Option;
         "  is not durable, 6 not possible here, 70 a defect."})
 public final class RecoveryCommand implements Callable<Integer>
 {
-    private static final long QUICK_FRAMES = 200_000;
     private static final long CALM_MS = 10_000;
+    private static final long QUICK_CALM_MS = 1_000;
+    /** Typical values, for the estimate. Each frame is appended, replayed twice and replicated. */
+    private static final double START_SECONDS = 20;
+    private static final double FRAMES_PER_SECOND = 70_000;
+    private static final double RESTART_SECONDS = 3;
     private static final double NS_PER_SECOND = 1e9;
 
+    @QuickDefault("200000")
     @Option(names = "--frames", paramLabel = "N", defaultValue = "10000000",
         description = "How many frames the standby misses. Default: ${DEFAULT-VALUE}.")
     private long frames;
@@ -61,9 +67,6 @@ public final class RecoveryCommand implements Callable<Integer>
     @Mixin
     private SystemOptions system;
 
-    @Option(names = "--quick", description = "Few frames, for a look only.")
-    private boolean isQuick;
-
     @Option(names = "--keep", description = "Keeps the journals.")
     private boolean keep;
 
@@ -82,7 +85,7 @@ public final class RecoveryCommand implements Callable<Integer>
     {
         PacedTrader.check(rate);
         found = findings;
-        frames = isQuick ? Math.min(frames, QUICK_FRAMES) : frames;
+        found.announce(START_SECONDS + calmMs() / 1e3 + frames / FRAMES_PER_SECOND + restarts * RESTART_SECONDS);
         try (Site site = new Site(found.directory(), keep))
         {
             new QuietDisk().await(found.directory());
@@ -92,9 +95,14 @@ public final class RecoveryCommand implements Callable<Integer>
         final Map<String, String> settings = system.settings(PacedTrader.IDLE, 1).describe();
         settings.put("frames missed", Long.toString(frames));
         found.describe("belay", settings, RecoveryRun.WARM_UP_MS / 1000 + "s of each load that counts");
-        output.write(found.file(system.profile(), 1, isQuick, new RecoveryGoals(found.measurements(), found.figures()).rows()));
+        output.write(found.file(system.profile(), 1, new RecoveryGoals(found.measurements(), found.figures()).rows()));
 
         return ExitCodes.OK;
+    }
+
+    private long calmMs()
+    {
+        return found.isQuick() ? QUICK_CALM_MS : CALM_MS;
     }
 
     private void recover(final Site site) throws RunException, IOException, InterruptedException
@@ -104,7 +112,7 @@ public final class RecoveryCommand implements Callable<Integer>
         run.loseStandby();
         figure("fill.rate", run.append(frames), "/s", "appended at W=1 while the standby was away");
         run.awaitSealed();
-        traffic(RecoveryGoals.CALM, "no standby", run.trade(rate, () -> Thread.sleep(isQuick ? 1_000 : CALM_MS)));
+        traffic(RecoveryGoals.CALM, "no standby", run.trade(rate, () -> Thread.sleep(calmMs())));
         run.trade(rate, () -> replay(site.replay()));
         final RecoveryRun.Return[] back = new RecoveryRun.Return[1];
         traffic(RecoveryGoals.BUSY, "catch-up", run.trade(rate, () -> back[0] = run.bringBack()));

@@ -18,6 +18,7 @@ import io.belay.bench.result.Measurement;
 import io.belay.bench.run.BenchOutput;
 import io.belay.bench.run.Duration;
 import io.belay.bench.run.Findings;
+import io.belay.bench.run.QuickDefault;
 import io.belay.bench.run.SystemOptions;
 import io.belay.bench.system.BelaySettings;
 import io.belay.bench.system.BelaySystem;
@@ -43,6 +44,8 @@ import picocli.CommandLine.Option;
 abstract class BelayBench implements Callable<Integer>
 {
     private static final String SYSTEM = "belay";
+    /** For starting and stopping the processes of a round. */
+    private static final int START_SECONDS = 8;
 
     @Option(names = "--bytes", paramLabel = "N", defaultValue = "256",
         description = "Length of each frame's payload. Default: ${DEFAULT-VALUE}.")
@@ -52,10 +55,12 @@ abstract class BelayBench implements Callable<Integer>
         description = "Markets, which the frames go to in turn. Default: ${DEFAULT-VALUE}.")
     int markets;
 
+    @QuickDefault("4s")
     @Option(names = "--warmup", paramLabel = "TIME", defaultValue = "12s", converter = Duration.class,
         description = "Load before each run's measurements, so that the JVMs have compiled. Default: ${DEFAULT-VALUE}.")
     private Duration warmup;
 
+    @QuickDefault("1s")
     @Option(names = "--duration", paramLabel = "TIME", defaultValue = "5s", converter = Duration.class,
         description = "Of each measurement. Default: ${DEFAULT-VALUE}.")
     Duration duration;
@@ -107,6 +112,7 @@ abstract class BelayBench implements Callable<Integer>
             throw new LoadException("--owner-port needs --standby, and must be from 1 to 65535");
         }
 
+        found.announce(rounds * (START_SECONDS + LoadPlan.seconds(plans)));
         for (int round = 1; round <= rounds; round++)
         {
             new QuietDisk().await(Files.createDirectories(found.directory()));
@@ -126,7 +132,7 @@ abstract class BelayBench implements Callable<Integer>
             }
         }
 
-        output.write(found.file(system.profile(), rounds, false, List.of()));
+        output.write(found.file(system.profile(), rounds, List.of()));
 
         return found.measurements().stream().allMatch(Measurement::valid) ? ExitCodes.OK : ExitCodes.NEGATIVE;
     }

@@ -8,8 +8,10 @@ import java.util.List;
 import java.util.concurrent.Callable;
 
 import io.belay.bench.process.JavaCommand;
+import io.belay.bench.run.QuickOption;
 import io.belay.node.cli.ExitCodes;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -32,6 +34,13 @@ import picocli.CommandLine.Spec;
 final class PartsCommand implements Callable<Integer>
 {
     private static final String JAR = "jmh/target/parts/belay-parts.jar";
+    /** JMH's options for a quick run. The property has no effect; it marks the results in JMH's JSON. */
+    private static final List<List<String>> QUICK_OPTIONS = List.of(
+        List.of("-wi", "1"), List.of("-w", "200ms"), List.of("-i", "2"), List.of("-r", "200ms"),
+        List.of("-jvmArgsPrepend", "-Dbelay.bench.quick=true"));
+    /** Typical times of all benchmarks together. */
+    private static final int SECONDS = 280;
+    private static final int QUICK_SECONDS = 60;
 
     @Option(names = "--json", paramLabel = "FILE", description = "Writes the results in JMH's own JSON format.")
     private Path json;
@@ -40,8 +49,8 @@ final class PartsCommand implements Callable<Integer>
         description = "Directory on the disk that journals are measured on. Default: the system's temporary one.")
     private Path directory;
 
-    @Option(names = "--quick", description = "Short iterations: shows that all runs, and hardly more.")
-    private boolean isQuick;
+    @Mixin
+    private QuickOption quick;
 
     @Option(names = "--list", description = "Only lists the benchmarks and their parameters.")
     private boolean isList;
@@ -65,11 +74,27 @@ final class PartsCommand implements Callable<Integer>
             return ExitCodes.PRECONDITION;
         }
 
-        spec.commandLine().getOut().flush();
+        if (!isList)
+        {
+            print(quick.announcement(quick.isQuick() ? QUICK_SECONDS : SECONDS) +
+                (arguments.isEmpty() ? "" : " That is for all benchmarks with their default options."));
+        }
+
         final Process process = new ProcessBuilder(command(jar)).inheritIO().start();
         Runtime.getRuntime().addShutdownHook(new Thread(() -> end(process), "parts-end"));
+        final int exitCode = process.waitFor();
+        if (quick.isQuick() && !isList)
+        {
+            print(QuickOption.REMARK);
+        }
 
-        return process.waitFor();
+        return exitCode;
+    }
+
+    private void print(final String line)
+    {
+        spec.commandLine().getOut().println(line);
+        spec.commandLine().getOut().flush();
     }
 
     /** JMH starts a process for each benchmark: none may outlive this one. */
@@ -99,9 +124,9 @@ final class PartsCommand implements Callable<Integer>
             command.add("-lp");
         }
 
-        if (isQuick)
+        if (quick.isQuick())
         {
-            command.addAll(List.of("-wi", "1", "-w", "200ms", "-i", "2", "-r", "200ms"));
+            QUICK_OPTIONS.stream().filter((option) -> !arguments.contains(option.get(0))).forEach(command::addAll);
         }
 
         command.addAll(arguments);

@@ -29,6 +29,9 @@ record CatchUpRounds(Findings found, Comparison comparison, BelaySettings settin
 {
     private static final LoadPlan FILL = LoadPlan.closed(256, FanoutRound.BYTES, 500_000_000L, 0);
     private static final long ROOM_BYTES = 4L << 30;
+    private static final long QUICK_FRAMES = 100_000;
+    private static final int FILL_SECONDS = 15;
+    private static final int ROUND_SECONDS = 4;
 
     @FunctionalInterface
     private interface Rate
@@ -38,6 +41,12 @@ record CatchUpRounds(Findings found, Comparison comparison, BelaySettings settin
 
     private record Reading(String system, Rate rate, List<String> figures)
     {
+    }
+
+    /** Estimates how long {@link #run} takes. */
+    static double seconds(final int rounds)
+    {
+        return FILL_SECONDS + (double)rounds * ROUND_SECONDS;
     }
 
     void run(final int rounds) throws RunException, IOException, InterruptedException
@@ -79,7 +88,7 @@ record CatchUpRounds(Findings found, Comparison comparison, BelaySettings settin
     {
         final LoadedSystem load = isBatched ?
             belay.loadInBatches(FanoutGoals.CALM, 1, List.of(FILL)) : belay.load(FanoutGoals.CALM, 1, List.of(FILL), null);
-        while (belay.committedTxid() < FanoutGoals.LATE_FRAMES)
+        while (belay.committedTxid() < (found.isQuick() ? QUICK_FRAMES : FanoutGoals.LATE_FRAMES))
         {
             load.run(FILL);
         }

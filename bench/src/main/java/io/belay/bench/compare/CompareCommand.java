@@ -15,6 +15,7 @@ import io.belay.bench.result.Goals;
 import io.belay.bench.run.BenchOutput;
 import io.belay.bench.run.Duration;
 import io.belay.bench.run.Findings;
+import io.belay.bench.run.QuickDefault;
 import io.belay.bench.run.SystemOptions;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -37,10 +38,6 @@ import picocli.CommandLine.Option;
     })
 public final class CompareCommand implements Callable<Integer>
 {
-    private static final int ROUNDS = 10;
-    private static final long WARM_UP_LIMIT_NS = 90_000_000_000L;
-    private static final long QUICK_WARM_UP_LIMIT_NS = 4_000_000_000L;
-
     @Option(names = "--core", description = "Measures only the systems and loads that the core goals need.")
     private boolean isCore;
 
@@ -49,16 +46,16 @@ public final class CompareCommand implements Callable<Integer>
             "and prints its directory.")
     private Path baseline;
 
-    @Option(names = "--rounds", paramLabel = "N", description = "Default: 10, with --quick 1.")
+    @QuickDefault("1")
+    @Option(names = "--rounds", paramLabel = "N", defaultValue = "10", description = "Default: ${DEFAULT-VALUE}.")
     private int rounds;
 
-    @Option(names = "--quick", description = "One round after a short warm-up: shows that all systems run.")
-    private boolean isQuick;
-
-    @Option(names = "--warmup", paramLabel = "TIME", converter = Duration.class,
-        description = "Time limit of each system's warm-up. Default: 90s, with --quick 4s.")
+    @QuickDefault("1s")
+    @Option(names = "--warmup", paramLabel = "TIME", defaultValue = "90s", converter = Duration.class,
+        description = "Time limit of each system's warm-up. Default: ${DEFAULT-VALUE}.")
     private Duration warmup;
 
+    @QuickDefault("300ms")
     @Option(names = "--duration", paramLabel = "TIME", defaultValue = "800ms", converter = Duration.class,
         description = "Length of each measurement; at least 1.2s in open loops. Default: ${DEFAULT-VALUE}.")
     private Duration duration;
@@ -111,21 +108,20 @@ public final class CompareCommand implements Callable<Integer>
 
     private int measure(final Findings found) throws IOException, InterruptedException
     {
-        final int count = 0 != rounds ? rounds : isQuick ? 1 : ROUNDS;
-        Comparison.requireFigures(count, null == warmup ? duration : warmup, duration);
-        final long warmUpLimitNs = null != warmup ? warmup.ns() : isQuick ? QUICK_WARM_UP_LIMIT_NS : WARM_UP_LIMIT_NS;
+        Comparison.requireFigures(rounds, warmup, duration);
         final long chosenSeed = null == seed ? System.nanoTime() & 0xFFFF_FFFFL : seed;
         final List<Contender> contenders = contenders();
+        final Comparison comparison = new Comparison(found, warmup.ns());
+        found.announce(comparison.seconds(contenders, rounds));
         found.screen().line(String.format(Locale.ROOT, "%d systems, %d rounds, seed %d, in %s",
-            contenders.size(), count, chosenSeed, found.directory()));
-        final Comparison comparison = new Comparison(found, warmUpLimitNs);
+            contenders.size(), rounds, chosenSeed, found.directory()));
         Collections.shuffle(contenders, new Random(chosenSeed));
-        comparison.run(contenders, 1, count);
+        comparison.run(contenders, 1, rounds);
         found.revise(FloorSum::added);
         VariantRatios.lines(found.measurements()).forEach(found.screen()::line);
         final Goals goals = new Goals(found.measurements(), found.figures());
 
-        return comparison.end(found.file(system.profile(), count, isQuick, isCore ? goals.core() : goals.rows()), output);
+        return comparison.end(found.file(system.profile(), rounds, isCore ? goals.core() : goals.rows()), output);
     }
 
     private List<Contender> contenders()

@@ -34,6 +34,12 @@ import java.util.Optional;
  */
 final class Comparison
 {
+    /** For starting and stopping the processes of one system. */
+    static final int START_SECONDS = 4;
+
+    /** The JIT compilers are usually idle after this time. */
+    private static final double WARM_UP_SECONDS = 30;
+
     private final Findings found;
     private final long warmUpLimitNs;
     private final List<String> incompleteWarmUps = new ArrayList<>();
@@ -71,6 +77,16 @@ final class Comparison
         {
             throw new LoadException("--rounds, --warmup and --duration must be above 0: without one there is no figure");
         }
+    }
+
+    /** Estimates how long {@link #run} takes when it warms systems until their compilers are idle. */
+    double seconds(final List<Contender> contenders, final int rounds)
+    {
+        // The last pass of a warm-up ends after the limit.
+        final double warmUpSeconds = Math.min(WARM_UP_SECONDS, 1.5 * warmUpLimitNs / 1e9);
+
+        return contenders.stream()
+            .mapToDouble((each) -> START_SECONDS + warmUpSeconds + rounds * LoadPlan.seconds(each.plans())).sum();
     }
 
     /** Starts the contenders and warms them up, measures these rounds, and ends them. */

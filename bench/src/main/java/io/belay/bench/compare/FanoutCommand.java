@@ -14,6 +14,7 @@ import io.belay.bench.result.Goal;
 import io.belay.bench.run.BenchOutput;
 import io.belay.bench.run.Duration;
 import io.belay.bench.run.Findings;
+import io.belay.bench.run.QuickDefault;
 import io.belay.bench.run.SystemOptions;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -35,14 +36,17 @@ import picocli.CommandLine.Option;
     })
 public final class FanoutCommand implements Callable<Integer>
 {
+    @QuickDefault("1")
     @Option(names = "--rounds", paramLabel = "N", defaultValue = "3",
         description = "Number of rounds. Default: ${DEFAULT-VALUE}.")
     private int rounds;
 
+    @QuickDefault("2s")
     @Option(names = "--warmup", paramLabel = "TIME", defaultValue = "12s", converter = Duration.class,
         description = "Load before each measurement, so that the JVMs have compiled. Default: ${DEFAULT-VALUE}.")
     private Duration warmup;
 
+    @QuickDefault("1s")
     @Option(names = "--duration", paramLabel = "TIME", defaultValue = "5s", converter = Duration.class,
         description = "Of each measurement. Default: ${DEFAULT-VALUE}.")
     private Duration duration;
@@ -72,6 +76,7 @@ public final class FanoutCommand implements Callable<Integer>
     private int measure(final Findings found) throws RunException, IOException, InterruptedException
     {
         Comparison.requireFigures(rounds, warmup, duration);
+        found.announce((isCatchUpOnly ? 0 : rounds * roundSeconds(found)) + CatchUpRounds.seconds(rounds));
         RunDirectories.requireEmpty(found.directory());
         final Comparison comparison = new Comparison(found);
         for (int round = 1; round <= rounds && !isCatchUpOnly; round++)
@@ -89,7 +94,15 @@ public final class FanoutCommand implements Callable<Integer>
         final FanoutGoals table = new FanoutGoals(found.measurements(), found.figures());
         final List<Goal> goals = isCatchUpOnly ? table.catchUpRows() : table.rows();
 
-        return comparison.end(found.file(system.profile(), rounds, false, goals), output);
+        return comparison.end(found.file(system.profile(), rounds, goals), output);
+    }
+
+    private double roundSeconds(final Findings found)
+    {
+        final FanoutRound belay = new FanoutRound(found, 1, warmup.ns(), duration.ns());
+
+        return belay.seconds() + 2 * Comparison.START_SECONDS + LoadPlan.seconds(echo().plans()) +
+            LoadPlan.seconds(belay.single());
     }
 
     /** One message is on its way at a time, so that both sides always wait as a reader does; half of a round trip is one way. */

@@ -98,6 +98,12 @@ record FanoutRound(Findings found, int round, long warmupNs, long windowNs)
         return phases;
     }
 
+    /** Estimates how long {@link #run} takes. */
+    double seconds()
+    {
+        return phases().stream().mapToDouble((phase) -> Comparison.START_SECONDS + LoadPlan.seconds(phase.plans)).sum();
+    }
+
     void run(final Comparison comparison, final BelaySettings settings) throws IOException, InterruptedException
     {
         found.describe(FanoutGoals.CALM, settings.describe(), LoadPlan.warmUp(plans()));

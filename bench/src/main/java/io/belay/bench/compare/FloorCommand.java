@@ -7,6 +7,7 @@ import java.util.concurrent.Callable;
 import io.belay.bench.run.BenchOutput;
 import io.belay.bench.run.Findings;
 import io.belay.bench.run.ProfileOption;
+import io.belay.bench.run.QuickDefault;
 import io.belay.bench.system.BelaySettings;
 import io.belay.node.cli.ExitCodes;
 import picocli.CommandLine.Command;
@@ -28,8 +29,10 @@ public final class FloorCommand implements Callable<Integer>
 {
     private static final long WINDOW_NS = 2_000_000_000L;
     private static final long WARM_UP_LIMIT_NS = 30_000_000_000L;
+    private static final long QUICK_WARM_UP_LIMIT_NS = 4_000_000_000L;
     private static final int RATE = 5000;
 
+    @QuickDefault("1")
     @Option(names = "--rounds", paramLabel = "N", defaultValue = "3", description = "Default: ${DEFAULT-VALUE}.")
     private int rounds;
 
@@ -54,16 +57,18 @@ public final class FloorCommand implements Callable<Integer>
     private int measure(final Findings found) throws IOException, InterruptedException
     {
         final BelaySettings settings = new BelaySettings(profile, "yield", 1, List.of());
-        final Comparison comparison = new Comparison(found, WARM_UP_LIMIT_NS);
+        final Comparison comparison = new Comparison(found, found.isQuick() ? QUICK_WARM_UP_LIMIT_NS : WARM_UP_LIMIT_NS);
         final Loads loads = new Loads(List.of(bytes), List.of(1), List.of(RATE), WINDOW_NS);
-        for (final Contender floor : new Contenders(settings, loads, false).floors())
+        final List<Contender> floors = new Contenders(settings, loads, false).floors();
+        found.announce(comparison.seconds(floors, rounds));
+        for (final Contender floor : floors)
         {
             comparison.run(List.of(floor), 1, rounds);
         }
 
         found.revise(FloorSum::added);
         found.measurements().stream().filter((each) -> FloorSum.NAME.equals(each.system())).forEach(found.screen()::measurement);
-        output.write(found.file(profile, rounds, false, List.of()));
+        output.write(found.file(profile, rounds, List.of()));
 
         return comparison.failures().isEmpty() ? ExitCodes.OK : ExitCodes.NEGATIVE;
     }

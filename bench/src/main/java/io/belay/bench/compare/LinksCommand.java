@@ -19,6 +19,7 @@ import io.belay.bench.result.LinkGoals;
 import io.belay.bench.run.BenchOutput;
 import io.belay.bench.run.Duration;
 import io.belay.bench.run.Findings;
+import io.belay.bench.run.QuickDefault;
 import io.belay.bench.run.SystemOptions;
 import io.belay.bench.system.BelaySettings;
 import io.belay.bench.system.BelaySystem;
@@ -48,12 +49,16 @@ public final class LinksCommand implements Callable<Integer>
     private static final int BYTES = 256;
     private static final int IN_FLIGHT = 256;
     private static final double RATE = 5000;
+    /** The encrypted system runs its open loop once more under each flood. */
+    private static final int FLOODS = 2;
     /** Lines for clients in the secret file, as in a cluster that uses roles. */
     private static final int CLIENT_COUNT = 50;
 
+    @QuickDefault("2")
     @Option(names = "--rounds", paramLabel = "N", defaultValue = "10", description = "Default: ${DEFAULT-VALUE}.")
     private int rounds;
 
+    @QuickDefault("8s")
     @Option(names = "--warmup", paramLabel = "TIME", defaultValue = "90s", converter = Duration.class,
         description = "Time limit of each system's warm-up. Default: ${DEFAULT-VALUE}.")
     private Duration warmup;
@@ -82,7 +87,6 @@ public final class LinksCommand implements Callable<Integer>
     private int measure(final Findings found) throws RunException, IOException, InterruptedException
     {
         Comparison.requireFigures(rounds, warmup, duration);
-        RunDirectories.requireEmpty(found.directory());
         final List<LoadPlan> plans = List.of(
             LoadPlan.open(RATE, BYTES, duration.ns() / 6, duration.ns()),
             LoadPlan.closed(IN_FLIGHT, BYTES, duration.ns() / 6, duration.ns() / 2));
@@ -95,6 +99,9 @@ public final class LinksCommand implements Callable<Integer>
         }
 
         final Comparison comparison = new Comparison(found, warmup.ns());
+        final double floodSeconds = FLOODS * rounds * plans.get(0).lengthNs() / 1e9;
+        found.announce(comparison.seconds(contenders, rounds) + floodSeconds);
+        RunDirectories.requireEmpty(found.directory());
         comparison.run(contenders, 1, rounds);
         final List<Goal> goals = new ArrayList<>(LinkGoals.rows(found.measurements(), found.figures()));
         if (null != baseline)
@@ -102,7 +109,7 @@ public final class LinksCommand implements Callable<Integer>
             goals.addAll(LinkGoals.againstBaseline(found.measurements()));
         }
 
-        return comparison.end(found.file(system.profile(), rounds, false, goals), output);
+        return comparison.end(found.file(system.profile(), rounds, goals), output);
     }
 
     private BelaySettings settings()

@@ -77,6 +77,13 @@ final class AcksPart implements Part<Machines>
         return "acks";
     }
 
+    /** The frames for the cold tier are appended first, about 200,000 per second. */
+    @Override
+    public double seconds(final int rounds)
+    {
+        return LoadPlan.seconds(warmups) + rounds * (2 * plan.lengthNs() + 2 * SPARE_NS) / 1e9 + frames / 200_000.0;
+    }
+
     @Override
     public void measure(final Machines machines, final Notes notes, final int rounds)
         throws RunException, IOException, InterruptedException

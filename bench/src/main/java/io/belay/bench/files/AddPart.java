@@ -28,6 +28,13 @@ record AddPart(int count, JavaCommand baseline) implements Part<Machines>
         return "add";
     }
 
+    /** Both builds together add about 150 files per second. */
+    @Override
+    public double seconds(final int rounds)
+    {
+        return rounds * (8 + count / 150.0);
+    }
+
     @Override
     public void measure(final Machines machines, final Notes notes, final int rounds)
         throws RunException, IOException, InterruptedException

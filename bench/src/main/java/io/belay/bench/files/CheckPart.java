@@ -49,6 +49,13 @@ record CheckPart(int count) implements Part<Machines>
         return "check";
     }
 
+    /** A round has two checks, and the search for the least heap about eight. */
+    @Override
+    public double seconds(final int rounds)
+    {
+        return count / 5_000.0 + (2 * rounds + 8) * (1 + count / 50_000.0);
+    }
+
     @Override
     public void measure(final Machines machines, final Notes notes, final int rounds)
         throws RunException, IOException, InterruptedException

@@ -12,6 +12,7 @@ import io.belay.bench.run.Duration;
 import io.belay.bench.run.Findings;
 import io.belay.bench.run.Part;
 import io.belay.bench.run.Parts;
+import io.belay.bench.run.QuickDefault;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -55,6 +56,7 @@ public final class FilesCommand implements Callable<Integer>
             "used, and deleted. Default: a folder in --dir.")
     private String cold;
 
+    @QuickDefault("32")
     @Option(names = "--mib", paramLabel = "N", defaultValue = "1024",
         description = "pull: length of the file. Default: ${DEFAULT-VALUE}.")
     private int mebibytes;
@@ -63,15 +65,18 @@ public final class FilesCommand implements Callable<Integer>
         description = "acks: belay.files.rate, such as 16m, or 0 for no limit. Default: that key's.")
     private String rate;
 
+    @QuickDefault("2s")
     @Option(names = "--warmup", paramLabel = "TIME", defaultValue = "20s", converter = Duration.class,
         description = "acks: load at first, so that the JVMs have compiled; half as long before each measurement, " +
             "for which 'belay files' starts anew. Default: ${DEFAULT-VALUE}.")
     private Duration warmup;
 
+    @QuickDefault("1s")
     @Option(names = "--duration", paramLabel = "TIME", defaultValue = "4s", converter = Duration.class,
         description = "acks: of each measurement. Default: ${DEFAULT-VALUE}.")
     private Duration duration;
 
+    @QuickDefault("500")
     @Option(names = "--files", paramLabel = "N", defaultValue = "100000",
         description = "many: how many are announced. Default: ${DEFAULT-VALUE}.")
     private int files;
@@ -80,14 +85,17 @@ public final class FilesCommand implements Callable<Integer>
         description = "many: the most heap of each 'belay files'. Default: ${DEFAULT-VALUE}.")
     private int heapMebibytes;
 
+    @QuickDefault("200")
     @Option(names = "--added", paramLabel = "N", defaultValue = "5000",
         description = "add: how many files are added. Default: ${DEFAULT-VALUE}.")
     private int added;
 
+    @QuickDefault("100000")
     @Option(names = "--frames", paramLabel = "N", defaultValue = "10000000",
         description = "rebuild: how many the market has. Default: ${DEFAULT-VALUE}.")
     private int frames;
 
+    @QuickDefault("1000")
     @Option(names = "--objects", paramLabel = "N", defaultValue = "100000",
         description = "check: how many the larger cold tier has; at least 100. Default: ${DEFAULT-VALUE}.")
     private int objects;

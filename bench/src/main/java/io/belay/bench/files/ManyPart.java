@@ -37,6 +37,13 @@ record ManyPart(int count, int heapMebibytes) implements Part<Machines>
         return "many";
     }
 
+    /** About 450 files arrive per second. */
+    @Override
+    public double seconds(final int rounds)
+    {
+        return 5 + count / 450.0;
+    }
+
     @Override
     public void measure(final Machines machines, final Notes notes, final int rounds)
         throws RunException, IOException, InterruptedException

@@ -27,6 +27,13 @@ record PullPart(int mebibytes) implements Part<Machines>
         return "pull";
     }
 
+    /** A round copies, hashes and pulls the file, at about 80 MiB/s for all three. */
+    @Override
+    public double seconds(final int rounds)
+    {
+        return (rounds + 1) * (2 + mebibytes / 80.0);
+    }
+
     @Override
     public void measure(final Machines machines, final Notes notes, final int rounds)
         throws RunException, IOException, InterruptedException

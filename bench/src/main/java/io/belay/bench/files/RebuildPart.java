@@ -32,6 +32,13 @@ record RebuildPart(ColdPlaces places, int frames) implements Part<Machines>
         return "rebuild";
     }
 
+    /** The cold tier is filled once; a round rebuilds, copies and verifies it. */
+    @Override
+    public double seconds(final int rounds)
+    {
+        return frames / 100_000.0 + rounds * (5 + frames / 300_000.0);
+    }
+
     @Override
     public void measure(final Machines machines, final Notes notes, final int rounds)
         throws RunException, IOException, InterruptedException

@@ -18,6 +18,9 @@ import io.belay.bench.run.Notes;
 /** The clusters of etcd, each with its client in a process of {@code bench/peers}. */
 final class Etcd
 {
+    /** The typical time to start and fill both clusters. */
+    static final int START_SECONDS = 10;
+
     private Etcd()
     {
     }

@@ -24,6 +24,12 @@ record IdlePart(Turns turns, int keys) implements Part<StoreSite>
     }
 
     @Override
+    public double seconds(final int rounds)
+    {
+        return turns.seconds(3, 2, rounds) + turns.commitWaitNs() / 1e9;
+    }
+
+    @Override
     public void measure(final StoreSite site, final Notes notes, final int rounds)
         throws RunException, IOException, InterruptedException
     {
@@ -31,7 +37,7 @@ record IdlePart(Turns turns, int keys) implements Part<StoreSite>
         try (StoreClient store = new StoreClient(site, keys))
         {
             store.warmAndFill(turns);
-            site.awaitRest(store);
+            site.awaitRest(store, turns.commitWaitNs());
         }
 
         try (Site other = new Site(site.folder().resolve("without"), false);

@@ -10,6 +10,8 @@ import io.belay.bench.run.Duration;
 import io.belay.bench.run.Findings;
 import io.belay.bench.run.Part;
 import io.belay.bench.run.Parts;
+import io.belay.bench.run.QuickDefault;
+import io.belay.kv.lmdb.LmdbStore;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -41,26 +43,32 @@ public final class KvCommand implements Callable<Integer>
 {
     private static final List<String> PARTS = List.of("put", "rate", "txn", "scan", "size", "idle");
     private static final int VERSIONS_MIN = 1000;
+    private static final long COMMIT_WAIT_NS = LmdbStore.COMMIT_NS + LmdbStore.COMMIT_NS / 10;
 
     @Option(names = "--only", split = ",", paramLabel = "PART", description = "put, rate, txn, scan, size or idle. Default: all.")
     private List<String> only = PARTS;
 
+    @QuickDefault("1s")
     @Option(names = "--warmup", paramLabel = "TIME", defaultValue = "15s", converter = Duration.class,
         description = "64 in flight on each system at first, so that the JVMs have compiled. Default: ${DEFAULT-VALUE}.")
     private Duration warmup;
 
+    @QuickDefault("300ms")
     @Option(names = "--duration", paramLabel = "TIME", defaultValue = "1s", converter = Duration.class,
         description = "All but rate: of each side in a round, in 10 slices. Default: ${DEFAULT-VALUE}.")
     private Duration duration;
 
+    @QuickDefault("1s")
     @Option(names = "--turn", paramLabel = "TIME", defaultValue = "11s", converter = Duration.class,
         description = "rate: of each side in a round. Below 11s it holds no checkpoint of the store. Default: ${DEFAULT-VALUE}.")
     private Duration turn;
 
+    @QuickDefault("1000")
     @Option(names = "--keys", paramLabel = "N", defaultValue = "100000",
         description = "All but size: how many the store has. Default: ${DEFAULT-VALUE}.")
     private int keys;
 
+    @QuickDefault("20000")
     @Option(names = "--versions", paramLabel = "N", defaultValue = "10000000",
         description = "size: of the larger store. Each takes 1.8 KiB of the disk. Default: ${DEFAULT-VALUE}.")
     private int versions;
@@ -81,13 +89,13 @@ public final class KvCommand implements Callable<Integer>
             throw new LoadException("times must be above 0, --keys at least 2, and --versions at least " + VERSIONS_MIN);
         }
 
-        return parts.measure(found, Parts.chosen(PARTS, only).stream().map(this::part).toList(), StoreSite::new);
+        final Turns turns = new Turns(warmup.ns(), duration.ns(), found.isQuick() ? 0 : COMMIT_WAIT_NS);
+
+        return parts.measure(found, Parts.chosen(PARTS, only).stream().map((name) -> part(name, turns)).toList(), StoreSite::new);
     }
 
-    private Part<StoreSite> part(final String name)
+    private Part<StoreSite> part(final String name, final Turns turns)
     {
-        final Turns turns = new Turns(warmup.ns(), duration.ns());
-
         return switch (name)
         {
             case "put" -> new PutPart(turns, keys);

@@ -20,6 +20,12 @@ record PutPart(Turns turns, int keys) implements Part<StoreSite>
     }
 
     @Override
+    public double seconds(final int rounds)
+    {
+        return turns.seconds(1, 4, rounds);
+    }
+
+    @Override
     public void measure(final StoreSite site, final Notes notes, final int rounds)
         throws RunException, IOException, InterruptedException
     {

@@ -23,6 +23,13 @@ record RatePart(Turns turns, int keys, long turnNs) implements Part<StoreSite>
         return "rate";
     }
 
+    /** The store and two etcd clusters have a turn each, and plain appends a quarter of one. */
+    @Override
+    public double seconds(final int rounds)
+    {
+        return turns.seconds(3, 0, rounds) + Etcd.START_SECONDS + rounds * (3.25 * turnNs + turns.commitWaitNs()) / 1e9;
+    }
+
     @Override
     public void measure(final StoreSite site, final Notes notes, final int rounds)
         throws RunException, IOException, InterruptedException
@@ -42,7 +49,7 @@ record RatePart(Turns turns, int keys, long turnNs) implements Part<StoreSite>
             sides.add(new Turns.Side(name() + KvGoals.BELAY, "/s", "puts, 64 in flight", () ->
             {
                 final double rate = rate(site, puts, plan);
-                site.awaitRest(store);
+                site.awaitRest(store, turns.commitWaitNs());
 
                 return rate;
             }));

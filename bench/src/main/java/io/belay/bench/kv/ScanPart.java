@@ -20,6 +20,12 @@ record ScanPart(Turns turns, int keys) implements Part<StoreSite>
     }
 
     @Override
+    public double seconds(final int rounds)
+    {
+        return turns.seconds(0, 2, rounds);
+    }
+
+    @Override
     public void measure(final StoreSite site, final Notes notes, final int rounds)
         throws RunException, IOException, InterruptedException
     {

@@ -19,11 +19,19 @@ import io.belay.bench.run.Part;
 record SizePart(Turns turns, int versions) implements Part<StoreSite>
 {
     private static final int FACTOR = 10;
+    /** How fast the copies are typically filled. */
+    private static final double VERSIONS_PER_SECOND = 80_000;
 
     @Override
     public String name()
     {
         return "size";
+    }
+
+    @Override
+    public double seconds(final int rounds)
+    {
+        return turns.seconds(0, 1, rounds) + (1 + 0.1 * rounds) * versions / VERSIONS_PER_SECOND;
     }
 
     @Override

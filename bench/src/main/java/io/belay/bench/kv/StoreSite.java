@@ -19,7 +19,6 @@ import io.belay.bench.process.Until;
 import io.belay.bench.system.BelaySettings;
 import io.belay.bench.system.BelaySystem;
 import io.belay.bench.system.Site;
-import io.belay.kv.lmdb.LmdbStore;
 
 /** The processes of one part: a pair of nodes with a store, the etcd beside them, or a lone copy. All ends with the site. */
 final class StoreSite
@@ -88,7 +87,7 @@ final class StoreSite
     }
 
     /** Waits until the copies have applied all and committed it: no other side is to pay for that. */
-    void awaitRest(final StoreClient client) throws RunException, IOException, InterruptedException
+    void awaitRest(final StoreClient client, final long commitWaitNs) throws RunException, IOException, InterruptedException
     {
         final boolean isInTime = Until.holds(20, TIMEOUT_NS, client::areCopiesLevel);
         requireServing();
@@ -97,7 +96,7 @@ final class StoreSite
             throw new LoadException("the copies of the store do not catch up; see " + site.directories().out());
         }
 
-        TimeUnit.NANOSECONDS.sleep(LmdbStore.COMMIT_NS + LmdbStore.COMMIT_NS / 10); // No copy tells of its commits.
+        TimeUnit.NANOSECONDS.sleep(commitWaitNs); // No copy tells of its commits.
         awaitQuietDisk();
     }
 

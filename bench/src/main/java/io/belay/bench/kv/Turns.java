@@ -14,10 +14,11 @@ import io.belay.bench.run.Notes;
 /**
  * Lets the sides of a ratio take turns in short slices, so that the moods of disk and cores meet all alike.
  *
- * @param warmupNs   of each system.
- * @param durationNs of each side in a round.
+ * @param warmupNs     of each system.
+ * @param durationNs   of each side in a round.
+ * @param commitWaitNs how long to wait after loading the store, so that its commit does not fall into another side's turn.
  */
-record Turns(long warmupNs, long durationNs)
+record Turns(long warmupNs, long durationNs, long commitWaitNs)
 {
     static final int SLICES = 10;
     static final int IN_FLIGHT = 64;
@@ -50,6 +51,12 @@ record Turns(long warmupNs, long durationNs)
     void warm(final Loaded system) throws RunException
     {
         system.run(LoadPlan.closed(IN_FLIGHT, Workload.VALUE_BYTES, warmupNs, 0));
+    }
+
+    /** Estimates how long it takes to warm so many systems, and to {@link #take} turns with so many sides. */
+    double seconds(final int systems, final int sides, final int rounds)
+    {
+        return (systems * warmupNs + (rounds + 1L) * sides * durationNs) / 1e9;
     }
 
     String warmUp()

@@ -23,6 +23,12 @@ record TxnPart(Turns turns, int keys) implements Part<StoreSite>
     }
 
     @Override
+    public double seconds(final int rounds)
+    {
+        return turns.seconds(3, 5, rounds) + Etcd.START_SECONDS;
+    }
+
+    @Override
     public void measure(final StoreSite site, final Notes notes, final int rounds)
         throws RunException, IOException, InterruptedException
     {

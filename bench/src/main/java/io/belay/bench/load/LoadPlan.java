@@ -107,6 +107,12 @@ public record LoadPlan(
         return open(OPEN_WARMUP_RATE, bytes, warmupNs, 0);
     }
 
+    /** Returns how long it takes to run the plans one after the other. */
+    public static double seconds(final List<LoadPlan> plans)
+    {
+        return plans.stream().mapToLong(LoadPlan::lengthNs).sum() / 1e9;
+    }
+
     /**
      * @param plans run one after the other.
      * @return what of them comes before the figures count, in a few words.

@@ -15,16 +15,20 @@ import io.belay.bench.report.Page;
 import io.belay.bench.report.ReportCommand;
 import io.belay.bench.result.BenchFile;
 import io.belay.bench.result.BenchJson;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /**
- * Where a benchmark works, and where what it found goes.
+ * The options that all benchmarks have: whether the run is a quick one, where it works, and where its results go.
  */
 public final class BenchOutput
 {
+    @Mixin
+    private QuickOption quick;
+
     @Option(names = "--dir", paramLabel = "DIR",
         description = "Directory for the journals, on the disk to measure. Default: a new one in ./belay-out.")
     private Path directory;
@@ -61,9 +65,17 @@ public final class BenchOutput
     public int run(final boolean showsStages, final Benchmark benchmark) throws IOException, InterruptedException
     {
         final BenchScreen screen = new BenchScreen(ReportCommand.words(spec.commandLine(), json, html), showsStages);
+        quick.applyTo(spec.commandLine());
         try
         {
-            return benchmark.measure(new Findings(spec.name(), null == directory ? newDirectory() : directory, screen));
+            final int exitCode =
+                benchmark.measure(new Findings(spec.name(), null == directory ? newDirectory() : directory, screen, quick));
+            if (quick.isQuick())
+            {
+                screen.line(QuickOption.REMARK);
+            }
+
+            return exitCode;
         }
         catch (final LoadException ex)
         {

@@ -35,6 +35,11 @@ public final class Duration implements ITypeConverter<Duration>
         return ns;
     }
 
+    public double seconds()
+    {
+        return ns / 1e9;
+    }
+
     @Override
     public Duration convert(final String text)
     {

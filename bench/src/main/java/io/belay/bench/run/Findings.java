@@ -26,16 +26,18 @@ public final class Findings
     private final String command;
     private final Path directory;
     private final BenchScreen screen;
+    private final QuickOption quick;
     private final String startedAt = Instant.now().toString();
     private final Map<String, Map<String, String>> settings = new TreeMap<>();
     private final List<Measurement> measurements = new ArrayList<>();
     private final List<Figure> figures = new ArrayList<>();
 
-    public Findings(final String command, final Path directory, final BenchScreen screen)
+    public Findings(final String command, final Path directory, final BenchScreen screen, final QuickOption quick)
     {
         this.command = command;
         this.directory = directory;
         this.screen = screen;
+        this.quick = quick;
     }
 
     /** Where the benchmark works, on the disk that is measured; it may not be there yet. */
@@ -47,6 +49,17 @@ public final class Findings
     public BenchScreen screen()
     {
         return screen;
+    }
+
+    public boolean isQuick()
+    {
+        return quick.isQuick();
+    }
+
+    /** Says how long the run will take. Call it once, after the options are checked and before anything is started. */
+    public void announce(final double seconds)
+    {
+        screen.line(quick.announcement(seconds));
     }
 
     /** Notes how a system was run, and what came before its figures counted. */
@@ -102,9 +115,9 @@ public final class Findings
     }
 
     /** All of it, with a look at the machine. */
-    public BenchFile file(final String profile, final int rounds, final boolean isQuick, final List<Goal> goals)
+    public BenchFile file(final String profile, final int rounds, final List<Goal> goals)
     {
-        return new BenchFile(BenchFile.SCHEMA, command, startedAt, profile, rounds, isQuick,
+        return new BenchFile(BenchFile.SCHEMA, command, startedAt, profile, rounds, isQuick(),
             Environments.here(directory, profile), settings, measurements, figures, goals);
     }
 }

@@ -15,6 +15,9 @@ public interface Part<M>
 {
     String name();
 
+    /** Estimates how long {@link #measure} takes on two idle cores, apart from the start of the nodes. */
+    double seconds(int rounds);
+
     /** The two sides of a ratio take turns at being first, so that a drift of the machine meets both alike. */
     void measure(M machines, Notes notes, int rounds) throws RunException, IOException, InterruptedException;
 

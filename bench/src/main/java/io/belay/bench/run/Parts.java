@@ -20,6 +20,10 @@ import picocli.CommandLine.Option;
  */
 public final class Parts
 {
+    /** For starting and stopping the processes of a part. */
+    private static final int START_SECONDS = 7;
+
+    @QuickDefault("1")
     @Option(names = "--rounds", paramLabel = "N", defaultValue = "5", description = "Default: ${DEFAULT-VALUE}.")
     private int rounds;
 
@@ -55,6 +59,7 @@ public final class Parts
             throw new LoadException("--rounds must be above 0");
         }
 
+        found.announce(parts.stream().mapToDouble((part) -> START_SECONDS + part.seconds(rounds)).sum());
         RunDirectories.requireEmpty(found.directory());
         final List<String> failures = new ArrayList<>();
         for (final Part<M> part : parts)
@@ -75,7 +80,7 @@ public final class Parts
         }
 
         final List<Goal> goals = parts.stream().flatMap((part) -> part.goals(found).stream()).toList();
-        output.write(found.file(system.profile(), rounds, false, goals));
+        output.write(found.file(system.profile(), rounds, goals));
         found.screen().goals(goals, failures);
 
         return failures.isEmpty() && goals.stream().allMatch(Goal::isMet) ? ExitCodes.OK : ExitCodes.NEGATIVE;

@@ -41,6 +41,13 @@ final class KillPart implements Part<Pair>
         return NAME;
     }
 
+    /** A round is a kill and a restart. */
+    @Override
+    public double seconds(final int rounds)
+    {
+        return 4.0 * rounds;
+    }
+
     @Override
     public List<Goal> goals(final Findings found)
     {

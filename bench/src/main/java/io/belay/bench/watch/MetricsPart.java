@@ -37,6 +37,13 @@ record MetricsPart(int markets, long warmupNs, long windowNs) implements Part<Pa
         return NAME;
     }
 
+    /** A round has two measurements, and a start of {@code belay metrics}. */
+    @Override
+    public double seconds(final int rounds)
+    {
+        return (warmupNs + warmupNs / 3.0) / 1e9 + rounds * (2.25 * windowNs / 1e9 + 5);
+    }
+
     @Override
     public List<Goal> goals(final Findings found)
     {

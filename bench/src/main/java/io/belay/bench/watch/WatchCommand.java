@@ -10,6 +10,7 @@ import io.belay.bench.run.Duration;
 import io.belay.bench.run.Findings;
 import io.belay.bench.run.Part;
 import io.belay.bench.run.Parts;
+import io.belay.bench.run.QuickDefault;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -42,10 +43,12 @@ public final class WatchCommand implements Callable<Integer>
         description = "metrics: how many there are. Default: ${DEFAULT-VALUE}.")
     private int markets;
 
+    @QuickDefault("4s")
     @Option(names = "--warmup", paramLabel = "TIME", defaultValue = "10s", converter = Duration.class,
         description = "metrics: load at first, so that the JVMs have compiled. Default: ${DEFAULT-VALUE}.")
     private Duration warmup;
 
+    @QuickDefault("2s")
     @Option(names = "--duration", paramLabel = "TIME", defaultValue = "6s", converter = Duration.class,
         description = "metrics: of each measurement. Default: ${DEFAULT-VALUE}.")
     private Duration duration;

@@ -38,7 +38,17 @@ class PartsCommandTest
     void shouldHandOverWhatFollowsTwoDashes()
     {
         assertEquals(
-            List.of("-jar", JAR.toString(), "-wi", "1", "-w", "200ms", "-i", "2", "-r", "200ms", "-prof", "gc", "Codec"),
+            List.of("-jar", JAR.toString(), "-wi", "1", "-w", "200ms", "-i", "2", "-r", "200ms",
+                "-jvmArgsPrepend", "-Dbelay.bench.quick=true", "-prof", "gc", "Codec"),
             arguments("--quick", "--", "-prof", "gc", "Codec"));
+    }
+
+    @Test
+    void shouldPreferAGivenOptionToThatOfAQuickRun()
+    {
+        assertEquals(
+            List.of("-jar", JAR.toString(), "-wi", "1", "-w", "200ms", "-r", "200ms",
+                "-jvmArgsPrepend", "-Dbelay.bench.quick=true", "-i", "9"),
+            arguments("--quick", "--", "-i", "9"));
     }
 }

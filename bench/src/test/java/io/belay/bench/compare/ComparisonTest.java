@@ -22,6 +22,7 @@ import io.belay.bench.result.Load;
 import io.belay.bench.result.Measurement;
 import io.belay.bench.run.BenchScreen;
 import io.belay.bench.run.Findings;
+import io.belay.bench.run.QuickOption;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.AnnotatedElementContext;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -59,7 +60,7 @@ class ComparisonTest
     /** Runs a, b and c, of which b has one of the loads only, and that over many markets. */
     private Comparison run(final int rounds) throws Exception
     {
-        found = new Findings("compare", directory, new BenchScreen(new PrintWriter(screen), false));
+        found = new Findings("compare", directory, new BenchScreen(new PrintWriter(screen), false), new QuickOption());
         final Comparison comparison = new Comparison(found);
         comparison.run(List.of(fake("a", PLANS), fake("b", List.of(PLANS.get(1).over(1000))), fake("c", PLANS)), 1, rounds);
 
@@ -147,6 +148,6 @@ class ComparisonTest
         assertEquals(
             Map.of("colour", "c", "warm-up", "10s of 64 in flight, 256 bytes; 3s of open loop, 50,000/s, 256 bytes; " +
                 "500ms of each load that counts"),
-            found.file("dev", 1, false, List.of()).settings().get("c"));
+            found.file("dev", 1, List.of()).settings().get("c"));
     }
 }

@@ -17,6 +17,7 @@ import io.belay.bench.result.HistogramText;
 import io.belay.bench.result.Measurement;
 import io.belay.bench.run.BenchScreen;
 import io.belay.bench.run.Findings;
+import io.belay.bench.run.QuickOption;
 import io.belay.bench.system.BelaySettings;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -66,7 +67,8 @@ class ContendersTest
 
     private List<Measurement> measure(final String name, final List<LoadPlan> plans, final int rounds) throws Exception
     {
-        final Findings found = new Findings("compare", directory, new BenchScreen(new PrintWriter(Writer.nullWriter()), false));
+        final Findings found = new Findings(
+            "compare", directory, new BenchScreen(new PrintWriter(Writer.nullWriter()), false), new QuickOption());
         final Contender real = all.stream().filter((each) -> name.equals(each.name())).findFirst().orElseThrow();
         final Comparison comparison = new Comparison(found);
 

@@ -64,7 +64,7 @@ class FanoutCommandTest
         final Path run = directory.resolve("run");
 
         // Which goals are met says nothing after so short a time, and beside other tests.
-        assertTrue(run("bench", "fanout", "--rounds", "1", "--warmup", "400ms", "--duration", "500ms",
+        assertTrue(run("bench", "fanout", "--quick", "--warmup", "400ms", "--duration", "500ms",
             "--dir", run.toString(), "--json", json.toString(), "--html", page.toString()) <= 1, () -> out + "\n" + err);
 
         final BenchFile found = BenchJson.readBench(json);

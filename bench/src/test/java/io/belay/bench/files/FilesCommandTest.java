@@ -47,7 +47,7 @@ class FilesCommandTest
         final Path cold = Files.createDirectory(directory.resolve("cold"));
         final Path other = Files.writeString(cold.resolve("other"), "not of the benchmark");
 
-        final int code = bench("--rounds 1 --mib 2 --rate 256k --warmup 300ms --duration 600ms --files 20 --frames 1000",
+        final int code = bench("--quick --mib 2 --rate 256k --warmup 300ms --duration 600ms --files 20 --frames 1000",
             "--objects", "100", "--cold", cold.toString(), "--json", json.toString());
 
         assertTrue(code <= 1, said::toString);

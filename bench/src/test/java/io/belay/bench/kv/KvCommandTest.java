@@ -44,7 +44,7 @@ class KvCommandTest
     private BenchFile measure(final String parts) throws IOException
     {
         final Path json = directory.resolve("kv.json");
-        final int code = bench("--rounds 1 --warmup 100ms --duration 2s --turn 2s --keys 250 --versions 2000 --only " + parts,
+        final int code = bench("--quick --warmup 100ms --duration 1s --keys 250 --versions 2000 --only " + parts,
             "--json", json.toString());
         assertTrue(code <= 1, said::toString);
 

@@ -1,0 +1,17 @@
+package io.belay.bench.run;
+
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+
+/**
+ * Gives an option another default under {@code --quick}. The field must be an {@code int}, a {@code long} or a {@link Duration}.
+ */
+@Target(ElementType.FIELD)
+@Retention(RetentionPolicy.RUNTIME)
+public @interface QuickDefault
+{
+    /** Returns the value, as it would be written on the command line. */
+    String value();
+}
