@@ -99,7 +99,7 @@ public final class LinksCommand implements Callable<Integer>
         }
 
         final Comparison comparison = new Comparison(found, warmup.ns());
-        final double floodSeconds = FLOODS * rounds * plans.get(0).lengthNs() / 1e9;
+        final double floodSeconds = plans.get(0).lengthNs() / 1e9 * FLOODS * rounds;
         found.announce(comparison.seconds(contenders, rounds) + floodSeconds);
         RunDirectories.requireEmpty(found.directory());
         comparison.run(contenders, 1, rounds);

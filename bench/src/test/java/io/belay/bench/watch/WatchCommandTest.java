@@ -66,7 +66,7 @@ class WatchCommandTest
         {
             assertEquals(3, each.load().markets(), each::toString);
             assertEquals(0, each.failed(), each::toString);
-            assertEquals(5000 * 0.3, each.count(), 1, "appends that were due in the window");
+            assertEquals(5000 * 0.3, (double)each.count(), 1, "appends that were due in the window");
         }
 
         final Measurement plain = measurement(found, Goals.BELAY);
