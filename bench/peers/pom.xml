@@ -84,6 +84,11 @@
       </exclusions>
     </dependency>
     <dependency>
+      <!-- For the processes of their members. -->
+      <groupId>io.belay</groupId>
+      <artifactId>belay-support</artifactId>
+    </dependency>
+    <dependency>
       <!-- For the files that results are written to. -->
       <groupId>io.belay</groupId>
       <artifactId>belay-journal</artifactId>

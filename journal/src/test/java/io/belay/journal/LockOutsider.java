@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 
 import io.belay.journal.cycle.JournalLock;
+import io.belay.support.child.Jvm;
 
 /**
  * Another process, which asks for the lock of a journal when it is told to.
@@ -22,11 +23,7 @@ final class LockOutsider implements AutoCloseable
 
     LockOutsider() throws IOException
     {
-        process = new ProcessBuilder(
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC",
-            "-cp", System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")),
-            LockOutsider.class.getName()).redirectErrorStream(true).start();
+        process = new ProcessBuilder(Jvm.small(LockOutsider.class)).redirectErrorStream(true).start();
         orders = process.outputWriter(StandardCharsets.UTF_8);
         answers = process.inputReader(StandardCharsets.UTF_8);
     }

@@ -17,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
+import io.belay.support.child.Jvm;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -74,10 +75,9 @@ class OutputFileTest
     void shouldNotTakeAPartForTheWholeOnADiskThatIsNearlyFull() throws IOException, InterruptedException
     {
         final Path file = Files.writeString(folder.resolve("file"), "old");
-        final Process writer = new ProcessBuilder("sh", "-c", "ulimit -f 8; exec \"$@\"", "sh",
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-XX:-UsePerfData", "-cp",
-            System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")),
-            BigWriter.class.getName(), file.toString()).start();
+        final List<String> command = Jvm.small(BigWriter.class, file.toString());
+        command.addAll(0, List.of("sh", "-c", "ulimit -f 8; exec \"$@\"", "sh"));
+        final Process writer = new ProcessBuilder(command).start();
         final String err = new String(writer.getErrorStream().readAllBytes(), StandardCharsets.UTF_8);
 
         assertEquals(1, writer.waitFor(), err);

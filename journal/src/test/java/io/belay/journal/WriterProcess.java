@@ -12,6 +12,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
+import io.belay.support.child.Jvm;
+
 /**
  * Starts {@link WriterMain} in a process of its own.
  */
@@ -30,18 +32,7 @@ final class WriterProcess
         final String... before)
     {
         final List<String> command = new ArrayList<>(List.of(before));
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        System.getProperties().stringPropertyNames().stream()
-            .filter(name -> name.startsWith("chronicle.") || name.startsWith("agrona."))
-            .forEach(name -> command.add("-D" + name + "=" + System.getProperty(name)));
-        command.addAll(List.of(
-            "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC",
-            "--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED", "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED",
-            "--add-opens=java.base/java.lang.reflect=ALL-UNNAMED",
-            "--add-exports=java.base/jdk.internal.ref=ALL-UNNAMED",
-            "-cp", System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")),
-            WriterMain.class.getName(), journal.toString(), acknowledged.toString(), "" + batches,
-            mode.name()));
+        command.addAll(Jvm.small(WriterMain.class, journal.toString(), acknowledged.toString(), "" + batches, mode.name()));
 
         return new ProcessBuilder(command).redirectErrorStream(true);
     }

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 
+import io.belay.support.child.Jvm;
 import io.belay.transport.Await;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -167,7 +168,7 @@ class CompilerPriorityTest
     private String run(final String action, final String... flags) throws IOException, InterruptedException
     {
         final ProcessBuilder builder = new ProcessBuilder(
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-XX:+UseSerialGC",
+            Jvm.JAVA, "-XX:+UseSerialGC",
             "-XX:CompileThresholdScaling=1000", // C2 has no work, so it is not starved and boosted on a busy machine.
             "--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED", "-cp", System.getProperty("java.class.path"),
             Program.class.getName(), action);

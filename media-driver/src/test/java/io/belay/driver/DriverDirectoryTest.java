@@ -12,11 +12,11 @@ import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 import io.aeron.CncFileDescriptor;
+import io.belay.support.child.Jvm;
 import io.belay.support.lock.LifeLocks;
 import io.belay.transport.DriverLife;
 import org.agrona.concurrent.CachedEpochClock;
@@ -111,10 +111,8 @@ class DriverDirectoryTest
     void shouldSeeAtOnceThatADriverWasKilled() throws Exception
     {
         final Path path = folder.resolve("driver");
-        final Process process = new ProcessBuilder(
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            "--add-opens", "java.base/jdk.internal.misc=ALL-UNNAMED", "-cp", System.getProperty("java.class.path"),
-            LivingDriver.class.getName(), path.toString()).redirectErrorStream(true).start();
+        final Process process = new ProcessBuilder(Jvm.small(LivingDriver.class, path.toString()))
+            .redirectErrorStream(true).start();
         try (BufferedReader said = process.inputReader())
         {
             assertEquals(path.toString(), said.readLine());
@@ -183,11 +181,8 @@ class DriverDirectoryTest
 
     private static Process forgetful(final String... args) throws IOException
     {
-        final List<String> command = new ArrayList<>(List.of(
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            "--add-opens", "java.base/jdk.internal.misc=ALL-UNNAMED", "-cp", System.getProperty("java.class.path"),
-            "-Duser.name=forgetful-" + ProcessHandle.current().pid(), Forgetful.class.getName()));
-        command.addAll(List.of(args));
+        final List<String> command = Jvm.small(Forgetful.class, args);
+        command.add(1, "-Duser.name=forgetful-" + ProcessHandle.current().pid());
 
         return new ProcessBuilder(command).redirectErrorStream(true).start();
     }

@@ -1,8 +1,6 @@
 package io.belay.driver;
 
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -12,7 +10,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
+import io.belay.support.child.Jvm;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class LaunchLockTest
@@ -55,10 +56,7 @@ class LaunchLockTest
         final List<Process> processes = new ArrayList<>();
         for (int i = 0; i < PROCESSES; i++)
         {
-            processes.add(new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp", System.getProperty("java.class.path"),
-                LaunchLockTest.class.getName(), folder.toString()).inheritIO().start());
+            processes.add(new ProcessBuilder(Jvm.small(LaunchLockTest.class, folder.toString())).inheritIO().start());
         }
 
         for (final Process process : processes)

@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,6 +12,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.belay.bench.process.JavaCommand;
+import io.belay.support.child.Jvm;
 
 /**
  * The classes of the processes under test, read and laid out once, so that each of the many that are started later takes
@@ -67,7 +67,7 @@ final class ClassArchive
     }
 
     /** Makes it of all that was loaded by now, the first time that it is called. */
-    void make() throws IOException
+    void make() throws IOException, InterruptedException
     {
         if (isThere || isTried)
         {
@@ -77,14 +77,9 @@ final class ClassArchive
         isTried = true;
         final Path list = folder.resolve("loaded.txt");
         Files.write(list, loaded(), StandardCharsets.UTF_8, StandardOpenOption.CREATE);
-        final Path made = archive.resolveSibling(archive.getFileName() + "." + ProcessHandle.current().pid());
-        final List<String> command = java.with(
-            List.of("-Xshare:dump", "-XX:SharedClassListFile=" + list, "-XX:SharedArchiveFile=" + made, "-Xlog:disable"),
-            java.classPath()).with(List.of());
         try
         {
-            Program.run(command.toArray(new String[0]));
-            Files.move(made, archive, StandardCopyOption.REPLACE_EXISTING);
+            Jvm.createArchive(java.with(List.of()), list, archive);
             isThere = true;
         }
         catch (final IOException ignore)

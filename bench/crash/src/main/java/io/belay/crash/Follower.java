@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 import io.belay.bench.audit.Frame;
 import io.belay.bench.audit.Violations;
 import io.belay.bench.audit.Violations.Kind;
-import io.belay.bench.process.ChildProcess;
+import io.belay.support.child.ChildProcess;
 import io.belay.wire.Epoch;
 import io.belay.wire.MarketId;
 

@@ -12,12 +12,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
-import io.belay.bench.process.ChildProcess;
 import io.belay.bench.process.JavaCommand;
+import io.belay.bench.process.LineProtocol;
 import io.belay.bench.process.RunException;
 import io.belay.bench.process.Until;
 import io.belay.kv.lmdb.LmdbStore;
 import io.belay.node.cli.ExitCodes;
+import io.belay.support.child.ChildProcess;
 import org.agrona.IoUtil;
 
 /**
@@ -191,8 +192,8 @@ final class KvCuts implements AutoCloseable
     {
         final String end = writer.awaitEnd(1000) ? "its process has ended with " + writer.exitCode() : "its process hangs";
 
-        return writer.lastWords().lines().filter((line) -> line.startsWith(ChildProcess.FAILED)).findFirst()
-            .map((line) -> line.substring(ChildProcess.FAILED.length())).orElse(end) + "; see " + log();
+        return writer.lastWords().lines().filter((line) -> line.startsWith(LineProtocol.FAILED)).findFirst()
+            .map((line) -> line.substring(LineProtocol.FAILED.length())).orElse(end) + "; see " + log();
     }
 
     private synchronized void requireOpen() throws RunException

@@ -8,12 +8,12 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 import io.belay.bench.audit.Span;
-import io.belay.bench.process.ChildProcess;
 import io.belay.bench.process.RunProcesses;
 import io.belay.journal.CycleDefect;
 import io.belay.journal.CycleFile;
 import io.belay.journal.JournalFiles;
 import io.belay.node.NodeStatus;
+import io.belay.support.child.ChildProcess;
 
 /**
  * One machine of a pair: a disk, perhaps a driver, a node, and its trading processes.
@@ -291,11 +291,6 @@ final class Machine implements AutoCloseable
                 throw new IllegalStateException(child.name() + " cannot be killed");
             }
         }
-    }
-
-    static void signal(final ChildProcess child, final String signal) throws IOException
-    {
-        Program.run("kill", "-" + signal, String.valueOf(child.pid()));
     }
 
     @Override

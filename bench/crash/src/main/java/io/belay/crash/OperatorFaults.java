@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Random;
 
 import io.belay.bench.audit.Violations.Kind;
-import io.belay.bench.process.ChildProcess;
+import io.belay.support.child.ChildProcess;
 
 /**
  * What operators do, on purpose or by mistake.

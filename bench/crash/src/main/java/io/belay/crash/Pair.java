@@ -20,10 +20,10 @@ import io.belay.bench.audit.History;
 import io.belay.bench.audit.Span;
 import io.belay.bench.audit.Violations;
 import io.belay.bench.audit.Violations.Kind;
-import io.belay.bench.process.ChildProcess;
 import io.belay.bench.process.Until;
 import io.belay.coordination.server.Coordinator;
 import io.belay.node.NodeStatus;
+import io.belay.support.child.ChildProcess;
 import org.agrona.CloseHelper;
 import org.agrona.IoUtil;
 

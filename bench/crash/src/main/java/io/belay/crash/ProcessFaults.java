@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Random;
 
-import io.belay.bench.process.ChildProcess;
+import io.belay.support.child.ChildProcess;
 
 /**
  * What befalls processes: they are killed or stopped, or their wall clock jumps.
@@ -66,7 +66,8 @@ final class ProcessFaults
     }
 
     /** SIGSTOP of one process, for longer than some timeouts or longer than all of them; then SIGCONT. */
-    static Fault pause(final String name, final Pair pair, final Random random, final Target target) throws IOException
+    static Fault pause(final String name, final Pair pair, final Random random, final Target target)
+        throws IOException, InterruptedException
     {
         final Machine machine = target.machine(pair, random);
         final ChildProcess process = target.process(machine, random);
@@ -77,7 +78,7 @@ final class ProcessFaults
             return Fault.missed(name + " found it dead");
         }
 
-        Machine.signal(process, "STOP");
+        process.signal("STOP");
         pair.isPaused(true);
 
         return Fault.of(name + " of " + machine.name() + " " + holdMs + " ms", holdMs, () ->
@@ -85,7 +86,7 @@ final class ProcessFaults
             pair.isPaused(false);
             if (process.isAlive())
             {
-                Machine.signal(process, "CONT");
+                process.signal("CONT");
             }
         });
     }

@@ -2,7 +2,7 @@ package io.belay.crash;
 
 import java.util.Random;
 
-import io.belay.bench.process.ChildProcess;
+import io.belay.support.child.ChildProcess;
 
 /**
  * What of a pair a fault is for.

@@ -6,8 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 import io.belay.bench.audit.History;
-import io.belay.bench.process.ChildProcess;
 import io.belay.bench.trade.TraderCommand;
+import io.belay.support.child.ChildProcess;
 
 /**
  * A trading process as the harness sees it: its history outlives each of its lives.

@@ -1,6 +1,7 @@
 package io.belay.crash;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.File;
 import java.io.IOException;
@@ -29,7 +30,7 @@ class ClassArchiveTest
     }
 
     @Test
-    void shouldStartLaterProcessesFromWhatTheFirstHaveLoaded() throws IOException
+    void shouldStartLaterProcessesFromWhatTheFirstHaveLoaded() throws IOException, InterruptedException
     {
         final Path assembled = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
             .filter((place) -> place.endsWith("belay.jar")).map(Path::of).findFirst().orElseThrow();
@@ -39,6 +40,7 @@ class ClassArchiveTest
             List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
         final String first = version(classes.java());
         classes.make();
+        assertTrue(Files.exists(directory.resolve("belay.jar.jsa")));
 
         // With this flag a JVM does not start when it cannot use the archive.
         final JavaCommand later = classes.java();

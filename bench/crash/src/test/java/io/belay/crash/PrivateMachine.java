@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 
-import io.belay.bench.process.ChildProcess;
+import io.belay.support.child.ChildProcess;
 
 /**
  * A machine of its own inside this one: with its own network, which is loopback until it is connected with others, shared memory

@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 
-import io.belay.bench.process.ChildProcess;
+import io.belay.support.child.ChildProcess;
 
 /** A process over all its lives on one machine. It is started again a second after it has ended by itself, as systemd does. */
 final class Service implements AutoCloseable

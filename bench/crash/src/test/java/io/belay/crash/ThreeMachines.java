@@ -13,8 +13,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-import io.belay.bench.process.ChildProcess;
 import io.belay.bench.process.JavaCommand;
+import io.belay.support.child.ChildProcess;
 import org.agrona.CloseHelper;
 import org.agrona.IoUtil;
 

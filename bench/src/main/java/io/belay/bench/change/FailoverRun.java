@@ -16,7 +16,6 @@ import io.belay.bench.audit.JournalFrames;
 import io.belay.bench.audit.Violations;
 import io.belay.bench.flow.OrderEvent;
 import io.belay.bench.load.LoadException;
-import io.belay.bench.process.ChildProcess;
 import io.belay.bench.process.NodeFile;
 import io.belay.bench.process.RunDirectories;
 import io.belay.bench.process.RunException;
@@ -25,6 +24,7 @@ import io.belay.bench.process.Until;
 import io.belay.bench.system.Site;
 import io.belay.bench.trade.TraderCommand;
 import io.belay.node.cli.ExitCodes;
+import io.belay.support.child.ChildProcess;
 
 /**
  * One market on two nodes whose standby goes on by itself, and a trading process that appends at a fixed rate and writes down

@@ -3,7 +3,8 @@ package io.belay.bench.change;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-import io.belay.bench.process.ChildProcess;
+import io.belay.bench.process.LineProtocol;
+import io.belay.support.child.ChildProcess;
 
 /**
  * Gives every processor more to do than it can, and holds a process up now and then.
@@ -14,7 +15,7 @@ final class Pressure implements AutoCloseable
     private static final long PAUSE_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(30);
 
     /** It goes on to the end of its line when this process dies: nobody stays stopped. */
-    private final ChildProcess shell = ChildProcess.talk("shell", List.of("sh"));
+    private final ChildProcess shell = LineProtocol.start("shell", List.of("sh"));
     private volatile boolean isOver;
 
     Pressure()
@@ -40,7 +41,7 @@ final class Pressure implements AutoCloseable
     {
         final long startNs = System.nanoTime();
         shell.tell("kill -STOP " + pid + "; sleep " + ms / 1e3 + "; kill -CONT " + pid + "; echo " + GOES_ON);
-        shell.await(GOES_ON, PAUSE_TIMEOUT_NS);
+        LineProtocol.await(shell, GOES_ON, PAUSE_TIMEOUT_NS);
 
         return System.nanoTime() - startNs;
     }

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.util.List;
 import java.util.stream.Stream;
 
-import io.belay.bench.process.ChildProcess;
 import io.belay.bench.process.NodeFile;
 import io.belay.bench.process.RunException;
 import io.belay.bench.process.Until;
@@ -12,6 +11,7 @@ import io.belay.bench.system.Site;
 import io.belay.journal.JournalFiles;
 import io.belay.node.NodeStatus;
 import io.belay.node.cli.ExitCodes;
+import io.belay.support.child.ChildProcess;
 import org.HdrHistogram.Histogram;
 
 /**

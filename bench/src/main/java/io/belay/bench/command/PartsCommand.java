@@ -10,6 +10,7 @@ import java.util.concurrent.Callable;
 import io.belay.bench.process.JavaCommand;
 import io.belay.bench.run.QuickOption;
 import io.belay.node.cli.ExitCodes;
+import io.belay.support.child.Jvm;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -107,7 +108,7 @@ final class PartsCommand implements Callable<Integer>
     List<String> command(final Path jar)
     {
         final List<String> command = new ArrayList<>();
-        command.add(JavaCommand.JAVA);
+        command.add(Jvm.JAVA);
         if (null != directory)
         {
             command.add("-Dbelay.bench.dir=" + directory.toAbsolutePath());

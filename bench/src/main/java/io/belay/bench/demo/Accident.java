@@ -7,7 +7,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 import io.belay.bench.audit.History;
-import io.belay.bench.process.ChildProcess;
 import io.belay.bench.process.NodeFile;
 import io.belay.bench.process.RunDirectories;
 import io.belay.bench.process.RunException;
@@ -16,6 +15,7 @@ import io.belay.bench.process.Until;
 import io.belay.node.ConfigException;
 import io.belay.node.NodeStatus;
 import io.belay.node.cli.ExitCodes;
+import io.belay.support.child.ChildProcess;
 
 /**
  * The fault of a demo: kills a node in the middle of the run, starts it again, and watches it come back.

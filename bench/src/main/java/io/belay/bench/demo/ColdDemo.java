@@ -12,7 +12,6 @@ import java.util.stream.Stream;
 import io.belay.bench.audit.Append;
 import io.belay.bench.audit.History;
 import io.belay.bench.flow.OrderEvent;
-import io.belay.bench.process.ChildProcess;
 import io.belay.bench.process.NodeFile;
 import io.belay.bench.process.RunDirectories;
 import io.belay.bench.process.RunException;
@@ -24,6 +23,7 @@ import io.belay.files.store.SegmentStore;
 import io.belay.journal.JournalException;
 import io.belay.node.cli.ExitCodes;
 import io.belay.node.config.FilesKeys;
+import io.belay.support.child.ChildProcess;
 import org.agrona.IoUtil;
 
 /**

@@ -8,7 +8,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 
-import io.belay.bench.process.ChildProcess;
 import io.belay.bench.process.NodeFile;
 import io.belay.bench.process.RunDirectories;
 import io.belay.bench.process.RunException;
@@ -17,6 +16,7 @@ import io.belay.coordination.cluster.GroupMembers;
 import io.belay.coordination.server.Coordinator;
 import io.belay.coordination.server.CoordinatorInquiry;
 import io.belay.node.cli.ExitCodes;
+import io.belay.support.child.ChildProcess;
 import io.belay.transport.TransportException;
 import io.belay.transport.UdpPorts;
 import org.agrona.IoUtil;

@@ -7,7 +7,6 @@ import java.util.concurrent.TimeUnit;
 
 import io.belay.bench.book.Books;
 import io.belay.bench.flow.OrderEvent;
-import io.belay.bench.process.ChildProcess;
 import io.belay.bench.process.NodeFile;
 import io.belay.bench.process.RunDirectories;
 import io.belay.bench.process.RunException;
@@ -23,6 +22,7 @@ import io.belay.fanout.BelayReader;
 import io.belay.fanout.ReaderException;
 import io.belay.node.NodeCounters.NodeField;
 import io.belay.node.NodeStatus;
+import io.belay.support.child.ChildProcess;
 import io.belay.transport.UdpPorts;
 
 /**

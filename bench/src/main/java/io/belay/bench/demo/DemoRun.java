@@ -15,7 +15,6 @@ import io.belay.bench.audit.History;
 import io.belay.bench.flow.OrderEvent;
 import io.belay.bench.latency.LatencyReport;
 import io.belay.bench.latency.Stage;
-import io.belay.bench.process.ChildProcess;
 import io.belay.bench.process.JavaCommand;
 import io.belay.bench.process.NodeFile;
 import io.belay.bench.process.RunDirectories;
@@ -29,6 +28,7 @@ import io.belay.driver.DriverProfile;
 import io.belay.journal.JournalException;
 import io.belay.journal.OutputFile;
 import io.belay.node.cli.ExitCodes;
+import io.belay.support.child.ChildProcess;
 import io.belay.support.process.OutputReader;
 
 /**

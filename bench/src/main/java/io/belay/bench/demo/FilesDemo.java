@@ -4,10 +4,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-import io.belay.bench.process.ChildProcess;
 import io.belay.bench.process.RunDirectories;
 import io.belay.bench.process.RunException;
 import io.belay.bench.process.RunProcesses;
+import io.belay.support.child.ChildProcess;
 
 /**
  * A demo with {@code belay files} beside each node.

@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-import io.belay.bench.process.ChildProcess;
 import io.belay.bench.process.NodeFile;
 import io.belay.bench.process.RunDirectories;
 import io.belay.bench.process.RunException;
@@ -18,6 +17,7 @@ import io.belay.kv.CopyStatus;
 import io.belay.kv.StoreException;
 import io.belay.node.NodeStatus;
 import io.belay.node.cli.ExitCodes;
+import io.belay.support.child.ChildProcess;
 
 /**
  * Clients count in a key-value store while its owner's node is killed, and then one of its processes.

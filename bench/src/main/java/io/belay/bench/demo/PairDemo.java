@@ -11,7 +11,6 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-import io.belay.bench.process.ChildProcess;
 import io.belay.bench.process.JavaCommand;
 import io.belay.bench.process.NodeFile;
 import io.belay.bench.process.RunDirectories;
@@ -23,6 +22,7 @@ import io.belay.driver.DriverProfile;
 import io.belay.journal.OutputFile;
 import io.belay.node.NodeStatus;
 import io.belay.node.cli.ExitCodes;
+import io.belay.support.child.ChildProcess;
 import io.belay.support.process.OutputReader;
 import org.agrona.IoUtil;
 

@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 
-import io.belay.bench.process.ChildProcess;
 import io.belay.bench.process.NodeFile;
 import io.belay.bench.process.RunDirectories;
 import io.belay.bench.process.RunException;
@@ -18,6 +17,7 @@ import io.belay.bench.result.BenchJson;
 import io.belay.journal.Sha256;
 import io.belay.node.cli.ExitCodes;
 import io.belay.node.config.FilesKeys;
+import io.belay.support.child.ChildProcess;
 import io.belay.transport.UdpPorts;
 import org.agrona.IoUtil;
 

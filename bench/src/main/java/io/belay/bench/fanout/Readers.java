@@ -7,12 +7,12 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 import io.belay.bench.process.ChildMain;
-import io.belay.bench.process.ChildProcess;
 import io.belay.bench.process.JavaCommand;
 import io.belay.bench.process.RunDirectories;
 import io.belay.bench.process.RunException;
 import io.belay.bench.process.RunProcesses;
 import io.belay.node.cli.ExitCodes;
+import io.belay.support.child.ChildProcess;
 import org.HdrHistogram.Histogram;
 
 /**

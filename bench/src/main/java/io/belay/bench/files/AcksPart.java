@@ -11,7 +11,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 import io.belay.bench.load.LoadPlan;
-import io.belay.bench.process.ChildProcess;
 import io.belay.bench.process.LoadedSystem;
 import io.belay.bench.process.NodeFile;
 import io.belay.bench.process.RunException;
@@ -26,6 +25,7 @@ import io.belay.bench.system.BelaySystem;
 import io.belay.cli.common.FilesSettings;
 import io.belay.files.pull.Announcement;
 import io.belay.node.Settings;
+import io.belay.support.child.ChildProcess;
 import org.agrona.IoUtil;
 
 /**

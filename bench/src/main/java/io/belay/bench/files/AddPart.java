@@ -5,7 +5,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-import io.belay.bench.process.ChildProcess;
 import io.belay.bench.process.JavaCommand;
 import io.belay.bench.process.NodeFile;
 import io.belay.bench.process.RunException;
@@ -15,6 +14,7 @@ import io.belay.bench.result.Goal;
 import io.belay.bench.run.Findings;
 import io.belay.bench.run.Notes;
 import io.belay.bench.run.Part;
+import io.belay.support.child.ChildProcess;
 
 /**
  * Times {@code files add} of many small files, including the start of its JVM, against another build. Each build runs with

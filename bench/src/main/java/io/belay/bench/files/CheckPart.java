@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 
-import io.belay.bench.process.ChildProcess;
 import io.belay.bench.process.NodeFile;
 import io.belay.bench.process.RunException;
 import io.belay.bench.process.RunProcesses;
@@ -24,6 +23,7 @@ import io.belay.files.segment.PackedSegment;
 import io.belay.files.segment.SegmentHead;
 import io.belay.files.store.Pace;
 import io.belay.node.cli.ExitCodes;
+import io.belay.support.child.ChildProcess;
 import io.belay.wire.MarketId;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.MutableInteger;

@@ -8,8 +8,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 import io.belay.bench.floor.DiskRoom;
-import io.belay.bench.process.ChildProcess;
 import io.belay.bench.process.JavaCommand;
+import io.belay.bench.process.LineProtocol;
 import io.belay.bench.process.NodeFile;
 import io.belay.bench.process.QuietDisk;
 import io.belay.bench.process.RunException;
@@ -22,6 +22,7 @@ import io.belay.bench.system.Site;
 import io.belay.node.NodeStatus;
 import io.belay.node.cli.ExitCodes;
 import io.belay.node.config.FilesKeys;
+import io.belay.support.child.ChildProcess;
 import io.belay.transport.UdpPorts;
 
 /** A pair of nodes on a site, and the commands that are run beside them. All of it ends with the site. */
@@ -127,7 +128,7 @@ final class Machines
     /** Runs a program of the system that must succeed; the answer has ended. */
     ChildProcess tool(final String... command) throws RunException, InterruptedException
     {
-        final ChildProcess child = ChildProcess.talk(command[0], List.of(command));
+        final ChildProcess child = LineProtocol.start(command[0], List.of(command));
         try (child)
         {
             if (!child.awaitEnd(TIMEOUT_NS / 1_000_000) || 0 != child.exitCode())

@@ -9,8 +9,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-import io.belay.bench.process.ChildProcess;
-import io.belay.bench.process.JavaCommand;
 import io.belay.bench.process.NodeFile;
 import io.belay.bench.process.RunException;
 import io.belay.bench.process.RunProcesses;
@@ -21,6 +19,8 @@ import io.belay.bench.run.Findings;
 import io.belay.bench.run.Notes;
 import io.belay.bench.run.Part;
 import io.belay.files.FilesFolder;
+import io.belay.support.child.ChildProcess;
+import io.belay.support.child.Jvm;
 
 /** Many small files, with processes that end when their heap is full. There is no ratio in it, so it is done once. */
 record ManyPart(int count, int heapMebibytes) implements Part<Machines>
@@ -114,7 +114,7 @@ record ManyPart(int count, int heapMebibytes) implements Part<Machines>
     private static void noteHeap(final Machines machines, final Notes notes, final ChildProcess process)
         throws RunException, InterruptedException
     {
-        final Path jcmd = Path.of(JavaCommand.JAVA).resolveSibling("jcmd");
+        final Path jcmd = Path.of(Jvm.JAVA).resolveSibling("jcmd");
         final Matcher total = TOTAL.matcher(Files.isExecutable(jcmd) ?
             machines.tool(jcmd.toString(), Long.toString(process.pid()), "GC.class_histogram").lastWords() : "");
         if (total.find())

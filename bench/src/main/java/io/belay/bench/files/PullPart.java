@@ -5,7 +5,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-import io.belay.bench.process.ChildProcess;
 import io.belay.bench.process.NodeFile;
 import io.belay.bench.process.RunException;
 import io.belay.bench.result.FileGoals;
@@ -15,6 +14,7 @@ import io.belay.bench.run.Notes;
 import io.belay.bench.run.Part;
 import io.belay.files.FilesFolder;
 import io.belay.node.cli.ExitCodes;
+import io.belay.support.child.ChildProcess;
 
 /** One long file from a peer. Both processes stay up, as they do beside nodes; both sides read from the page cache. */
 record PullPart(int mebibytes) implements Part<Machines>

@@ -6,7 +6,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-import io.belay.bench.process.ChildProcess;
 import io.belay.bench.process.NodeFile;
 import io.belay.bench.process.RunException;
 import io.belay.bench.result.FileGoals;
@@ -18,6 +17,7 @@ import io.belay.files.store.SegmentStore;
 import io.belay.files.store.StoredObject;
 import io.belay.node.NodeStatus;
 import io.belay.node.cli.ExitCodes;
+import io.belay.support.child.ChildProcess;
 import io.belay.wire.MarketId;
 import org.agrona.IoUtil;
 

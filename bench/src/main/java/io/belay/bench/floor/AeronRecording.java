@@ -27,9 +27,10 @@ import io.belay.bench.load.LoadException;
 import io.belay.bench.load.LoadPlan;
 import io.belay.bench.load.Target;
 import io.belay.bench.process.ChildMain;
-import io.belay.bench.process.ChildProcess;
+import io.belay.bench.process.LineProtocol;
 import io.belay.bench.result.BenchFile.Figure;
 import io.belay.bench.result.FanoutGoals;
+import io.belay.support.child.ChildProcess;
 import io.belay.wake.Sleeper;
 import org.HdrHistogram.Histogram;
 import org.agrona.CloseHelper;
@@ -139,13 +140,13 @@ final class AeronRecording implements Target
 
     private ChildProcess startReader(final long lastId)
     {
-        final ChildProcess child = ChildProcess.talk("reader", RecordingReader.class, List.of(
+        final ChildProcess child = LineProtocol.start("reader", RecordingReader.class, List.of(
             spec.aeron().toString(),
             Path.of(spec.shared(), "read-times").toString(),
             Long.toString(RecordingPos.getRecordingId(aeron.countersReader(), counterId)),
             Integer.toString(counterId),
             Long.toString(lastId)));
-        child.await(ChildMain.READY, TIMEOUT_NS);
+        LineProtocol.await(child, ChildMain.READY, TIMEOUT_NS);
 
         return child;
     }
@@ -254,7 +255,7 @@ final class AeronRecording implements Target
     public List<Figure> figures()
     {
         readTimes.end();
-        reader.await(ChildMain.DONE, TIMEOUT_NS);
+        LineProtocol.await(reader, ChildMain.DONE, TIMEOUT_NS);
         final Histogram trips = recordedTimes.until(readTimes);
         if (0 == trips.getTotalCount())
         {
@@ -294,7 +295,7 @@ final class AeronRecording implements Target
                 serve(deadlineNs);
             }
 
-            final long tookNs = Long.parseLong(late.await(ChildMain.DONE, TIMEOUT_NS));
+            final long tookNs = Long.parseLong(LineProtocol.await(late, ChildMain.DONE, TIMEOUT_NS));
 
             return answered * 1e9 / tookNs;
         }

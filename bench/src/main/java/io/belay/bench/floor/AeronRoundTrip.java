@@ -18,8 +18,9 @@ import io.belay.bench.load.ChildSpec;
 import io.belay.bench.load.LoadException;
 import io.belay.bench.load.Target;
 import io.belay.bench.process.ChildMain;
-import io.belay.bench.process.ChildProcess;
+import io.belay.bench.process.LineProtocol;
 import io.belay.bench.process.Until;
+import io.belay.support.child.ChildProcess;
 import io.belay.wake.Sleeper;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
@@ -80,13 +81,13 @@ final class AeronRoundTrip implements Target, FragmentHandler
             aeron = Aeron.connect(new Aeron.Context().aeronDirectoryName(directory));
             subscription = aeron.addSubscription(
                 channels.at(EchoChannels.ANY_PORT), EchoChannels.PONG_STREAM_ID, EchoWaiting.listener(waiting), null);
-            pong = ChildProcess.talk("pong", AeronPong.class, List.of(
+            pong = LineProtocol.start("pong", AeronPong.class, List.of(
                 directory,
                 channels.isUdp() ? "udp" : "ipc",
                 Integer.toString(channels.termBytes()),
                 idle,
                 channels.endpoint(subscription)));
-            final String endpoint = pong.await(ChildMain.READY, CONNECT_TIMEOUT_NS);
+            final String endpoint = LineProtocol.await(pong, ChildMain.READY, CONNECT_TIMEOUT_NS);
             publication = aeron.addExclusivePublication(channels.to(endpoint), EchoChannels.PING_STREAM_ID);
             if (null != waiting)
             {

@@ -6,13 +6,13 @@ import java.util.concurrent.TimeUnit;
 
 import io.belay.bench.load.ChildSpec;
 import io.belay.bench.process.ChildMain;
-import io.belay.bench.process.ChildProcess;
 import io.belay.bench.process.JavaCommand;
 import io.belay.bench.process.ParentGuard;
 import io.belay.bench.process.RunException;
 import io.belay.bench.process.RunProcesses;
 import io.belay.bench.result.BenchJson;
 import io.belay.bench.result.FanoutGoals;
+import io.belay.support.child.ChildProcess;
 
 /** An Aeron Archive in a child process. It records messages once, and then serves one new reader at a time. */
 public final class LateArchive

@@ -19,9 +19,10 @@ import io.belay.bench.load.ChildSpec;
 import io.belay.bench.load.LoadException;
 import io.belay.bench.load.Target;
 import io.belay.bench.process.ChildMain;
-import io.belay.bench.process.ChildProcess;
+import io.belay.bench.process.LineProtocol;
 import io.belay.bench.result.Goals;
 import io.belay.journal.JournalConfig;
+import io.belay.support.child.ChildProcess;
 import org.agrona.CloseHelper;
 
 /**
@@ -75,13 +76,13 @@ final class NioPair implements Target
         try
         {
             DiskRoom.require(directory, 2 * fileBytes);
-            standby = ChildProcess.talk("standby of the bare pair", NioStandby.class, List.of(
+            standby = LineProtocol.start("standby of the bare pair", NioStandby.class, List.of(
                 directory.resolve("pair-standby.dat").toString(),
                 Long.toString(fileBytes),
                 Integer.toString(recordBytes),
                 Boolean.toString(keepsData)));
             file = RecordStore.create(directory.resolve("pair-owner.dat"), fileBytes, keepsData);
-            final int port = Integer.parseInt(standby.await(ChildMain.READY, READY_TIMEOUT_NS));
+            final int port = Integer.parseInt(LineProtocol.await(standby, ChildMain.READY, READY_TIMEOUT_NS));
             socket = SocketChannel.open(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
             socket.setOption(StandardSocketOptions.TCP_NODELAY, true);
             socket.configureBlocking(false);

@@ -8,6 +8,7 @@ import java.util.List;
 import io.belay.bench.load.LoadException;
 import io.belay.bench.process.JavaCommand;
 import io.belay.bench.process.Pauser;
+import io.belay.support.child.Jvm;
 
 /**
  * How to start one of the systems that Belay is compared with. They are assembled apart from the product, and nothing
@@ -77,7 +78,7 @@ public final class PeerCommand
     public static List<String> of(final Path jar, final String system)
     {
         final List<String> command = new ArrayList<>();
-        command.add(JavaCommand.JAVA);
+        command.add(Jvm.JAVA);
         command.addAll(system.startsWith("aeron-cluster") ? CLUSTER_FLAGS : BOOKKEEPER_FLAGS);
         command.add("-jar");
         command.add(jar.toString());

@@ -10,7 +10,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 import io.belay.bench.load.LoadException;
-import io.belay.bench.process.ChildProcess;
+import io.belay.bench.process.LineProtocol;
+import io.belay.support.child.ChildProcess;
 
 /**
  * A file whose blocks were all written and synced before anybody measures, so that a sync pays for the data and not
@@ -134,10 +135,10 @@ final class PreparedFile implements RecordStore
 
     private void reserveBlocks()
     {
-        try (ChildProcess fallocate = ChildProcess.talk("fallocate of " + path, List.of(
+        try (ChildProcess fallocate = LineProtocol.start("fallocate of " + path, List.of(
             "sh", "-c", "fallocate -l $1 -- \"$0\" && echo allocated", path.toString(), Long.toString(lengthBytes))))
         {
-            fallocate.await("allocated", TimeUnit.MINUTES.toNanos(1));
+            LineProtocol.await(fallocate, "allocated", TimeUnit.MINUTES.toNanos(1));
         }
     }
 

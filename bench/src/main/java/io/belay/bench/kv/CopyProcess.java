@@ -11,12 +11,12 @@ import java.util.function.LongSupplier;
 
 import io.belay.bench.floor.DiskRoom;
 import io.belay.bench.process.ChildMain;
-import io.belay.bench.process.ChildProcess;
 import io.belay.bench.process.JavaCommand;
 import io.belay.bench.process.RunException;
 import io.belay.bench.process.RunProcesses;
 import io.belay.bench.result.BenchJson;
 import io.belay.bench.run.Notes;
+import io.belay.support.child.ChildProcess;
 
 /** A {@link LoneCopy} in a process of its own, so that its memory can be told. It answers each line with a number. */
 public final class CopyProcess

@@ -10,7 +10,6 @@ import java.util.concurrent.TimeUnit;
 
 import io.belay.bench.floor.DiskRoom;
 import io.belay.bench.load.LoadException;
-import io.belay.bench.process.ChildProcess;
 import io.belay.bench.process.NodeFile;
 import io.belay.bench.process.QuietDisk;
 import io.belay.bench.process.RunException;
@@ -19,6 +18,7 @@ import io.belay.bench.process.Until;
 import io.belay.bench.system.BelaySettings;
 import io.belay.bench.system.BelaySystem;
 import io.belay.bench.system.Site;
+import io.belay.support.child.ChildProcess;
 
 /** The processes of one part: a pair of nodes with a store, the etcd beside them, or a lone copy. All ends with the site. */
 final class StoreSite

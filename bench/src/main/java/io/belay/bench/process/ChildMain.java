@@ -41,7 +41,7 @@ public final class ChildMain
         catch (final IOException | RuntimeException ex)
         {
             ex.printStackTrace(System.out);
-            System.out.println(ChildProcess.FAILED + (ex instanceof LoadException ? ex.getMessage() : ex));
+            System.out.println(LineProtocol.FAILED + (ex instanceof LoadException ? ex.getMessage() : ex));
             System.exit(ExitCodes.PRECONDITION);
         }
 

@@ -13,28 +13,18 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 import io.belay.cli.Belay;
+import io.belay.support.child.Jvm;
 
 /**
  * How to start {@code belay} once more: the same Java, the same flags, the same classes.
  */
 public final class JavaCommand
 {
-    /** The program that runs this process. */
-    public static final String JAVA = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-
     /** Flags that bind a port or a file, and so cannot be shared; and one that only benchmarks know, which a node refuses. */
     private static final List<String> PRIVATE_FLAGS = List.of(
         "-agentlib:", "-agentpath:", "-javaagent:", "-Xlog:", "-Xloggc:", "-Xrunjdwp", "-XX:StartFlightRecording",
         "-XX:FlightRecorderOptions", "-Dcom.sun.management.", "-Djava.class.path",
         "-Dbelay.peers.jar");
-
-    /** What the manifest says with -jar. */
-    private static final List<String> OPENS = List.of(
-        "--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED",
-        "--add-opens=java.base/java.util.zip=ALL-UNNAMED",
-        "--add-opens=java.base/java.lang.reflect=ALL-UNNAMED",
-        "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED",
-        "--add-exports=java.base/jdk.internal.ref=ALL-UNNAMED");
 
     private final String java;
     private final List<String> flags;
@@ -53,7 +43,7 @@ public final class JavaCommand
     public static JavaCommand ofThisProcess()
     {
         final JavaCommand java = new JavaCommand(
-            JAVA,
+            Jvm.JAVA,
             ManagementFactory.getRuntimeMXBean().getInputArguments(),
             System.getProperty("java.class.path"));
         final String archive = System.getProperty("test.class.archive");
@@ -171,11 +161,7 @@ public final class JavaCommand
     public List<String> running(final Class<?> main, final List<String> arguments)
     {
         final List<String> command = javaAndFlags();
-        command.addAll(OPENS);
-        command.add("-cp");
-        command.add(classPath);
-        command.add(main.getName());
-        command.addAll(arguments);
+        command.addAll(Jvm.mainArguments(classPath, main.getName(), arguments));
 
         return command;
     }

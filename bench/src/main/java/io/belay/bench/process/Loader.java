@@ -8,6 +8,7 @@ import io.belay.bench.load.ChildSpec;
 import io.belay.bench.load.LoadPlan;
 import io.belay.bench.result.BenchJson;
 import io.belay.bench.result.Measurement;
+import io.belay.support.child.ChildProcess;
 
 /**
  * A {@link LoadProcess}, as its parent sees it.

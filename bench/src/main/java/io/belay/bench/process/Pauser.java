@@ -4,6 +4,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
+import io.belay.support.child.ChildProcess;
+
 /**
  * Stops and continues processes with SIGSTOP and SIGCONT.
  * <p>
@@ -35,13 +37,13 @@ public final class Pauser implements AutoCloseable
         signal CONT
         """;
 
-    private final ChildProcess shell = ChildProcess.talk("the shell that pauses idle systems", List.of("sh", "-c", SCRIPT));
+    private final ChildProcess shell = LineProtocol.start("the shell that pauses idle systems", List.of("sh", "-c", SCRIPT));
 
     /** Continues the processes of the previous call, and stops these. */
     void pauseOnly(final List<Long> pids)
     {
         shell.tell(pids.stream().map(String::valueOf).collect(Collectors.joining(" ")));
-        shell.await("sent", REPLY_TIMEOUT_NS);
+        LineProtocol.await(shell, "sent", REPLY_TIMEOUT_NS);
     }
 
     /** Continues all stopped processes. */

@@ -14,6 +14,7 @@ import io.belay.bench.result.BenchJson;
 import io.belay.driver.DriverProfile;
 import io.belay.driver.LinkConfig;
 import io.belay.node.cli.ExitCodes;
+import io.belay.support.child.ChildProcess;
 import org.agrona.CloseHelper;
 import org.agrona.IoUtil;
 
@@ -246,12 +247,12 @@ public final class RunProcesses implements AutoCloseable
         return startOther(name, whole, ChildProcess.END, null);
     }
 
-    /** As {@link ChildProcess#await}, for a process whose failure ends the run. */
+    /** As {@link LineProtocol#await}, for a process whose failure ends the run. */
     public String hear(final ChildProcess child, final String prefix, final long timeoutNs) throws RunException
     {
         try
         {
-            return child.await(prefix, timeoutNs);
+            return LineProtocol.await(child, prefix, timeoutNs);
         }
         catch (final LoadException ex)
         {

@@ -10,7 +10,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 import io.belay.bench.load.LoadException;
-import io.belay.bench.process.ChildProcess;
 import io.belay.bench.process.NodeFile;
 import io.belay.bench.process.RunException;
 import io.belay.bench.process.Until;
@@ -20,6 +19,7 @@ import io.belay.bench.run.Findings;
 import io.belay.bench.run.Notes;
 import io.belay.bench.run.Part;
 import io.belay.bench.system.Site;
+import io.belay.support.child.ChildProcess;
 
 /** Kills owner and standby in turn, while one {@code cluster status --watch} runs with its defaults. */
 final class KillPart implements Part<Pair>

@@ -6,7 +6,6 @@ import java.util.concurrent.TimeUnit;
 
 import io.belay.bench.load.LoadPlan;
 import io.belay.bench.process.ChildMain;
-import io.belay.bench.process.ChildProcess;
 import io.belay.bench.process.LoadedSystem;
 import io.belay.bench.process.NodeFile;
 import io.belay.bench.process.RunException;
@@ -19,6 +18,7 @@ import io.belay.bench.run.Notes;
 import io.belay.bench.run.Part;
 import io.belay.bench.system.ResidentMemory;
 import io.belay.bench.system.Site;
+import io.belay.support.child.ChildProcess;
 import org.agrona.SystemUtil;
 
 /** Appends at one pair, with and without {@code belay metrics} beside its owner. That is started anew for each measurement. */

@@ -1,18 +1,19 @@
 package io.belay.bench.build;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-import io.belay.bench.process.ChildProcess;
+import io.belay.bench.process.LineProtocol;
+import io.belay.support.child.ChildProcess;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
-
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 @EnabledIf("hasGit")
 class BaselineScriptTest
@@ -50,10 +51,10 @@ class BaselineScriptTest
 
     private String run(final String command)
     {
-        try (ChildProcess shell = ChildProcess.talk("shell",
+        try (ChildProcess shell = LineProtocol.start("shell",
             List.of("sh", "-c", CLONE + "echo result $(" + command + ")", Repository.root().toString(), directory.toString())))
         {
-            return shell.await("result", TimeUnit.MINUTES.toNanos(1));
+            return LineProtocol.await(shell, "result", TimeUnit.MINUTES.toNanos(1));
         }
     }
 }

@@ -1,5 +1,9 @@
 package io.belay.bench.build;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -11,9 +15,7 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import io.belay.support.child.Jvm;
 
 /**
  * The programs that come with the package, run beside it as the manual says: each of them twice, for it is killed in between.
@@ -130,7 +132,7 @@ final class Examples
     private Process start(final String program, final String jar, final String... args) throws IOException
     {
         final List<String> command = new ArrayList<>(List.of(
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+            Jvm.JAVA,
             "--add-opens", "java.base/jdk.internal.misc=ALL-UNNAMED", "-cp", jar(jar).toString(),
             home.resolve("examples").resolve(program + ".java").toString(), driver.toString()));
         command.addAll(List.of(args));

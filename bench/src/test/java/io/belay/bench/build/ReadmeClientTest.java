@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 import javax.tools.JavaCompiler;
 import javax.tools.ToolProvider;
 
-import io.belay.bench.process.JavaCommand;
+import io.belay.support.child.Jvm;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -108,7 +108,7 @@ class ReadmeClientTest
     {
         program(folder);
         final List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.add(Jvm.JAVA);
         command.addAll(List.of(command().group(1).split(" ", -1)));
         command.addAll(List.of("-cp", classPath, command().group(3) + ".java", driver.toString()));
 
@@ -134,7 +134,7 @@ class ReadmeClientTest
     private static String printedClassPath(final String library) throws IOException
     {
         final String jar = PRODUCT.resolve("belay.jar").toString();
-        final Process process = new ProcessBuilder(JavaCommand.JAVA, "-jar", jar, "classpath", library).start();
+        final Process process = new ProcessBuilder(Jvm.JAVA, "-jar", jar, "classpath", library).start();
 
         return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
     }

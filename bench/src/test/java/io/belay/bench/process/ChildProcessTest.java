@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 import io.belay.bench.load.LoadException;
+import io.belay.support.child.ChildProcess;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -71,7 +72,7 @@ class ChildProcessTest
     @Test
     void shouldSayWhoCannotBeTalkedWith()
     {
-        assertSays("cannot start ghost", () -> ChildProcess.talk("ghost", List.of("/no/such/program")).close());
+        assertSays("cannot start ghost", () -> LineProtocol.start("ghost", List.of("/no/such/program")).close());
     }
 
     @Test
@@ -79,7 +80,7 @@ class ChildProcessTest
     {
         try (ChildProcess child = shell("echo one; echo two >&2"))
         {
-            assertSays("shell ended too early; it said last: one | two", () -> child.await("READY", TIMEOUT_NS));
+            assertSays("shell ended too early; it said last: one | two", () -> LineProtocol.await(child, "READY", TIMEOUT_NS));
         }
     }
 
@@ -88,7 +89,7 @@ class ChildProcessTest
     {
         try (ChildProcess child = shell("echo FAILED the disk is full; read line"))
         {
-            assertSays("shell: the disk is full", () -> child.await("READY", TIMEOUT_NS));
+            assertSays("shell: the disk is full", () -> LineProtocol.await(child, "READY", TIMEOUT_NS));
         }
     }
 
@@ -97,9 +98,9 @@ class ChildProcessTest
     {
         try (ChildProcess child = shell("echo busy; read line"))
         {
-            child.await("busy", TIMEOUT_NS);
+            LineProtocol.await(child, "busy", TIMEOUT_NS);
 
-            assertSays("shell said no READY within 0 s", () -> child.await("READY", 50_000_000));
+            assertSays("shell said no READY within 0 s", () -> LineProtocol.await(child, "READY", 50_000_000));
         }
     }
 
@@ -108,9 +109,9 @@ class ChildProcessTest
     {
         try (ChildProcess child = shell("echo READY 7; read line; echo \"DONE $line\"; read line"))
         {
-            assertEquals("7", child.await("READY", TIMEOUT_NS));
+            assertEquals("7", LineProtocol.await(child, "READY", TIMEOUT_NS));
             child.tell("a b");
-            assertEquals("a b", child.await("DONE", TIMEOUT_NS));
+            assertEquals("a b", LineProtocol.await(child, "DONE", TIMEOUT_NS));
         }
     }
 
@@ -123,7 +124,7 @@ class ChildProcessTest
 
     private static ChildProcess shell(final String script)
     {
-        return ChildProcess.talk("shell", List.of("/bin/sh", "-c", script));
+        return LineProtocol.start("shell", List.of("/bin/sh", "-c", script));
     }
 
     private static void assertSays(final String words, final Runnable call)

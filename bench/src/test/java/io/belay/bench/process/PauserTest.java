@@ -1,17 +1,18 @@
 package io.belay.bench.process;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
+import io.belay.support.child.ChildProcess;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 @Timeout(120)
 class PauserTest
@@ -31,8 +32,8 @@ class PauserTest
     @Test
     void shouldContinueProcessesWhenTheBenchmarkIsKilled() throws Exception
     {
-        try (ChildProcess cat = ChildProcess.talk("cat", List.of("cat"));
-            ChildProcess parent = ChildProcess.talk("parent", Parent.class, List.of(Long.toString(cat.pid()))))
+        try (ChildProcess cat = LineProtocol.start("cat", List.of("cat"));
+            ChildProcess parent = LineProtocol.start("parent", Parent.class, List.of(Long.toString(cat.pid()))))
         {
             awaitStopped(cat.pid(), true);
             ProcessHandle.of(parent.pid()).orElseThrow().children().forEach(ProcessHandle::destroy); // As a group signal does.
@@ -49,7 +50,7 @@ class PauserTest
         try (RunProcesses processes = new RunProcesses(JavaCommand.ofThisProcess(), directories))
         {
             shell = processes.talk("shell", List.of("sh", "-c", "trap '' TERM; sh -c 'echo pid $$; exec cat'; exit 7"), "");
-            final long descendant = Long.parseLong(shell.await("pid", TIMEOUT_NS));
+            final long descendant = Long.parseLong(LineProtocol.await(shell, "pid", TIMEOUT_NS));
             processes.pause();
             awaitStopped(descendant, true);
             processes.resume();

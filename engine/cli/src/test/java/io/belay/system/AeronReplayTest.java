@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
-import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,6 +29,7 @@ import io.belay.journal.ChronicleJournal;
 import io.belay.journal.JournalConfig;
 import io.belay.sbe.wal.MessageHeaderEncoder;
 import io.belay.sbe.wal.WalFrameEncoder;
+import io.belay.support.child.Jvm;
 import io.belay.transport.Await;
 import io.belay.transport.UdpPorts;
 import io.belay.wire.Crc32c;
@@ -286,14 +286,9 @@ class AeronReplayTest
         journal(3, 10);
         final Path words = directory.resolve("words");
         final Path figures = directory.resolve("figures");
-        final List<String> command = new ArrayList<>(List.of(
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-cp",
-            System.getProperty("java.class.path")));
-        ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
-            .filter((argument) -> argument.startsWith("--add-")).forEach(command::add);
-        command.addAll(List.of(
-            Belay.class.getName(), "replay", directory.resolve("journal").toString(), "--target", "aeron:ipc",
-            "--aeron-dir", driver.aeronDirectoryName()));
+        final List<String> command = Jvm.small(Belay.class,
+            "replay", directory.resolve("journal").toString(), "--target", "aeron:ipc",
+            "--aeron-dir", driver.aeronDirectoryName());
         final Process process = new ProcessBuilder(command)
             .redirectError(words.toFile()).redirectOutput(figures.toFile()).start();
         try

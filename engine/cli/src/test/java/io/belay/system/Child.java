@@ -1,37 +1,34 @@
 package io.belay.system;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
+import io.belay.support.child.ChildProcess;
+import io.belay.support.child.Jvm;
 import io.belay.transport.Await;
 
 /**
- * Another JVM with the class path of the tests. It dies with this one: it watches the pipe between them.
+ * A {@link ChildProcess} for tests: it keeps all output and turns failures into assertion errors. Most are JVMs with the class
+ * path of the tests, which exit with this one.
  */
 public final class Child implements AutoCloseable
 {
     /** Before each line of a service's standard error. */
     private static final Pattern TIME = Pattern.compile("^\\d{4}-\\d\\d-\\d\\dT[\\d:.]+Z (?=\\S+: )");
+    private static final long EXIT_TIMEOUT_MS = 100_000;
 
-    private final Process process;
     private final List<String> lines = new ArrayList<>();
-    private final Thread reader;
+    private final ChildProcess process;
 
-    private Child(final Process process)
+    private Child(final ProcessBuilder builder) throws IOException
     {
-        this.process = process;
-        reader = new Thread(this::read, "output of " + process.pid());
-        reader.setDaemon(true);
-        reader.start();
+        process = ChildProcess.start("child", builder, ChildProcess.END, null, this::onLine);
     }
 
     /** A {@code belay} command. */
@@ -75,14 +72,7 @@ public final class Child implements AutoCloseable
 
     static Child start(final ProcessBuilder builder)
     {
-        try
-        {
-            return new Child(builder.start());
-        }
-        catch (final IOException ex)
-        {
-            throw new UncheckedIOException(ex);
-        }
+        return unchecked(() -> new Child(builder));
     }
 
     /** A JVM that watches nobody. */
@@ -98,41 +88,17 @@ public final class Child implements AutoCloseable
 
     static ProcessBuilder javaOn(final String classPath, final String main, final String... args)
     {
-        final List<String> command = new ArrayList<>(List.of(
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            "-XX:TieredStopAtLevel=1", "-XX:CompileThresholdScaling=5", "-XX:+UseSerialGC", "-Xmx256m", "-XX:-UsePerfData",
-            "--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED", "--add-opens=java.base/java.util.zip=ALL-UNNAMED",
-            "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED", "--add-opens=java.base/java.lang.reflect=ALL-UNNAMED",
-            "--add-exports=java.base/jdk.internal.ref=ALL-UNNAMED"));
-        System.getProperties().stringPropertyNames().stream()
-            .filter((name) -> name.matches(
-                "chronicle\\..*|agrona\\..*|aeron\\.counters\\..*|user\\.(language|country|extensions)"))
-            .forEach((name) -> command.add("-D" + name + "=" + System.getProperty(name)));
-        command.addAll(ClassArchive.flags(classPath));
-        command.addAll(List.of("-cp", classPath, main));
-        command.addAll(List.of(args));
+        final List<String> command = Jvm.small(classPath, main, args);
+        command.addAll(1, ClassArchive.flags(classPath));
 
         return new ProcessBuilder(command);
     }
 
-    private void read()
+    private void onLine(final String line)
     {
-        try (BufferedReader reader = process.inputReader(StandardCharsets.UTF_8))
+        synchronized (lines)
         {
-            for (String line = reader.readLine(); null != line; line = reader.readLine())
-            {
-                synchronized (lines)
-                {
-                    lines.add(TIME.matcher(line).replaceFirst(""));
-                }
-            }
-        }
-        catch (final IOException ex)
-        {
-            synchronized (lines)
-            {
-                lines.add("(the output ended with " + ex + ")");
-            }
+            lines.add(TIME.matcher(line).replaceFirst(""));
         }
     }
 
@@ -171,10 +137,63 @@ public final class Child implements AutoCloseable
     /** Sends a signal that Java has no method for. */
     public void signal(final String name)
     {
+        unchecked(() ->
+        {
+            process.signal(name);
+
+            return null;
+        });
+    }
+
+    /** As kill -9. */
+    void kill()
+    {
+        close();
+        awaitExit();
+    }
+
+    /** As SIGTERM, and no more: the pipe stays open. */
+    public int terminate()
+    {
+        if (isAlive())
+        {
+            ProcessHandle.of(pid()).ifPresent(ProcessHandle::destroy);
+        }
+
+        return awaitExit();
+    }
+
+    /** Until it has ended and all that it said was read. */
+    public int awaitExit()
+    {
+        assertTrue(unchecked(() -> process.awaitEnd(EXIT_TIMEOUT_MS)), () -> "process " + pid() + " does not end: " + output());
+
+        return process.exitCode();
+    }
+
+    @Override
+    public void close()
+    {
         try
         {
-            final int code = new ProcessBuilder("sh", "-c", "kill -" + name + " " + pid()).start().waitFor();
-            assertEquals(0, code, () -> "kill -" + name + " " + pid());
+            process.kill();
+        }
+        catch (final InterruptedException ex)
+        {
+            Thread.currentThread().interrupt(); // It was killed, and only the wait was cut short.
+        }
+    }
+
+    private interface Call<T>
+    {
+        T call() throws IOException, InterruptedException;
+    }
+
+    private static <T> T unchecked(final Call<T> call)
+    {
+        try
+        {
+            return call.call();
         }
         catch (final IOException ex)
         {
@@ -185,47 +204,5 @@ public final class Child implements AutoCloseable
             Thread.currentThread().interrupt();
             throw new AssertionError(ex);
         }
-    }
-
-    /** As kill -9. */
-    void kill()
-    {
-        process.destroyForcibly();
-        awaitExit();
-    }
-
-    /** As SIGTERM, and no more: the pipe stays open. */
-    public int terminate()
-    {
-        process.toHandle().destroy();
-
-        return awaitExit();
-    }
-
-    /** Until it has ended and all that it said was read. */
-    public int awaitExit()
-    {
-        try
-        {
-            if (!process.waitFor(100, TimeUnit.SECONDS))
-            {
-                throw new AssertionError("process " + pid() + " does not end: " + output());
-            }
-
-            reader.join();
-
-            return process.exitValue();
-        }
-        catch (final InterruptedException ex)
-        {
-            Thread.currentThread().interrupt();
-            throw new AssertionError(ex);
-        }
-    }
-
-    @Override
-    public void close()
-    {
-        process.destroyForcibly();
     }
 }

@@ -1,14 +1,10 @@
 package io.belay.system;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-
 import java.io.File;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.List;
@@ -16,6 +12,7 @@ import java.util.stream.Collectors;
 
 import io.belay.cli.Belay;
 import io.belay.node.Cluster;
+import io.belay.support.child.Jvm;
 import org.agrona.IoUtil;
 
 /**
@@ -55,7 +52,7 @@ final class ClassArchive
             List.of("-XX:SharedArchiveFile=" + ARCHIVE, "-XX:+UnlockDiagnosticVMOptions", verification) : List.of();
     }
 
-    /** When it is first asked for. The two processes that make it ask, too, and hear that it is not there. */
+    /** Creates the archive when it is first needed. */
     private static final class Made
     {
         static final boolean IS_THERE = isMade();
@@ -74,42 +71,30 @@ final class ClassArchive
 
                 return true;
             }
-            catch (final IOException ex)
+            catch (final IOException | InterruptedException ex)
             {
-                throw new UncheckedIOException(ex);
+                throw new AssertionError("cannot create " + ARCHIVE, ex);
             }
         }
 
-        private static void make() throws IOException
+        private static void make() throws IOException, InterruptedException
         {
             final Path directory = Files.createTempDirectory("classes");
             final Path list = directory.resolve("list");
-            final Path made = ARCHIVE.resolveSibling("classes.new"); // Half of one would kill who uses it.
             final Cluster cluster = new Cluster(directory)
                 .with("belay.market.w", "1").with("belay.market.standby", "")
                 .with("belay.driver.embedded", "true").with("aeron.dir", directory.resolve("aeron").toString());
-            try (Child node = java(CLASS_PATH, List.of("-XX:DumpLoadedClassList=" + list), cluster.file(Cluster.ALPHA)))
+            final List<String> node =
+                Jvm.small(CLASS_PATH, Belay.class.getName(), "node", cluster.file(Cluster.ALPHA).toString());
+            node.add(1, "-XX:DumpLoadedClassList=" + list);
+            try (Child child = Child.start(new ProcessBuilder(node).redirectErrorStream(true)))
             {
-                node.awaitLine("READY").terminate();
-            }
-
-            try (Child dump = java(JARS, List.of("-Xshare:dump", "-XX:SharedClassListFile=" + list,
-                "-XX:SharedArchiveFile=" + made, "-Xlog:disable"), list))
-            {
-                assertEquals(0, dump.awaitExit(), dump::output);
+                child.awaitLine("READY").terminate();
             }
 
             Files.writeString(Path.of(ARCHIVE + ".path"), JARS);
-            Files.move(made, ARCHIVE, StandardCopyOption.REPLACE_EXISTING);
+            Jvm.createArchive(Jvm.small(JARS, Belay.class.getName()), list, ARCHIVE);
             IoUtil.delete(directory.toFile(), true);
-        }
-
-        private static Child java(final String classPath, final List<String> flags, final Path file)
-        {
-            final ProcessBuilder java = Child.javaOn(classPath, Belay.class.getName(), "node", file.toString());
-            java.command().addAll(1, flags);
-
-            return Child.start(java.redirectErrorStream(true));
         }
     }
 }

@@ -1,13 +1,13 @@
 package io.belay.journal.powercut;
 
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+
+import io.belay.support.child.Jvm;
 
 /**
  * Another Java process with the class path of this one, whose words go to a file.
@@ -34,19 +34,8 @@ public final class JavaProcess implements AutoCloseable
      */
     public static JavaProcess start(final Class<?> main, final Path said, final String... args) throws IOException
     {
-        final List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
-            .filter(argument -> argument.startsWith("--") || argument.startsWith("-Dchronicle.") ||
-                argument.startsWith("-Dagrona."))
-            .forEach(command::add);
-        command.addAll(List.of(
-            "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xmx256m", "-cp",
-            System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")), main.getName()));
-        command.addAll(List.of(args));
-
         return new JavaProcess(
-            new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(said.toFile()).start(), said);
+            new ProcessBuilder(Jvm.small(main, args)).redirectErrorStream(true).redirectOutput(said.toFile()).start(), said);
     }
 
     boolean isAlive()

@@ -17,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 import io.belay.driver.BelayDriver;
 import io.belay.driver.DriverConfig;
 import io.belay.driver.DriverProfile;
+import io.belay.support.child.Jvm;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -229,16 +230,7 @@ class DriverCommandTest
 
     private static Process start(final Path directory) throws IOException
     {
-        final List<String> command = new ArrayList<>(List.of(
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC",
-            "--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED",
-            "-cp",
-            System.getProperty("java.class.path"),
-            DriverCommandTest.class.getName(),
-            "--dir",
-            directory.toString()));
-
-        return new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD).start();
+        return new ProcessBuilder(Jvm.small(DriverCommandTest.class, "--dir", directory.toString()))
+            .redirectError(ProcessBuilder.Redirect.DISCARD).start();
     }
 }

@@ -3,10 +3,11 @@ package io.belay.support.process;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
-import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
+import io.belay.support.child.Jvm;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -47,12 +48,9 @@ class StopSignalTest
         throws IOException, InterruptedException
     {
         // A shell lets what it starts in the background ignore SIGINT, which all children inherit, and a JVM keeps to.
-        final Process process = new ProcessBuilder(
-            "env", "--default-signal=INT",
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-XX:+UseSerialGC", "-Xmx64m",
-            "-cp", System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")),
-            Stuck.class.getName())
-            .redirectErrorStream(true).start();
+        final List<String> command = Jvm.small(Stuck.class);
+        command.addAll(0, List.of("env", "--default-signal=INT"));
+        final Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
         try
         {
             assertEquals("waiting, false", process.inputReader().readLine());

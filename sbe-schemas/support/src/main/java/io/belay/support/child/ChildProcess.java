@@ -1,4 +1,4 @@
-package io.belay.bench.process;
+package io.belay.support.child;
 
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -17,22 +17,19 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-import io.belay.bench.load.LoadException;
-
 /**
- * One process of a run. What it prints goes to a file and a listener, line by line, or to whoever talks with it.
+ * A child process. Each line of its output goes to a log file and a listener, or waits for {@link #nextLine}.
  * <p>
- * Its standard input is a pipe that ends with this process, whatever that dies of: see {@link ParentGuard}.
+ * Its standard input is a pipe that closes when this process exits for any reason, so a child can exit with its parent.
  */
 public final class ChildProcess implements AutoCloseable
 {
-    /** Begins the line of a process that says why it could not do what it was asked for. */
-    public static final String FAILED = "FAILED ";
+    /** No real line begins with this. It follows the last line of the output, and serves as a ready prefix that never matches. */
+    public static final String END = "\0";
 
     /** They name a node of this machine, and win over the files of a run. */
     private static final Set<String> SAVED_DEFAULTS = Set.of("BELAY_AERON_DIR", "BELAY_DIR", "BELAY_NODE");
 
-    static final String END = "\0";
     private static final int LAST_LINES = 5;
     private static final int LAST_LINE_LENGTH_MAX = 1000;
 
@@ -75,45 +72,22 @@ public final class ChildProcess implements AutoCloseable
     {
         final ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
         builder.environment().keySet().removeAll(SAVED_DEFAULTS);
-        final Process process = builder.start();
-        final ChildProcess child = new ChildProcess(name, process, readyPrefix, listener, log);
+
+        return start(name, builder, readyPrefix, log, listener);
+    }
+
+    /** Starts a process with the environment and redirections of a builder. The log and the listener may be null. */
+    public static ChildProcess start(
+        final String name,
+        final ProcessBuilder builder,
+        final String readyPrefix,
+        final Path log,
+        final Consumer<String> listener) throws IOException
+    {
+        final ChildProcess child = new ChildProcess(name, builder.start(), readyPrefix, listener, log);
         child.pump.start();
 
         return child;
-    }
-
-    /**
-     * Starts a process to talk with: see {@link #await} and {@link #tell}.
-     *
-     * @param name    for people.
-     * @param command to run.
-     * @return the process; the caller closes it.
-     * @throws LoadException when it cannot be started.
-     */
-    public static ChildProcess talk(final String name, final List<String> command)
-    {
-        try
-        {
-            return start(name, command, END, null, null);
-        }
-        catch (final IOException ex)
-        {
-            throw new LoadException("cannot start " + name + ": " + ex.getMessage(), ex);
-        }
-    }
-
-    /**
-     * Starts another class with the Java, the flags and the class path of this process, to talk with.
-     *
-     * @param name      for people.
-     * @param main      class to run.
-     * @param arguments for it.
-     * @return the process; the caller closes it.
-     * @throws LoadException when it cannot be started.
-     */
-    public static ChildProcess talk(final String name, final Class<?> main, final List<String> arguments)
-    {
-        return talk(name, JavaCommand.ofThisProcess().running(main, arguments));
     }
 
     private void pump(final Path log)
@@ -169,61 +143,16 @@ public final class ChildProcess implements AutoCloseable
         }
     }
 
-    /**
-     * Waits for a line of a process that is talked with; what it says before is passed over.
-     *
-     * @param prefix    of the line.
-     * @param timeoutNs from now on.
-     * @return the rest of the line.
-     * @throws LoadException when it says why it failed, ends before or the time is up, with its last words.
-     */
-    public String await(final String prefix, final long timeoutNs)
+    /** Returns the next line of a process that has no listener: {@link #END} after the last one, null after the timeout. */
+    public String nextLine(final long timeoutNs) throws InterruptedException
     {
-        final long deadlineNs = System.nanoTime() + timeoutNs;
-        try
-        {
-            String line = heard.poll(timeoutNs, TimeUnit.NANOSECONDS);
-            while (null != line && !line.startsWith(prefix))
-            {
-                if (line.startsWith(FAILED))
-                {
-                    throw new LoadException(name + ": " + line.substring(FAILED.length()));
-                }
-
-                if (END.equals(line))
-                {
-                    throw new LoadException(name + " ended too early" + saidLast());
-                }
-
-                line = heard.poll(deadlineNs - System.nanoTime(), TimeUnit.NANOSECONDS);
-            }
-
-            if (null == line)
-            {
-                throw new LoadException(name + " said no " + prefix.strip() + " within " +
-                    TimeUnit.NANOSECONDS.toSeconds(timeoutNs) + " s" + saidLast());
-            }
-
-            return line.substring(prefix.length()).strip();
-        }
-        catch (final InterruptedException ex)
-        {
-            Thread.currentThread().interrupt();
-            throw new LoadException("interrupted while waiting for " + name, ex);
-        }
+        return heard.poll(timeoutNs, TimeUnit.NANOSECONDS);
     }
 
-    /** Says a line, which a process with a {@link ParentGuard} hears. One that has ended does not, as {@link #await} tells. */
+    /** Writes a line to its standard input. The line is lost if the process has exited. */
     public void tell(final String line)
     {
         new PrintWriter(process.getOutputStream(), true, StandardCharsets.UTF_8).println(line);
-    }
-
-    private String saidLast()
-    {
-        final String words = lastWords();
-
-        return "; it said last: " + (words.isEmpty() ? "nothing" : words.replace(System.lineSeparator(), " | "));
     }
 
     /**
@@ -305,6 +234,15 @@ public final class ChildProcess implements AutoCloseable
         synchronized (lastLines)
         {
             return String.join(System.lineSeparator(), lastLines);
+        }
+    }
+
+    /** Sends a signal such as {@code STOP}. Unlike {@link #terminate}, this leaves the pipes to the process open. */
+    public void signal(final String signal) throws IOException, InterruptedException
+    {
+        if (0 != new ProcessBuilder("sh", "-c", "kill -" + signal + " " + pid()).start().waitFor())
+        {
+            throw new IOException("cannot send SIG" + signal + " to " + name + " (pid " + pid() + "); it may have exited");
         }
     }
 

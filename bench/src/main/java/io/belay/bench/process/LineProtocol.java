@@ -1,0 +1,86 @@
+package io.belay.bench.process;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+import io.belay.bench.load.LoadException;
+import io.belay.support.child.ChildProcess;
+
+/**
+ * The parent's side of the exchange with a {@link ChildMain} or a shell, which reply with lines that begin with a keyword. Every
+ * failure is a {@link LoadException}.
+ */
+public final class LineProtocol
+{
+    /** Begins the line of a process that says why it could not do what it was asked for. */
+    public static final String FAILED = "FAILED ";
+
+    private LineProtocol()
+    {
+    }
+
+    /** Starts a process whose lines are kept for {@link #await}. The caller closes it. */
+    public static ChildProcess start(final String name, final List<String> command)
+    {
+        try
+        {
+            return ChildProcess.start(name, command, ChildProcess.END, null, null);
+        }
+        catch (final IOException ex)
+        {
+            throw new LoadException("cannot start " + name + ": " + ex.getMessage(), ex);
+        }
+    }
+
+    /** Starts another class with the Java, the flags and the class path of this process. */
+    public static ChildProcess start(final String name, final Class<?> main, final List<String> arguments)
+    {
+        return start(name, JavaCommand.ofThisProcess().running(main, arguments));
+    }
+
+    /**
+     * Skips lines until one has the prefix, and returns the rest of that line.
+     *
+     * @throws LoadException if the process reports a failure, exits, or prints no such line in time.
+     */
+    public static String await(final ChildProcess child, final String prefix, final long timeoutNs)
+    {
+        final long deadlineNs = System.nanoTime() + timeoutNs;
+        try
+        {
+            for (String line = child.nextLine(timeoutNs); null != line; line = child.nextLine(deadlineNs - System.nanoTime()))
+            {
+                if (line.startsWith(prefix))
+                {
+                    return line.substring(prefix.length()).strip();
+                }
+
+                if (line.startsWith(FAILED))
+                {
+                    throw new LoadException(child.name() + ": " + line.substring(FAILED.length()));
+                }
+
+                if (ChildProcess.END.equals(line))
+                {
+                    throw new LoadException(child.name() + " ended too early" + lastOutput(child));
+                }
+            }
+        }
+        catch (final InterruptedException ex)
+        {
+            Thread.currentThread().interrupt();
+            throw new LoadException("interrupted while waiting for " + child.name(), ex);
+        }
+
+        throw new LoadException(child.name() + " said no " + prefix.strip() + " within " +
+            TimeUnit.NANOSECONDS.toSeconds(timeoutNs) + " s" + lastOutput(child));
+    }
+
+    private static String lastOutput(final ChildProcess child)
+    {
+        final String words = child.lastWords();
+
+        return "; it said last: " + (words.isEmpty() ? "nothing" : words.replace(System.lineSeparator(), " | "));
+    }
+}

@@ -1,0 +1,91 @@
+package io.belay.support.child;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Builds the command lines of child JVMs, and the class data archives that let them start faster.
+ */
+public final class Jvm
+{
+    /** The program that runs this process. */
+    public static final String JAVA = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+
+    /** The product's manifest has the same, but applies only with {@code -jar}. */
+    private static final List<String> OPENS = List.of(
+        "--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED",
+        "--add-opens=java.base/java.util.zip=ALL-UNNAMED",
+        "--add-opens=java.base/java.lang.reflect=ALL-UNNAMED",
+        "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED",
+        "--add-exports=java.base/jdk.internal.ref=ALL-UNNAMED");
+    private static final List<String> SMALL_FLAGS = List.of(
+        "-XX:TieredStopAtLevel=1", "-XX:CompileThresholdScaling=5", "-XX:+UseSerialGC", "-Xmx256m", "-XX:-UsePerfData");
+    private static final String INHERITED_PROPERTIES =
+        "chronicle\\..*|agrona\\..*|aeron\\.counters\\..*|user\\.(language|country|extensions)";
+    private static final long ARCHIVE_TIMEOUT_MS = 180_000;
+
+    private Jvm()
+    {
+    }
+
+    /** Returns the arguments, after the JVM's flags, that run a main class with the module access that Belay needs. */
+    public static List<String> mainArguments(final String classPath, final String main, final List<String> arguments)
+    {
+        final List<String> words = new ArrayList<>(OPENS);
+        words.addAll(List.of("-cp", classPath, main));
+        words.addAll(arguments);
+
+        return words;
+    }
+
+    /** Returns the command of a small JVM with the class path of this process. */
+    public static List<String> small(final Class<?> main, final String... arguments)
+    {
+        return small(System.getProperty("java.class.path"), main.getName(), arguments);
+    }
+
+    /**
+     * Returns the command of a JVM that starts fast and needs little memory, with the locale and the library properties of this
+     * process. The list may be changed; further flags go at index 1.
+     */
+    public static List<String> small(final String classPath, final String main, final String... arguments)
+    {
+        final List<String> command = new ArrayList<>(List.of(JAVA));
+        command.addAll(SMALL_FLAGS);
+        System.getProperties().stringPropertyNames().stream().filter((name) -> name.matches(INHERITED_PROPERTIES))
+            .forEach((name) -> command.add("-D" + name + "=" + System.getProperty(name)));
+        command.addAll(mainArguments(classPath, main, List.of(arguments)));
+
+        return command;
+    }
+
+    /**
+     * Creates or replaces a class data archive atomically, because a JVM crashes on an incomplete one.
+     *
+     * @param command   of a JVM that will use the archive, for its flags and class path. Its main class is not run.
+     * @param classList as written by {@code -XX:DumpLoadedClassList}.
+     * @param archive   to write.
+     * @throws IOException if this JVM cannot create the archive.
+     */
+    public static void createArchive(final List<String> command, final Path classList, final Path archive)
+        throws IOException, InterruptedException
+    {
+        final Path temporary = archive.resolveSibling(archive.getFileName() + "." + ProcessHandle.current().pid());
+        final List<String> dump = new ArrayList<>(command);
+        dump.addAll(1, List.of(
+            "-Xshare:dump", "-XX:SharedClassListFile=" + classList, "-XX:SharedArchiveFile=" + temporary, "-Xlog:disable"));
+        try (ChildProcess process = ChildProcess.start("class archive", dump, ChildProcess.END, null, null))
+        {
+            if (!process.awaitEnd(ARCHIVE_TIMEOUT_MS) || 0 != process.exitCode())
+            {
+                throw new IOException("cannot create the class archive " + archive + ": " + process.lastWords());
+            }
+        }
+
+        Files.move(temporary, archive, StandardCopyOption.REPLACE_EXISTING);
+    }
+}
