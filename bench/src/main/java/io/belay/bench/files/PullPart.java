@@ -5,7 +5,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-import io.belay.bench.process.ChildProcess;
 import io.belay.bench.process.NodeFile;
 import io.belay.bench.process.RunException;
 import io.belay.bench.result.FileGoals;
@@ -15,6 +14,7 @@ import io.belay.bench.run.Notes;
 import io.belay.bench.run.Part;
 import io.belay.files.FilesFolder;
 import io.belay.node.cli.ExitCodes;
+import io.belay.support.child.ChildProcess;
 
 /** One long file from a peer. Both processes stay up, as they do beside nodes; both sides read from the page cache. */
 record PullPart(int mebibytes) implements Part<Machines>
@@ -25,6 +25,13 @@ record PullPart(int mebibytes) implements Part<Machines>
     public String name()
     {
         return "pull";
+    }
+
+    /** A round copies, hashes and pulls the file, at about 80 MiB/s for all three. */
+    @Override
+    public double seconds(final int rounds)
+    {
+        return (rounds + 1) * (2 + mebibytes / 80.0);
     }
 
     @Override

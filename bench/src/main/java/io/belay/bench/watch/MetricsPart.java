@@ -6,7 +6,6 @@ import java.util.concurrent.TimeUnit;
 
 import io.belay.bench.load.LoadPlan;
 import io.belay.bench.process.ChildMain;
-import io.belay.bench.process.ChildProcess;
 import io.belay.bench.process.LoadedSystem;
 import io.belay.bench.process.NodeFile;
 import io.belay.bench.process.RunException;
@@ -19,6 +18,7 @@ import io.belay.bench.run.Notes;
 import io.belay.bench.run.Part;
 import io.belay.bench.system.ResidentMemory;
 import io.belay.bench.system.Site;
+import io.belay.support.child.ChildProcess;
 import org.agrona.SystemUtil;
 
 /** Appends at one pair, with and without {@code belay metrics} beside its owner. That is started anew for each measurement. */
@@ -35,6 +35,13 @@ record MetricsPart(int markets, long warmupNs, long windowNs) implements Part<Pa
     public String name()
     {
         return NAME;
+    }
+
+    /** A round has two measurements, and a start of {@code belay metrics}. */
+    @Override
+    public double seconds(final int rounds)
+    {
+        return (warmupNs + warmupNs / 3.0) / 1e9 + rounds * (2.25 * windowNs / 1e9 + 5);
     }
 
     @Override
