@@ -110,7 +110,8 @@ class ReplayCommandTest
         }
 
         assertEquals(
-            "replay: --target: 'kafka' is none of: stdout, none\n", replay("--target", "kafka").err());
+            "replay: --target: 'kafka' is none of: stdout, none, aeron:udp?endpoint=HOST:PORT, aeron:ipc\n",
+            replay("--target", "kafka").err());
     }
 
     @Test

@@ -14,11 +14,11 @@ import io.belay.transport.PatientNames;
 import io.belay.transport.SourceListener;
 import io.belay.transport.Streams;
 import io.belay.transport.TransportException;
+import io.belay.wake.Backoffs;
 import io.belay.wake.Sleeper;
 import io.belay.wake.WakeIdleStrategy;
 import org.agrona.CloseHelper;
 import org.agrona.ErrorHandler;
-import org.agrona.concurrent.BackoffIdleStrategy;
 
 /** The streams of one thread that pulls or serves, over the media driver of its machine, and its sleep. */
 public final class PeerStreams implements AutoCloseable
@@ -46,7 +46,7 @@ public final class PeerStreams implements AutoCloseable
         aeron = AeronStreams.connect(directory, "belay-files", Connector.TIMEOUT_NS, errors);
         sleeper = Sleeper.ofAgent(Path.of(directory));
         streams = aeron.ofThread(sleeper);
-        idle = new WakeIdleStrategy(sleeper, new BackoffIdleStrategy(10, 20, 50_000, 1_000_000), true);
+        idle = new WakeIdleStrategy(sleeper, Backoffs.spinBriefly(), true);
     }
 
     /**

@@ -19,16 +19,14 @@ import io.belay.transport.ServerConnection;
 import io.belay.transport.SourceListener;
 import io.belay.transport.Streams;
 import io.belay.transport.TransportException;
+import io.belay.wake.Backoffs;
 import io.belay.wake.Sleeper;
 import io.belay.wake.WakeIdleStrategy;
 import org.agrona.CloseHelper;
-import org.agrona.concurrent.BackoffIdleStrategy;
 
 /** A client's media driver, its sleep, and its lines to copies. */
 final class AeronDialer implements Copies.Dialer, AutoCloseable
 {
-    private static final int YIELD_COUNT = 5_000;
-
     private final BelayStore.Context context;
     private final BelayDriver driver;
     private final Path directory;
@@ -58,7 +56,7 @@ final class AeronDialer implements Copies.Dialer, AutoCloseable
 
         driver = own;
         sleeper = Sleeper.ofCaller(directory);
-        idle = new WakeIdleStrategy(sleeper, new BackoffIdleStrategy(0, YIELD_COUNT, 50_000, 1_000_000), true);
+        idle = new WakeIdleStrategy(sleeper, Backoffs.yieldLong(), true);
     }
 
     @Override
