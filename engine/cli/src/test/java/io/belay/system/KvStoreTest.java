@@ -16,6 +16,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.concurrent.ExecutionException;
 import java.io.File;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
@@ -340,21 +341,35 @@ class KvStoreTest
     }
 
     @Test
-    void shouldLetOtherThreadsSubmitAndCloseWhileOneAwaitsForEver()
+    void shouldLetOtherThreadsSubmitAndCloseWhileOneAwaitsForEver() throws ExecutionException, InterruptedException
     {
         final BelayStore shared = kv.connect(STORE);
-        final FutureTask<Integer> first = new FutureTask<>(() -> shared.await(Long.MAX_VALUE));
-        new Thread(first).start();
+        final FutureTask<Integer> first = awaitForEver(shared);
         shared.put("awaited", "0");
+        assertFalse(first.isDone(), "the answer to a blocking call ends no other thread's wait");
         shared.submit(new Batch().put("awaited", "1"));
         Await.until("it has the answer", first::isDone);
+        assertEquals(1, first.get());
         assertEquals("1", shared.get("awaited").text());
 
-        final FutureTask<Integer> second = new FutureTask<>(() -> shared.await(Long.MAX_VALUE));
-        new Thread(second).start();
+        final FutureTask<Integer> second = awaitForEver(shared);
         shared.put("awaited", "2");
+        assertFalse(second.isDone(), "the answer to a blocking call ends no other thread's wait");
         shared.close();
         Await.until("the close ends its wait", second::isDone);
+        assertEquals(0, second.get());
+    }
+
+    /** Returns once the thread idles inside {@code await}: a call that begins after a close would throw. */
+    private static FutureTask<Integer> awaitForEver(final BelayStore shared)
+    {
+        final FutureTask<Integer> task = new FutureTask<>(() -> shared.await(Long.MAX_VALUE));
+        final Thread thread = new Thread(task);
+        thread.start();
+        Await.until("the thread waits", () -> task.isDone() ||
+            Arrays.stream(thread.getStackTrace()).anyMatch((frame) -> "idle".equals(frame.getMethodName())));
+
+        return task;
     }
 
     private void writeAndRead(final String key)
