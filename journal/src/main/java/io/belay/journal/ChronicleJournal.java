@@ -365,6 +365,8 @@ public final class ChronicleJournal implements Journal
     public void sync()
     {
         refuseIfFailed();
+        assert durableSequence <= appendedSequence :
+            "durable sequence " + durableSequence + " is above the last one appended, " + appendedSequence;
         if (durableSequence == appendedSequence)
         {
             return;

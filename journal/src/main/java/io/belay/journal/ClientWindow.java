@@ -98,6 +98,8 @@ final class ClientWindow
 
         highestSequence = highestSequenceBefore(live);
         frames.truncate(live);
+        assert 0 == live || frames.newestTxid() < txid :
+            "txid " + frames.newestTxid() + " remains after superseding from txid " + txid;
         frames.trim();
     }
 

@@ -131,6 +131,8 @@ final class FrameRing
 
     private Cursor seek(final int index)
     {
+        assert index >= -1 && index < size() : "index " + index + " is outside a window of " + size() + " frames";
+
         final long count = head.count + index + 1;
         if (reader.count > count || reader.count < head.count)
         {
@@ -176,6 +178,8 @@ final class FrameRing
 
     void removeOldest()
     {
+        assert size() > 0 : "the deduplication window is empty after txid " + head.txid;
+
         advance(head);
     }
 

@@ -35,7 +35,7 @@ final class WriterProcess
             .filter(name -> name.startsWith("chronicle.") || name.startsWith("agrona."))
             .forEach(name -> command.add("-D" + name + "=" + System.getProperty(name)));
         command.addAll(List.of(
-            "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC",
+            "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-ea:io.belay...",
             "--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED", "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED",
             "--add-opens=java.base/java.lang.reflect=ALL-UNNAMED",
             "--add-exports=java.base/jdk.internal.ref=ALL-UNNAMED",

@@ -51,14 +51,30 @@ final class FaultSearch implements Function<long[], String>
         return null;
     }
 
-    /** Looks for a planted fault where it is said to be found. */
-    @SuppressWarnings("unchecked")
+    /**
+     * Looks for a planted fault where it is said to be found. A fault tests the simulator's own checks, so if an assertion of the
+     * product catches it first, the search continues from that seed without assertions.
+     */
     static String find(final Path root, final PlantedFault fault, final long[] range)
+    {
+        final long end = range[0] + range[1];
+        final String found = find(new FaultyClasses(root, fault, true), fault, range);
+        if (null == found || !found.startsWith(Property.ASSERTED.toString()))
+        {
+            return found;
+        }
+
+        range[1] = end - range[0];
+
+        return find(new FaultyClasses(root, fault, false), fault, range);
+    }
+
+    @SuppressWarnings("unchecked")
+    static String find(final FaultyClasses classes, final PlantedFault fault, final long[] range)
     {
         try
         {
-            final Constructor<?> search = new FaultyClasses(root, fault).loadClass(FaultSearch.class.getName())
-                .getDeclaredConstructor(String.class);
+            final Constructor<?> search = classes.loadClass(FaultSearch.class.getName()).getDeclaredConstructor(String.class);
             search.setAccessible(true);
 
             return ((Function<long[], String>)search.newInstance(fault.where().name())).apply(range);

@@ -73,10 +73,11 @@ final class FaultyClasses extends ClassLoader
     private final Set<String> reloaded = new HashSet<>(Set.of(SIMULATOR));
 
     /**
-     * @param root  of the repository.
-     * @param fault to plant.
+     * @param root           of the repository.
+     * @param fault          to plant.
+     * @param withAssertions false to show that the simulator's own checks find a fault that an assertion catches first.
      */
-    FaultyClasses(final Path root, final PlantedFault fault)
+    FaultyClasses(final Path root, final PlantedFault fault, final boolean withAssertions)
     {
         super(FaultyClasses.class.getClassLoader());
         final Map<String, String> sources = new LinkedHashMap<>();
@@ -86,12 +87,19 @@ final class FaultyClasses extends ClassLoader
         }
 
         compile(fault, sources);
-        for (final String name : faulty.keySet())
+        faulty.keySet().forEach((name) -> reload(moduleOf(name)));
+        clearAssertionStatus();
+        setDefaultAssertionStatus(withAssertions);
+        if (!withAssertions)
         {
-            final String module = moduleOf(name);
-            reloaded.add(module);
-            reloaded.addAll(USERS.getOrDefault(module, List.of()));
+            USERS.keySet().forEach(this::reload); // The parent's classes have their assertions enabled.
         }
+    }
+
+    private void reload(final String module)
+    {
+        reloaded.add(module);
+        reloaded.addAll(USERS.getOrDefault(module, List.of()));
     }
 
     private static String moduleOf(final String name)

@@ -67,7 +67,9 @@ enum Property
     /** Without a node that can store nothing more, each market that may go on does so within a bound. */
     GOES_ON("a market that may go on does"),
     /** No agent finds itself in a state that cannot be. */
-    SANE("no agent is confused");
+    SANE("no agent is confused"),
+    /** No {@code assert} statement of the product fails. */
+    ASSERTED("internal assertions hold");
 
     private final String words;
 

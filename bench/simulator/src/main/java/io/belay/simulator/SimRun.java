@@ -65,6 +65,10 @@ final class SimRun
         {
             return ex;
         }
+        catch (final AssertionError ex)
+        {
+            return new Violation(Property.ASSERTED, ex.getMessage() + ", at " + ex.getStackTrace()[0], ex);
+        }
         catch (final RuntimeException ex)
         {
             return new Violation(Property.SANE, ex.toString(), ex);

@@ -33,6 +33,8 @@ import picocli.CommandLine.Spec;
 public final class SimulatorMain implements Callable<Integer>
 {
     private static final int VIOLATED = 1;
+    /** Returned by a run with a planted fault to the run that started it, never to the shell. */
+    private static final int CAUGHT_BY_ASSERTION = -1;
 
     @Spec
     private CommandSpec spec;
@@ -84,6 +86,7 @@ public final class SimulatorMain implements Callable<Integer>
      */
     public static void main(final String[] args)
     {
+        SimulatorMain.class.getClassLoader().setPackageAssertionStatus("io.belay", true);
         StandardOutput.watch();
         System.exit(StandardOutput.conclude(run(args), System.err));
     }
@@ -99,7 +102,9 @@ public final class SimulatorMain implements Callable<Integer>
     {
         if (null != fault && !isPlanted)
         {
-            return runFaulty();
+            final int status = runFaulty(true);
+
+            return CAUGHT_BY_ASSERTION == status ? runFaulty(false) : status;
         }
 
         final PrintWriter out = spec.commandLine().getOut();
@@ -130,11 +135,11 @@ public final class SimulatorMain implements Callable<Integer>
     }
 
     /** The whole program once more, with other classes. */
-    private int runFaulty() throws ReflectiveOperationException
+    private int runFaulty(final boolean withAssertions) throws ReflectiveOperationException
     {
         final List<String> arguments = new ArrayList<>(spec.commandLine().getParseResult().originalArgs());
         arguments.add("--planted");
-        final Method run = new FaultyClasses(Sources.root(), PlantedFaults.named(fault))
+        final Method run = new FaultyClasses(Sources.root(), PlantedFaults.named(fault), withAssertions)
             .loadClass(SimulatorMain.class.getName()).getDeclaredMethod("run", String[].class);
         run.setAccessible(true);
 
@@ -154,6 +159,15 @@ public final class SimulatorMain implements Callable<Integer>
 
     private int explain(final Schedule failing, final Violation violation, final PrintWriter out)
     {
+        if (isPlanted && Property.ASSERTED == violation.property)
+        {
+            out.printf(Locale.ROOT, "%nAn assertion catches the fault in seed %d: %s%nOnce more, without assertions:%n%n",
+                failing.seed(), violation.getMessage());
+            out.flush();
+
+            return CAUGHT_BY_ASSERTION;
+        }
+
         final Schedule smallest = Shrinker.shrink(failing, violation.property);
         final SimRun run = SimRun.of(smallest, true);
         out.printf(Locale.ROOT, "%nVIOLATION in seed %d: %s%n%nThe same with %d of %d steps:%n",

@@ -76,6 +76,17 @@ class PlantedFaultTest
     }
 
     @Test
+    void shouldReportAFailedAssertionAndThenThePropertyThatItsFaultBreaks()
+    {
+        final PlantedFault fault = PlantedFaults.named("acknowledge-alone-before-the-own-disk");
+        final String first = FaultSearch.find(new FaultyClasses(Sources.root(), fault, true), fault, new long[]{1, 10});
+        final String second = FaultSearch.find(Sources.root(), fault, new long[]{1, 10});
+
+        assertTrue(first.matches("ASSERTED .* the local journal has acknowledged only .*Quorum.advance.*"), first);
+        assertTrue(second.startsWith("SANE "), second);
+    }
+
+    @Test
     void shouldFindNothingWithoutAFault()
     {
         final PlantedFault none = new PlantedFault("none", "nothing", Mix.TWO_WAY, 1, List.of(new PlantedFault.Edit(

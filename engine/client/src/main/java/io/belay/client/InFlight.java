@@ -68,6 +68,9 @@ final class InFlight
 
     long add(final Market market, final long timeNs)
     {
+        assert nextSequence - oldestSequence <= mask :
+            "sequence " + nextSequence + " overwrites " + oldestSequence + " in a window of " + markets.length;
+
         final long sequence = nextSequence++;
         appendTimesNs[index(sequence)] = timeNs;
         markets[index(sequence)] = market;
@@ -103,6 +106,8 @@ final class InFlight
     /** Sequences up to one were used before, by this client or an earlier process with its id; nothing is in flight. */
     void skip(final long highestUsedSequence)
     {
+        assert 0 == count : "skipping to sequence " + highestUsedSequence + " with " + count + " appends in flight";
+
         if (highestUsedSequence >= nextSequence)
         {
             if (nextSequence > firstOfRun)
@@ -135,6 +140,8 @@ final class InFlight
      */
     void due(final long sequence, final RefusalCode refusal)
     {
+        assert contains(sequence) && !isDue(sequence) : "sequence " + sequence + " is not in flight, or is already due";
+
         final int index = index(sequence);
         due[index] = true;
         dueCount++;
@@ -177,12 +184,16 @@ final class InFlight
 
     void sentAgain(final long sequence)
     {
+        assert isDue(sequence) : "sequence " + sequence + " is resent, but was not due";
+
         due[index(sequence)] = false;
         dueCount--;
     }
 
     void remove(final long sequence)
     {
+        assert contains(sequence) : "sequence " + sequence + " ends, but is not in flight";
+
         final int index = index(sequence);
         dueCount -= due[index] ? 1 : 0;
         due[index] = false;

@@ -287,6 +287,8 @@ final class FollowedMarket
         int count = 0;
         for (; count < committed; count++)
         {
+            assert held.position() == position + 1 && held.txid() == txid + 1 : "market " + name + ": position " +
+                held.position() + ", txid " + held.txid() + " does not follow position " + position + ", txid " + txid;
             handler.onFrame(frame.nextInBatch());
             if (frame.isRefused())
             {

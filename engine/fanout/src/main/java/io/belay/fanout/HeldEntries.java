@@ -160,12 +160,16 @@ final class HeldEntries
 
     void removeFirst()
     {
+        assert head < tail : "no entry is buffered after position " + position;
+
         if (--remaining > 0)
         {
             batch.next();
             position++;
             txid++;
             hlc++;
+            assert batch.index() + remaining <= batch.count() :
+                remaining + " frames remain at index " + batch.index() + " of a batch of " + batch.count();
             return;
         }
 

@@ -41,7 +41,7 @@ public final class JavaProcess implements AutoCloseable
                 argument.startsWith("-Dagrona."))
             .forEach(command::add);
         command.addAll(List.of(
-            "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xmx256m", "-cp",
+            "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xmx256m", "-ea:io.belay...", "-cp",
             System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")), main.getName()));
         command.addAll(List.of(args));
 

@@ -136,6 +136,8 @@ final class Commands implements ShardLog.Listener
     /** @param batch null when there are only its bytes. */
     private long open(final int length, final long start, final Batch batch, final int attempts)
     {
+        assert !isFull() : "ticket " + next + " overwrites " + oldest + " in a window of " + WINDOW;
+
         final Slot slot = slot(next);
         lengthMax = log.lengthMax();
         if (length > lengthMax)
@@ -280,6 +282,8 @@ final class Commands implements ShardLog.Listener
 
     private void onOutcome(final Slot slot, final long txid)
     {
+        assert slot.attempts > 0 : "ticket " + slot.ticket + " has an outcome, but was not sent";
+
         slot.sequence = 0;
         slot.txid = txid;
         if (ShardLog.REFUSED == txid)
@@ -339,6 +343,9 @@ final class Commands implements ShardLog.Listener
 
     private void end(final Slot slot)
     {
+        assert slot.isOpen && slot.ticket >= oldest && slot.ticket < next :
+            "ticket " + slot.ticket + " ends twice, or is outside the window " + oldest + " to " + (next - 1);
+
         if (Result.UNKNOWN == answer.result() && 0 != slot.start)
         {
             answer.command(Arrays.copyOf(slot.bytes.byteArray(), slot.length));

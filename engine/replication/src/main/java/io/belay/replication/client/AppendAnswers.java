@@ -206,6 +206,8 @@ public final class AppendAnswers
         final ClientSession session = pending.session(position);
         final int count = null != session && session.usesBatches ?
             pending.rangeLength(Math.min(committedPosition, position + ClientPublisher.RANGE_LENGTH_MAX - 1)) : 1;
+        assert position + count - 1 <= committedPosition :
+            "position " + (position + count - 1) + " is answered, but only " + committedPosition + " is committed";
         if (null != session)
         {
             if (!session.isClosed() && !answerDurable(session, position, count, nowNs) &&

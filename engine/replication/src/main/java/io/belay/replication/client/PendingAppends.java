@@ -74,6 +74,9 @@ public final class PendingAppends implements WrittenEntries
 
     private long get(final long position, final int place)
     {
+        assert position >= firstPosition && position <= lastPosition() :
+            "position " + position + " is outside the pending range " + firstPosition + " to " + lastPosition();
+
         return rows[((int)position & mask) * ROW_LENGTH + place];
     }
 

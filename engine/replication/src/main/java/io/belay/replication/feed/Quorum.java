@@ -70,6 +70,9 @@ public final class Quorum
 
     public void establish(final Term term, final long nowNs)
     {
+        assert committedPosition() >= log.epochStartPosition() : "the epoch that starts at position " +
+            log.epochStartPosition() + " is established, but only position " + committedPosition() + " is committed";
+
         w = term.w();
         isEstablished = true;
         advance(nowNs);
@@ -204,6 +207,8 @@ public final class Quorum
         if (isEstablished)
         {
             final long committed = committedPosition();
+            assert committed <= own.ackedPosition :
+                "position " + committed + " is committed, but the local journal has acknowledged only " + own.ackedPosition;
             log.onCommitted(committed);
             if (committed > log.epochStartPosition()) // The own journal knows by then that the epoch is established.
             {

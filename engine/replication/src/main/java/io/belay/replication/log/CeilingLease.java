@@ -43,6 +43,8 @@ final class CeilingLease
 
     void propose(final long position, final long ceilingMs)
     {
+        assert position > proposedPosition : "ceiling at position " + position + " replaces the one at " + proposedPosition;
+
         proposedPosition = position;
         proposedMs = ceilingMs;
     }

@@ -356,6 +356,12 @@ public final class MarketLog
 
     private EntryNumbers number(final long hlc, final long txid)
     {
+        assert epoch >= history.lastEpoch() :
+            "epoch " + Epoch.toString(epoch) + " writes after epoch " + Epoch.toString(history.lastEpoch());
+        assert hlc > history.lastHlc() : "timestamp " + hlc + " is not above the last one, " + history.lastHlc();
+        assert committedTxid <= history.lastTxid() :
+            "committed txid " + committedTxid + " is above the last one written, " + history.lastTxid();
+
         next.marketId = marketId;
         next.epoch = epoch;
         next.position = history.lastPosition() + 1;

@@ -107,6 +107,9 @@ public final class ReplicaMarket
     /** All that is appended is durable now. */
     void noteDurable()
     {
+        assert keptCommittedTxid <= history.lastTxid() :
+            "market " + name + ": committed txid " + keptCommittedTxid + " is above the last one stored, " + history.lastTxid();
+
         durableEpoch = history.lastEpoch();
         notes.hold(history.lastPosition(), history.lastTxid(), Math.max(keptCommittedTxid, committedTxid()));
     }

@@ -92,6 +92,7 @@ public final class Upkeep
     public void doWork(final boolean isOwner, final long nowNs, final long nowMs)
     {
         log.poll(DEAF);
+        assert applied <= sent && wanted <= sent + 1 : "ticks: " + applied + " applied, " + sent + " sent, " + wanted + " wanted";
         if (nowNs - lookedNs >= LOOK_NS)
         {
             lookedNs = nowNs;

@@ -124,6 +124,7 @@ public final class Applier
             onUpkeep(upkeep.wrapAndApplyHeader(buffer, offset, header));
         }
 
+        assert state.compacted <= state.clock : "compaction limit " + state.compacted + " is above the clock, " + state.clock;
         listener.accept(verdict);
     }
 
