@@ -104,7 +104,7 @@ public final class KvWriter
         present.advanceTo(store.state().txid()).requireIn(store);
     }
 
-    /** Commits when {@code ServingCopy} would, but after some frames in place of some seconds. */
+    /** Commits when {@code ReplicaCycle} would, but after some frames in place of some seconds. */
     private void writeUpTo(final long lastTxid)
     {
         for (long txid = store.state().txid() + 1; txid <= lastTxid; txid++)

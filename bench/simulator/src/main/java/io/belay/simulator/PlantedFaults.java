@@ -642,7 +642,7 @@ final class PlantedFaults
             edit("History",
                 "start(version) > at ?",
                 "start(version) >= at ?")),
-        fault("count-no-put-that-waits", "all copies are full at the same frame, whenever they write their puts", Mix.KV, 437,
+        fault("count-no-put-that-waits", "all copies are full at the same frame, whenever they write their puts", Mix.KV, 48,
             edit("VersionedStore",
                 "state.used + waiting.costMax() > bytes",
                 "state.used > bytes")),

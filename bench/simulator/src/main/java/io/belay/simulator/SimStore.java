@@ -144,14 +144,19 @@ final class SimStore
     void commit()
     {
         final SimStoreCopy copy = anyCopy();
-        if (null != copy && dice.oneIn(3))
+        if (dice.oneIn(3))
         {
-            snapshot = copy.snapshot();
+            copies.values().forEach(SimStoreCopy::requestSnapshot);
         }
         else if (null != copy)
         {
-            copy.commit();
+            copy.fillTransaction();
         }
+    }
+
+    void onSnapshot(final byte[] stored)
+    {
+        snapshot = stored;
     }
 
     /** Mostly it is started again at once. */

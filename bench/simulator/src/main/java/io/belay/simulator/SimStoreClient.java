@@ -9,8 +9,6 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 
-import org.agrona.DirectBuffer;
-
 import io.belay.clock.Hlc;
 import io.belay.kv.Answer;
 import io.belay.kv.Batch;
@@ -18,18 +16,15 @@ import io.belay.kv.Result;
 import io.belay.kv.SimulatedStoreClient;
 import io.belay.sbe.kv.KvCode;
 import io.belay.sbe.kv.KvPageDecoder;
-import io.belay.sbe.kv.MessageHeaderDecoder;
 import io.belay.sbe.kv.ReadKind;
 import io.belay.sbe.kv.ReadMode;
-import io.belay.transport.OutboundStream;
 
-/** A process that uses a store, with the commands and the choice of a copy of production. It has one read at a time. */
+/** A process that uses a store, with the duty cycle of the production client. It has one read at a time. */
 final class SimStoreClient
 {
     /** Few, so that commands meet; some begin with others, or have bytes that are escaped or have a sign. */
     private static final List<String> KEYS = List.of("00", "61", "6100", "610001", "6101", "6162", "62", "62ff", "80", "ff");
     private static final long TIMEOUT_NS = 3_000_000_000L;
-    private static final long READ_AGAIN_NS = 200_000_000L;
     private static final int WISHES_MAX = 8;
     private static final int SPAN_MS_MAX = 3_000;
 
@@ -53,8 +48,6 @@ final class SimStoreClient
     private SimStoreRead read;
     private long readCount;
     private long readNs;
-    private long askedNs;
-    private OutboundStream asked;
 
     SimStoreClient(final SimWorld world, final SimShard shard)
     {
@@ -67,7 +60,7 @@ final class SimStoreClient
         final List<String> nodes = world.nodes().stream().map(SimNode::toString).toList();
         final SimulatedStoreClient.Places places = new SimulatedStoreClient.Places(
             nodes, dice.oneIn(3) ? dice.any(nodes) : null, (name) -> dial(world.nodes().get(nodes.indexOf(name))));
-        client = new SimulatedStoreClient(session, TIMEOUT_NS, places, log, this::onAnswer, this::onPage);
+        client = new SimulatedStoreClient(session, TIMEOUT_NS, places, log, this::onAnswer);
     }
 
     private SimulatedStoreClient.Line dial(final SimNode node)
@@ -85,17 +78,15 @@ final class SimStoreClient
         final long nowNs = world.nowNs();
         read = nowNs - readNs < TIMEOUT_NS ? read : null;
         client.poll(nowNs, null != read || (wishCount > 0 && !client.isWritable(nowNs)));
-        for (; wishCount > 0 && client.isWritable(nowNs) && log.open(); wishCount--)
+        for (; wishCount > 0 && client.isWritable(nowNs); wishCount--)
         {
             submit();
         }
 
-        final OutboundStream requests = client.requests();
-        if (null != read && null != requests && (requests != asked || nowNs - askedNs >= READ_AGAIN_NS))
+        final KvPageDecoder page = null == read ? null : client.page(nowNs);
+        if (null != page)
         {
-            read.send(session, requests);
-            asked = requests;
-            askedNs = nowNs;
+            onPage(page);
         }
     }
 
@@ -191,28 +182,21 @@ final class SimStoreClient
                 1 + dice.nextInt(KEYS.size()), ReadMode.AT == mode ? aboutNow() : client.seen(),
                 ReadMode.CURRENT == mode ? world.store().answered() : answered);
             readNs = world.nowNs();
-            asked = null;
+            client.read(kind, read.countMax(), mode, read.timestamp(), bytes(read.from()), bytes(read.to()));
         }
     }
 
-    private boolean onPage(final DirectBuffer buffer, final int offset, final int length, final int sourceId)
+    private void onPage(final KvPageDecoder page)
     {
-        final KvPageDecoder page = new KvPageDecoder().wrapAndApplyHeader(buffer, offset, new MessageHeaderDecoder());
-        if (null != read && read.ticket() == page.ticket())
+        world.tell(() -> this + " is told of " + read + ": " + page.code() + " " + page.timestamp());
+        world.tally().onStoreAnswer("read " + read.mode() + " " + page.code());
+        read.check(page, shard);
+        read = null;
+        if (KvCode.DONE == page.code())
         {
-            world.tell(() -> this + " is told of " + read + ": " + page.code() + " " + page.timestamp());
-            world.tally().onStoreAnswer("read " + read.mode() + " " + page.code());
-            read.check(page, shard);
-            read = null;
-            if (KvCode.DONE == page.code())
-            {
-                readAt = page.timestamp();
-                client.see(readAt);
-                onHeard(readAt);
-            }
+            readAt = page.timestamp();
+            onHeard(readAt);
         }
-
-        return true;
     }
 
     /** A copy leaves out what finds no room in a stream. */

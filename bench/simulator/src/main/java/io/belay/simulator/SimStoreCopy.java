@@ -7,26 +7,21 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 
-import io.belay.fanout.CommittedFrame;
-import io.belay.fanout.CommittedFrames;
-import io.belay.fanout.JournalLog;
+import io.belay.fanout.NodeFollower;
+import io.belay.fanout.ReadPosition;
+import io.belay.kv.serve.ReplicaCycle;
 import io.belay.kv.serve.StoreConfig;
 import io.belay.kv.serve.StoreServer;
-import io.belay.kv.serve.Upkeep;
-import io.belay.kv.state.Applier;
 import io.belay.kv.state.DamagedStoreException;
 import io.belay.kv.state.MemoryStore;
 import io.belay.kv.state.StoreStream;
 import io.belay.kv.state.Verdict;
 import io.belay.kv.state.VersionedStore;
-import io.belay.sbe.kv.BooleanType;
-import io.belay.sbe.kv.KvStatusEncoder;
+import io.belay.transport.OutboundStream;
 
-/** One life of the store's process beside a node: applier, server and upkeep of production, joined as ServingCopy does. */
-final class SimStoreCopy implements StoreServer.Self
+/** Hosts the production {@link ReplicaCycle} for one life of a store's process, and checks all that it applies. */
+final class SimStoreCopy implements ReplicaCycle.Host
 {
-    private static final int FRAMES_MAX = 16;
-
     final SimNode node;
 
     private final SimWorld world;
@@ -34,18 +29,13 @@ final class SimStoreCopy implements StoreServer.Self
     private final long marketId;
     private final MemoryStore tables;
     private final VersionedStore store;
-    private final Applier applier;
     private final SimShardLog log;
-    private final Upkeep upkeep;
-    private final StoreServer server;
+    private final ReplicaCycle cycle;
     private final SimEar requests;
-    private final CommittedFrames frames = new CommittedFrames();
     private final List<SimShard.Step> steps = new ArrayList<>();
 
-    private JournalLog journal;
-    private long instance;
-    private boolean hasCaughtUp;
-    private boolean isOwner;
+    private boolean isCommitDue;
+    private boolean isSnapshotDue;
     private long pauseEndNs;
 
     SimStoreCopy(
@@ -59,13 +49,10 @@ final class SimStoreCopy implements StoreServer.Self
         write();
         store = new VersionedStore(tables, marketId);
         shard.checkState(this, store.state());
-        applier = new Applier(store, this::onVerdict);
         log = new SimShardLog(world, shard.market);
-        upkeep = new Upkeep(config, store, applier, log, -world.store().nextSession(), world.nowNs());
-        server = new StoreServer(store, upkeep,
-            (endpoint, streamId) -> world.network().fromStore(streamId).open(node.nodeId, (message) -> { }), this, world.nowNs());
+        cycle = new ReplicaCycle(config, new ReplicaCycle.Identity(node.toString(), List.of(), -world.store().nextSession()),
+            store, log, this, world.nowNs());
         requests = world.network().toStore(node.nodeId).listen(node.nodeId, null, SimEar.ALL_SOURCES);
-        frames.add(config.market(), store.state().place());
         world.tell(() -> this + " starts behind txid " + txid());
     }
 
@@ -96,65 +83,33 @@ final class SimStoreCopy implements StoreServer.Self
 
     void step()
     {
-        if (world.nowNs() >= pauseEndNs)
+        if (world.nowNs() < pauseEndNs)
         {
-            server.poll(requests, true, world.nowNs());
-            follow();
-            store.flush();
-            shard.checkState(this, store.state());
-            server.answer(world.nowNs());
-            upkeep.doWork(isOwner, world.nowNs(), world.wallMs());
-        }
-    }
-
-    private void follow()
-    {
-        if (!node.isRunning())
-        {
-            isOwner = false;
-
             return;
         }
 
-        if (instance != node.instance)
+        try
         {
-            instance = node.instance;
-            journal = SimFollower.log(node, frames);
-            frames.follow(journal);
+            cycle.doWork(world.nowNs(), world.wallMs());
+        }
+        catch (final IOException ex)
+        {
+            throw new UncheckedIOException(ex);
         }
 
-        final boolean isAtOwner = journal.committedPosition(marketId) > 0;
-        final int limit = 1 + world.dice().nextInt(FRAMES_MAX);
-        final boolean isAtHead = frames.poll(this::onFrame, limit) < limit && journal.nextSequence() > journal.appendedSequence();
-        hasCaughtUp |= isAtHead;
-        isOwner = isAtOwner && (isOwner || isAtHead);
+        shard.checkState(this, store.state());
     }
 
-    private void onFrame(final CommittedFrame frame)
+    /** Leaves the open transaction without room, so that the replica commits before its next frame. */
+    void fillTransaction()
     {
-        steps.clear();
-        applier.apply(frame);
-        shard.onApplied(this, frame, steps, store);
+        isCommitDue = true;
     }
 
-    private void onVerdict(final Verdict verdict)
+    /** The replica stores the snapshot once it runs at the owner. */
+    void requestSnapshot()
     {
-        steps.add(shard.stepOf(verdict, store));
-        server.onVerdict(verdict);
-        upkeep.onVerdict(verdict);
-    }
-
-    void commit()
-    {
-        world.tell(() -> this + " commits txid " + txid());
-        store.commit();
-    }
-
-    byte[] snapshot()
-    {
-        commit();
-
-        return write();
+        isSnapshotDue = true;
     }
 
     /** Which also holds the entries against their digest, as each start does. */
@@ -183,7 +138,7 @@ final class SimStoreCopy implements StoreServer.Self
     {
         world.inject(Fault.PROCESS_DEATH, () -> this + " dies at txid " + txid());
         world.network().toStore(node.nodeId).deafen(requests);
-        server.close();
+        cycle.close();
         log.die();
         tables.crash();
 
@@ -191,16 +146,106 @@ final class SimStoreCopy implements StoreServer.Self
     }
 
     @Override
-    public boolean isReady()
+    public OutboundStream open(final String endpoint, final int streamId)
     {
-        return hasCaughtUp && txid() > 0;
+        return world.network().fromStore(streamId).open(node.nodeId, (message) -> { });
     }
 
     @Override
-    public void describe(final KvStatusEncoder status)
+    public int pollRequests(final StoreServer server, final long nowNs)
     {
-        status.conflicts(applier.conflictCount()).snapshotTxid(0).owner(isOwner ? BooleanType.T : BooleanType.F)
-            .node(node.toString()).market(shard.market.toString()).trouble("").nodes("");
+        return server.poll(requests, true, nowNs);
+    }
+
+    @Override
+    public NodeFollower openReader(final ReadPosition from)
+    {
+        return new SimNodeFollower(world, node, shard.market, from, (frame) ->
+        {
+            shard.onApplied(this, frame, steps, store);
+            steps.clear();
+        });
+    }
+
+    @Override
+    public String onUnreadable(final RuntimeException failure, final long txid)
+    {
+        throw failure; // These worlds retire no frames and accept no loss.
+    }
+
+    @Override
+    public void onReadable()
+    {
+        // Never called, since onUnreadable does not return.
+    }
+
+    @Override
+    public void onVerdict(final Verdict verdict)
+    {
+        steps.add(shard.stepOf(verdict, store));
+    }
+
+    @Override
+    public void wakeClients()
+    {
+        // Simulated clients do not sleep.
+    }
+
+    @Override
+    public void letOthersRun()
+    {
+        // A world has one thread.
+    }
+
+    @Override
+    public boolean hasRoom()
+    {
+        final boolean hasRoom = !isCommitDue;
+        isCommitDue = false;
+        if (!hasRoom)
+        {
+            world.tell(() -> this + " must commit txid " + txid());
+        }
+
+        return hasRoom;
+    }
+
+    @Override
+    public boolean mayCommit()
+    {
+        return true;
+    }
+
+    @Override
+    public boolean isSnapshotDue(final boolean isOwner, final long nowNs, final long nowMs)
+    {
+        return isOwner && isSnapshotDue;
+    }
+
+    @Override
+    public void storeSnapshot()
+    {
+        world.tell(() -> this + " stores a snapshot of txid " + txid());
+        isSnapshotDue = false;
+        world.store().onSnapshot(write());
+    }
+
+    @Override
+    public long snapshotTxid()
+    {
+        return 0;
+    }
+
+    @Override
+    public String snapshotTrouble()
+    {
+        return "";
+    }
+
+    @Override
+    public void log(final String text)
+    {
+        world.tell(() -> this + " " + text);
     }
 
     @Override

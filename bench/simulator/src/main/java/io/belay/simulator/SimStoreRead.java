@@ -4,16 +4,10 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
-import org.agrona.concurrent.UnsafeBuffer;
-
-import io.belay.sbe.kv.BooleanType;
 import io.belay.sbe.kv.KvCode;
 import io.belay.sbe.kv.KvPageDecoder;
-import io.belay.sbe.kv.KvReadEncoder;
-import io.belay.sbe.kv.MessageHeaderEncoder;
 import io.belay.sbe.kv.ReadKind;
 import io.belay.sbe.kv.ReadMode;
-import io.belay.transport.OutboundStream;
 
 /**
  * One read of a store. Oracle: its page is what the model has at the page's timestamp, and that is not too old.
@@ -23,17 +17,6 @@ import io.belay.transport.OutboundStream;
  */
 record SimStoreRead(long ticket, ReadMode mode, ReadKind kind, String from, String to, int countMax, long timestamp, long floor)
 {
-    private static final int LENGTH_MAX = 128;
-
-    void send(final long session, final OutboundStream requests)
-    {
-        final UnsafeBuffer buffer = new UnsafeBuffer(new byte[LENGTH_MAX]);
-        requests.offer(buffer, 0, new KvReadEncoder().wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder())
-            .session(session).ticket(ticket).timestamp(timestamp).countMax(countMax).valueOffset(0).mode(mode).kind(kind)
-            .keysOnly(BooleanType.F).putFrom(SimKeys.bytes(from), 0, from.length() / 2)
-            .putTo(SimKeys.bytes(to), 0, to.length() / 2).limit());
-    }
-
     void check(final KvPageDecoder page, final SimShard shard)
     {
         final long at = page.timestamp();

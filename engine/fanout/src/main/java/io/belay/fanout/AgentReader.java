@@ -11,7 +11,7 @@ import io.belay.wake.Sleeper;
  * <p>
  * It follows a node of this machine as a {@link BelayReader} does. Of one thread.
  */
-public final class AgentReader implements AutoCloseable
+public final class AgentReader implements NodeFollower
 {
     private final LocalFrames frames;
     private final CallGuard guard;
@@ -36,14 +36,7 @@ public final class AgentReader implements AutoCloseable
         closable = new ClosableHandler(guard);
     }
 
-    /**
-     * Hands over the next frames that are committed. Never waits.
-     *
-     * @param handler of the frames.
-     * @param limit   how many at the most.
-     * @return how many were handed over.
-     * @throws ReaderException when the reader cannot go on; nothing is left out in silence.
-     */
+    @Override
     public int poll(final FrameHandler handler, final int limit)
     {
         final boolean isOutermost = guard.enter();
@@ -57,33 +50,25 @@ public final class AgentReader implements AutoCloseable
         }
     }
 
-    /**
-     * @return how long the thread may sleep after a poll without frames.
-     */
+    @Override
     public long patienceNs()
     {
         return frames.patienceNs();
     }
 
-    /**
-     * @return whether all was handed over that the node knows to be committed; false while there is no node.
-     */
+    @Override
     public boolean isAtHead()
     {
         return frames.isAtHead();
     }
 
-    /**
-     * @return whether the node owns one of the markets, as far as it knows. Of a dead node that is said for up to 2 s more.
-     */
+    @Override
     public boolean isAtOwner()
     {
         return frames.isAtOwner();
     }
 
-    /**
-     * @return name of the node that is read; empty while there is none.
-     */
+    @Override
     public String nodeName()
     {
         return frames.nodeName();

@@ -14,14 +14,13 @@ import java.util.function.Supplier;
 import io.belay.client.BelayClient;
 import io.belay.kv.wire.ClientLog;
 import io.belay.kv.wire.NodeAddresses;
-import io.belay.sbe.kv.KvAnswerDecoder;
+import io.belay.sbe.kv.ReadMode;
 import io.belay.support.thread.Interrupts;
 import io.belay.transport.TransportException;
 import org.agrona.CloseHelper;
-import org.agrona.DirectBuffer;
 
-/** All that a client waits for, on the thread whose turn it is: a copy, the log, answers and pages. */
-final class Connection implements Copies.Listener, AutoCloseable
+/** Runs a {@link ClientCycle} on the thread that holds the lock, until what that thread waits for has happened. */
+final class Connection implements AutoCloseable
 {
     /** Nobody wakes this thread for the outcomes of appends, by which a new owner is found. */
     private static final long SLEEP_NS_MAX = TimeUnit.MILLISECONDS.toNanos(5);
@@ -41,12 +40,13 @@ final class Connection implements Copies.Listener, AutoCloseable
     private final Copies copies;
     private final ClientLog log;
     private final Commands commands;
+    private final ClientCycle cycle;
     private final Answer awaited = new Answer();
-    private final LongPredicate isWritable = this::isWritable;
+    private final LongPredicate isWritable;
+    private final LongPredicate hasPage;
     private final LongPredicate hasRoom = this::hasRoom;
     private final LongPredicate hasAnswer = this::hasAnswer;
     private final LongPredicate hasHandled = this::hasHandled;
-    private CopyLine lastChosen;
     private long awaitedTicket;
     private int handledCount;
     private boolean isPolling;
@@ -59,8 +59,11 @@ final class Connection implements Copies.Listener, AutoCloseable
         dialer = new AeronDialer(context);
         copies = new Copies(context.store, context.copy, context.addresses, dialer, 1 + (new SecureRandom().nextLong() >>> 2));
         log = new ClientLog(this::target, Runnable::run);
-        commands = new Commands(log, copies.session, context.timeoutNs, this::onEnd);
-        pages = new Pages(this, copies);
+        cycle = new ClientCycle(copies, log, context.timeoutNs, this::onEnd);
+        commands = cycle.commands;
+        pages = cycle.pages;
+        isWritable = cycle::isWritable;
+        hasPage = pages::isAnswered;
     }
 
     /** Locks {@link #turn}, unless the thread is interrupted. */
@@ -123,11 +126,11 @@ final class Connection implements Copies.Listener, AutoCloseable
     private ClientLog.Target target()
     {
         final BelayClient.Context client = dialer.clientContext().connectTimeoutNs(Math.min(NODE_TIMEOUT_NS, context.timeoutNs))
-            .resendBufferLength(RESEND_BYTES).outcomeTimeoutNs(context.timeoutNs).node(lastChosen.status().node())
+            .resendBufferLength(RESEND_BYTES).outcomeTimeoutNs(context.timeoutNs).node(cycle.lastStatus().node())
             .errorHandler(context.errorHandler);
 
         return new ClientLog.Target(
-            context.isRemote ? NodeAddresses.reach(copies.nodes(), client) : client, lastChosen.status().market());
+            context.isRemote ? NodeAddresses.reach(copies.nodes(), client) : client, cycle.lastStatus().market());
     }
 
     private int poll(final long nowNs)
@@ -141,15 +144,7 @@ final class Connection implements Copies.Listener, AutoCloseable
         isPolling = true;
         try
         {
-            final int count = copies.poll(this, nowNs);
-            lastChosen = null == copies.chosen() ? lastChosen : copies.chosen();
-            commands.doWork(nowNs);
-            if (commands.waitedNs(nowNs) >= Copies.PROBE_NS)
-            {
-                copies.wonder(nowNs);
-            }
-
-            return count;
+            return cycle.doWork(nowNs);
         }
         finally
         {
@@ -158,7 +153,7 @@ final class Connection implements Copies.Listener, AutoCloseable
     }
 
     /** @param calmNs after which the copies are asked how they are. */
-    boolean await(final LongPredicate condition, final long calmNs)
+    private boolean await(final LongPredicate condition, final long calmNs)
     {
         return await(condition, calmNs, context.timeoutNs);
     }
@@ -281,11 +276,6 @@ final class Connection implements Copies.Listener, AutoCloseable
         return !isFull();
     }
 
-    private boolean isWritable(final long nowNs)
-    {
-        return copies.isFresh(nowNs) && log.open();
-    }
-
     boolean isFull()
     {
         return commands.isFull();
@@ -294,7 +284,7 @@ final class Connection implements Copies.Listener, AutoCloseable
     /** Waits until a command can be added. */
     private void prepare()
     {
-        if (null == end && !isPolling && !isFull() && isWritable(System.nanoTime()))
+        if (null == end && !isPolling && !isFull() && cycle.isWritable(System.nanoTime()))
         {
             return;
         }
@@ -312,7 +302,7 @@ final class Connection implements Copies.Listener, AutoCloseable
     {
         prepare();
 
-        return commands.add(batch, 0 == start ? copies.seen() : start);
+        return cycle.submit(batch, start);
     }
 
     long submitAgain(final byte[] command)
@@ -327,6 +317,18 @@ final class Connection implements Copies.Listener, AutoCloseable
         prepare();
 
         return commands.addCompaction(limit);
+    }
+
+    /** Completes the read that {@link Pages#begin} has started, and returns the timestamp at which its page was read. */
+    long fetch(final ReadMode mode, final long timestamp, final byte[] from, final byte[] to)
+    {
+        pages.request(mode, timestamp, from, to);
+        if (!await(hasPage, Copies.PROBE_NS))
+        {
+            throw notRead();
+        }
+
+        return pages.open(timestamp);
     }
 
     /** The answer is valid until the next call. */
@@ -358,24 +360,6 @@ final class Connection implements Copies.Listener, AutoCloseable
             handledCount++;
             context.answerHandler.accept(answer);
         }
-    }
-
-    @Override
-    public void onAnswer(final KvAnswerDecoder answer, final long nowNs)
-    {
-        commands.onAnswer(answer);
-    }
-
-    @Override
-    public void onPage(final DirectBuffer buffer, final int offset, final int length)
-    {
-        pages.onPage(buffer, offset, length);
-    }
-
-    @Override
-    public void onApplied(final long txid)
-    {
-        commands.onApplied(txid);
     }
 
     int inFlight()
@@ -419,11 +403,11 @@ final class Connection implements Copies.Listener, AutoCloseable
 
     private String noOwner()
     {
-        return "no node has taken appends to market '" + lastChosen.status().market() + "'" + within() +
+        return "no node has taken appends to market '" + cycle.lastStatus().market() + "'" + within() +
             (log.trouble().isEmpty() ? ": look at 'belay status'" : ": " + log.trouble());
     }
 
-    StoreException notRead()
+    private StoreException notRead()
     {
         final CopyLine line = copies.chosen();
 

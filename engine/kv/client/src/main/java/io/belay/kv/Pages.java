@@ -1,7 +1,6 @@
 package io.belay.kv;
 
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongPredicate;
 
 import io.belay.sbe.kv.BooleanType;
 import io.belay.sbe.kv.KvCode;
@@ -22,7 +21,6 @@ final class Pages
     /** A copy drops what it has no room to send, and forgets what it was asked when it starts again. */
     private static final long AGAIN_NS = TimeUnit.MILLISECONDS.toNanos(200);
 
-    private final Connection connection;
     private final Copies copies;
     private final ExpandableArrayBuffer request = new ExpandableArrayBuffer();
     private final ExpandableArrayBuffer received = new ExpandableArrayBuffer();
@@ -32,7 +30,6 @@ final class Pages
     private final KvReadEncoder read = new KvReadEncoder();
     private final KvPageDecoder page = new KvPageDecoder();
     private final KvPageDecoder probe = new KvPageDecoder();
-    private final LongPredicate isAnswered = this::isAnswered;
     private KvPageDecoder.ItemsDecoder items;
     private long ticket;
     private boolean isThere;
@@ -41,9 +38,8 @@ final class Pages
     private int keyOffset;
     private int nextOffset;
 
-    Pages(final Connection connection, final Copies copies)
+    Pages(final Copies copies)
     {
-        this.connection = connection;
         this.copies = copies;
     }
 
@@ -54,18 +50,28 @@ final class Pages
             .keysOnly(isKeysOnly ? BooleanType.T : BooleanType.F);
     }
 
-    /** Answers the timestamp that the page was read at. */
-    long fetch(final ReadMode mode, final long timestamp, final byte[] from, final byte[] to)
+    /** Completes the request, which {@link #isAnswered} then sends. */
+    void request(final ReadMode mode, final long timestamp, final byte[] from, final byte[] to)
     {
         read.mode(mode).timestamp(ReadMode.AT == mode ? timestamp : copies.seen()).putFrom(from, 0, from.length)
             .putTo(to, 0, to.length);
         isThere = false;
         askedLine = null;
-        if (!connection.await(isAnswered, Copies.PROBE_NS))
-        {
-            throw connection.notRead();
-        }
+    }
 
+    /** Returns the page as it was received. */
+    KvPageDecoder page()
+    {
+        return page;
+    }
+
+    /**
+     * Moves to the start of the page, and returns the timestamp at which it was read.
+     *
+     * @param timestamp that was requested, for the error message.
+     */
+    long open(final long timestamp)
+    {
         if (KvCode.DONE != page.code())
         {
             throw new StoreException(Result.of(page.code()), "the store cannot be read at " + Timestamps.text(timestamp) +
@@ -81,7 +87,8 @@ final class Pages
         return page.timestamp();
     }
 
-    private boolean isAnswered(final long nowNs)
+    /** Sends the request if it is due, and returns whether the page has arrived. */
+    boolean isAnswered(final long nowNs)
     {
         final CopyLine line = copies.chosen();
         if (!isThere && null != line && (line != askedLine || nowNs - askedNs >= AGAIN_NS) &&

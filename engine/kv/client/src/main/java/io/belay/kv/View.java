@@ -56,7 +56,7 @@ public final class View extends Reads
     private long ask(final ReadKind kind, final byte[] from, final byte[] to, final long count, final boolean isKeysOnly)
     {
         pages.begin(kind, count, isKeysOnly, 0);
-        timestamp = pages.fetch(mode, timestamp, from, to);
+        timestamp = connection.fetch(mode, timestamp, from, to);
         mode = ReadMode.AT;
 
         return timestamp;
@@ -97,7 +97,7 @@ public final class View extends Reads
         for (int offset = first; offset < length; offset += pages.copyPart(target, offset))
         {
             pages.begin(ReadKind.GET, 1, false, offset);
-            pages.fetch(ReadMode.AT, timestamp, key, NONE);
+            connection.fetch(ReadMode.AT, timestamp, key, NONE);
             if (!pages.next() || length != pages.valueLength())
             {
                 throw new StoreException(Result.COMPACTED, "the store has begun anew while a value was read: read it again");

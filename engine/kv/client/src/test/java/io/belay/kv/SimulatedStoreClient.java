@@ -4,20 +4,18 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-import org.agrona.DirectBuffer;
-
 import io.belay.kv.wire.ShardLog;
-import io.belay.sbe.kv.KvAnswerDecoder;
+import io.belay.sbe.kv.KvCode;
+import io.belay.sbe.kv.KvPageDecoder;
+import io.belay.sbe.kv.ReadKind;
+import io.belay.sbe.kv.ReadMode;
 import io.belay.transport.InboundStream;
-import io.belay.transport.MessageHandler;
 import io.belay.transport.OutboundStream;
 
-/** The commands and the choice of a copy of production, joined as {@link Connection} does, for a world where nobody may wait. */
+/** Gives the simulator access to the package-private {@link ClientCycle}. */
 public final class SimulatedStoreClient
 {
-    private final Copies copies;
-    private final Commands commands;
-    private final Copies.Listener listener;
+    private final ClientCycle cycle;
 
     /** The streams to a copy and back, and the number of the latter. */
     public record Line(OutboundStream requests, InboundStream answers, int streamId)
@@ -30,16 +28,10 @@ public final class SimulatedStoreClient
     }
 
     public SimulatedStoreClient(
-        final long session,
-        final long timeoutNs,
-        final Places places,
-        final ShardLog log,
-        final Consumer<Answer> answers,
-        final MessageHandler pages)
+        final long session, final long timeoutNs, final Places places, final ShardLog log, final Consumer<Answer> answers)
     {
-        copies = new Copies("store", places.pinned, List.of(), new LocalDialer(places), session);
-        commands = new Commands(log, session, timeoutNs, answers);
-        listener = new Told(commands, pages);
+        final Copies copies = new Copies("store", places.pinned, List.of(), new LocalDialer(places), session);
+        cycle = new ClientCycle(copies, log, timeoutNs, answers);
     }
 
     private record LocalDialer(Places places) implements Copies.Dialer
@@ -71,74 +63,64 @@ public final class SimulatedStoreClient
         }
     }
 
-    private record Told(Commands commands, MessageHandler pages) implements Copies.Listener
-    {
-        @Override
-        public void onAnswer(final KvAnswerDecoder answer, final long nowNs)
-        {
-            commands.onAnswer(answer);
-        }
-
-        @Override
-        public void onPage(final DirectBuffer buffer, final int offset, final int length)
-        {
-            pages.onMessage(buffer, offset, length, 0);
-        }
-
-        @Override
-        public void onApplied(final long txid)
-        {
-            commands.onApplied(txid);
-        }
-    }
-
     /** @param isWaiting whether the caller waits for a copy or a page. */
     public void poll(final long nowNs, final boolean isWaiting)
     {
-        if (isWaiting || commands.waitedNs(nowNs) >= Copies.PROBE_NS)
+        if (isWaiting)
         {
-            copies.wonder(nowNs);
+            cycle.copies.wonder(nowNs);
         }
 
-        copies.poll(listener, nowNs);
-        commands.doWork(nowNs);
+        cycle.doWork(nowNs);
     }
 
     public boolean isWritable(final long nowNs)
     {
-        return copies.isFresh(nowNs) && !commands.isFull();
+        return !cycle.commands.isFull() && cycle.isWritable(nowNs);
     }
 
     /** Each of these three answers the ticket. */
     public long submit(final Batch batch, final long start)
     {
-        return commands.add(batch, start);
+        return cycle.submit(batch, start);
     }
 
     public long submitAgain(final byte[] command)
     {
-        return commands.addAgain(command);
+        return cycle.commands.addAgain(command);
     }
 
     public long submitCompaction(final long limit)
     {
-        return commands.addCompaction(limit);
+        return cycle.commands.addCompaction(limit);
     }
 
-    /** To the copy that is chosen; null while none serves. */
-    public OutboundStream requests()
+    public void read(
+        final ReadKind kind, final int countMax, final ReadMode mode, final long timestamp, final byte[] from, final byte[] to)
     {
-        return null == copies.chosen() ? null : copies.chosen().requests;
+        cycle.pages.begin(kind, countMax, false, 0);
+        cycle.pages.request(mode, timestamp, from, to);
+    }
+
+    /** Returns the page of the last read, or null if it has not arrived. */
+    public KvPageDecoder page(final long nowNs)
+    {
+        if (!cycle.pages.isAnswered(nowNs))
+        {
+            return null;
+        }
+
+        if (KvCode.DONE == cycle.pages.page().code())
+        {
+            cycle.pages.open(0);
+        }
+
+        return cycle.pages.page().sbeRewind();
     }
 
     public long seen()
     {
-        return copies.seen();
-    }
-
-    public void see(final long timestamp)
-    {
-        copies.see(timestamp);
+        return cycle.copies.seen();
     }
 
     public static void readRange(final Batch batch, final byte[] from, final byte[] to)

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A copy of the least size, which is fed as {@link ServingCopy} does and packed anew as {@link Shard} does. */
+/** A copy of the least size, which is fed as {@link ReplicaCycle} does and packed anew as {@link Shard} does. */
 class CopyFolderTest
 {
     private static final StoreConfig CONFIG = new StoreConfig("stock", "stock", 64 << 20, 1, 1);

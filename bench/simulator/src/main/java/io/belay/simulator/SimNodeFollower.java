@@ -1,0 +1,97 @@
+package io.belay.simulator;
+
+import io.belay.fanout.CommittedFrames;
+import io.belay.fanout.FrameHandler;
+import io.belay.fanout.JournalLog;
+import io.belay.fanout.NodeFollower;
+import io.belay.fanout.ReadPosition;
+
+/** Reads one market from a simulated node, a few frames at a time, and follows the node across restarts. */
+final class SimNodeFollower implements NodeFollower
+{
+    private static final int FRAMES_MAX = 16;
+
+    private final SimWorld world;
+    private final SimNode node;
+    private final long marketId;
+    private final FrameHandler afterEach;
+    private final CommittedFrames frames = new CommittedFrames();
+
+    private JournalLog journal;
+    private long instance;
+    private boolean isAtHead;
+
+    /** @param afterEach sees each frame after the handler of the poll. */
+    SimNodeFollower(
+        final SimWorld world, final SimNode node, final SimMarket market, final ReadPosition from, final FrameHandler afterEach)
+    {
+        this.world = world;
+        this.node = node;
+        this.afterEach = afterEach;
+        marketId = market.definition.marketId();
+        frames.add(market.definition.name(), from);
+    }
+
+    /** Returns false while the node is down. */
+    private boolean attach()
+    {
+        if (node.isRunning() && instance != node.instance)
+        {
+            instance = node.instance;
+            journal = SimFollower.log(node, frames);
+            frames.follow(journal);
+        }
+
+        return node.isRunning();
+    }
+
+    @Override
+    public int poll(final FrameHandler handler, final int limit)
+    {
+        isAtHead = false;
+        if (!attach())
+        {
+            return 0;
+        }
+
+        final int countMax = Math.min(limit, 1 + world.dice().nextInt(FRAMES_MAX));
+        final int count = frames.poll((frame) ->
+        {
+            handler.onFrame(frame);
+            afterEach.onFrame(frame);
+        }, countMax);
+        isAtHead = count < countMax && journal.nextSequence() > journal.appendedSequence();
+
+        return count;
+    }
+
+    @Override
+    public long patienceNs()
+    {
+        return 0;
+    }
+
+    @Override
+    public boolean isAtHead()
+    {
+        return isAtHead;
+    }
+
+    @Override
+    public boolean isAtOwner()
+    {
+        return attach() && journal.committedPosition(marketId) > 0;
+    }
+
+    @Override
+    public String nodeName()
+    {
+        return node.isRunning() ? node.toString() : "";
+    }
+
+    @Override
+    public void close()
+    {
+        // It holds nothing but memory.
+    }
+}

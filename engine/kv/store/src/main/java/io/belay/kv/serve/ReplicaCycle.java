@@ -1,0 +1,347 @@
+package io.belay.kv.serve;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+import io.belay.fanout.CommittedFrame;
+import io.belay.fanout.FrameHandler;
+import io.belay.fanout.NodeFollower;
+import io.belay.fanout.ReadPosition;
+import io.belay.fanout.ReaderException;
+import io.belay.kv.lmdb.LmdbStore;
+import io.belay.kv.state.Applier;
+import io.belay.kv.state.UnfitLogException;
+import io.belay.kv.state.Verdict;
+import io.belay.kv.state.VersionedStore;
+import io.belay.kv.wire.NodeAddresses;
+import io.belay.kv.wire.ShardLog;
+import io.belay.sbe.kv.BooleanType;
+import io.belay.sbe.kv.KvStatusEncoder;
+import org.agrona.CloseHelper;
+
+/**
+ * The duty cycle of a store replica: it follows the log, applies commands, answers clients and commits. It reads no clock, never
+ * sleeps and does not use Aeron, so the simulator runs it unchanged. Not thread-safe.
+ */
+public final class ReplicaCycle implements StoreServer.Self, AutoCloseable
+{
+    /** Returned by {@link #doWork} if more work is expected at once. */
+    static final long BUSY = -1;
+    static final long CHORES_NS = TimeUnit.MILLISECONDS.toNanos(50);
+
+    private static final int FRAMES_MAX = 256;
+    private static final int PUTS_A_TURN = 4;
+    private static final long READER_RETRY_NS = TimeUnit.MILLISECONDS.toNanos(500);
+    /** A standby does not wake its replica, which therefore sleeps only this long while frames arrive or a client waits. */
+    private static final long NAP_NS = TimeUnit.MILLISECONDS.toNanos(5);
+    /** How long after the last frame the short sleeps continue. */
+    private static final long NAPS_NS = TimeUnit.SECONDS.toNanos(2);
+    /** The fill level at which a warning is logged, and the level below which the warning is rearmed. */
+    private static final int FULL_PERCENT = 90;
+    private static final int ROOMY_PERCENT = 75;
+
+    private final StoreConfig config;
+    private final Identity identity;
+    private final Host host;
+    private final VersionedStore store;
+    private final Applier applier;
+    private final Upkeep upkeep;
+    private final StoreServer server;
+    private final FrameHandler onFrame = this::onFrame;
+    private NodeFollower reader;
+    private String readerTrouble = "";
+    private boolean hasCaughtUp;
+    private boolean isOwner;
+    private boolean isSaidFull;
+    private long committedTxid;
+    private long foreignCount;
+    private long snapshotTick;
+    private long nowNs;
+    private long committedNs;
+    private long choresNs;
+    private long readerNs;
+    private long framesNs;
+
+    /**
+     * Identifies a replica.
+     *
+     * @param node    on whose machine it runs.
+     * @param nodes   of the cluster, which it reports to clients.
+     * @param session of the frames that it appends itself; no client has the same.
+     */
+    public record Identity(String node, List<NodeAddresses> nodes, long session)
+    {
+    }
+
+    /** The streams, files and thread of a replica. */
+    public interface Host extends StoreServer.Opener
+    {
+        /** Passes waiting requests to the server, and returns their number. */
+        int pollRequests(StoreServer server, long nowNs);
+
+        /** @throws ReaderException if the node's log cannot be read now. */
+        NodeFollower openReader(ReadPosition from);
+
+        /** Returns what the replica now waits for, or throws if waiting cannot help. */
+        String onUnreadable(RuntimeException failure, long txid) throws IOException;
+
+        void onReadable();
+
+        /** Observes each command's result before it is sent. */
+        default void onVerdict(final Verdict verdict)
+        {
+        }
+
+        /** Wakes the clients to which answers were sent. */
+        void wakeClients();
+
+        /** Called between pieces of work that no client waits for. */
+        void letOthersRun();
+
+        /** Whether the open transaction may grow. */
+        boolean hasRoom();
+
+        /** Whether a commit would not have to wait for the disk. */
+        boolean mayCommit();
+
+        boolean isSnapshotDue(boolean isOwner, long nowNs, long nowMs);
+
+        /** Stores what was just committed as a snapshot. */
+        void storeSnapshot();
+
+        /** Returns the txid of the newest snapshot, or 0. */
+        long snapshotTxid();
+
+        /** Returns why the last snapshot was not stored, or an empty string. */
+        String snapshotTrouble();
+
+        void log(String text);
+    }
+
+    public ReplicaCycle(
+        final StoreConfig config,
+        final Identity identity,
+        final VersionedStore store,
+        final ShardLog log,
+        final Host host,
+        final long startNs)
+    {
+        this.config = config;
+        this.identity = identity;
+        this.store = store;
+        this.host = host;
+        applier = new Applier(store, this::onVerdict);
+        upkeep = new Upkeep(config, store, applier, log, identity.session(), startNs);
+        server = new StoreServer(store, upkeep, host, this, startNs);
+        committedTxid = store.state().txid();
+        foreignCount = store.state().foreignCount();
+        committedNs = startNs;
+        choresNs = startNs - CHORES_NS;
+        readerNs = startNs - READER_RETRY_NS;
+        framesNs = startNs;
+    }
+
+    /**
+     * Runs one duty cycle.
+     *
+     * @param timeNs by the monotonic clock.
+     * @param nowMs  by the wall clock.
+     * @return how long the thread may sleep in nanoseconds, or {@link #BUSY}.
+     */
+    public long doWork(final long timeNs, final long nowMs) throws IOException
+    {
+        nowNs = timeNs;
+        final int requestCount = host.pollRequests(server, nowNs);
+        final int frameCount = follow();
+        host.wakeClients();
+        while (store.flushSome(PUTS_A_TURN))
+        {
+            host.letOthersRun();
+        }
+
+        final boolean isAwaited = server.answer(nowNs);
+        upkeep.doWork(isOwner, nowNs, nowMs);
+        if (nowNs - choresNs >= CHORES_NS)
+        {
+            choresNs = nowNs;
+            doChores(nowMs);
+        }
+
+        framesNs = frameCount > 0 ? nowNs : framesNs;
+        if (requestCount > 0 || (frameCount > 0 && isOwner) || FRAMES_MAX == frameCount)
+        {
+            return BUSY;
+        }
+
+        final boolean isToNap = !isOwner && (isAwaited || nowNs - framesNs < NAPS_NS);
+
+        return Math.min(null == reader ? Long.MAX_VALUE : reader.patienceNs(), isToNap ? NAP_NS : CHORES_NS);
+    }
+
+    private int follow() throws IOException
+    {
+        if (null == reader && nowNs - readerNs < READER_RETRY_NS)
+        {
+            return 0;
+        }
+
+        try
+        {
+            if (null == reader)
+            {
+                reader = host.openReader(store.state().place());
+            }
+
+            // Asked first: a node that becomes the owner afterwards may know of more than was read.
+            final boolean isAtOwner = reader.isAtOwner();
+            final int count = reader.poll(onFrame, FRAMES_MAX);
+            final boolean isAtHead = reader.isAtHead();
+            hasCaughtUp |= isAtHead;
+            isOwner = isAtOwner && (isOwner || isAtHead);
+            if (!readerTrouble.isEmpty() && (isAtHead || count > 0))
+            {
+                readerTrouble = "";
+                host.onReadable();
+            }
+
+            return count;
+        }
+        catch (final ReaderException | UnfitLogException ex)
+        {
+            CloseHelper.quietClose(reader);
+            reader = null;
+            readerNs = nowNs;
+            isOwner = false;
+            readerTrouble = host.onUnreadable(ex, store.state().txid());
+            // What it holds is true, but falls behind for as long as this lasts.
+            hasCaughtUp = false;
+
+            return 0;
+        }
+    }
+
+    private void onFrame(final CommittedFrame frame)
+    {
+        if (!host.hasRoom())
+        {
+            commit(); // It waits for the disk, if it must: no frame is ever left out.
+        }
+
+        applier.apply(frame);
+    }
+
+    private void onVerdict(final Verdict verdict)
+    {
+        host.onVerdict(verdict);
+        server.onVerdict(verdict);
+        upkeep.onVerdict(verdict);
+    }
+
+    private void doChores(final long nowMs)
+    {
+        if (store.state().foreignCount() > 2 * foreignCount) // Ever more seldom.
+        {
+            foreignCount = store.state().foreignCount();
+            host.log("passes over frames that are no commands, " + foreignCount + " by now: somebody else appends to market '" +
+                config.market() + "'");
+        }
+
+        final boolean wasFull = isSaidFull;
+        isSaidFull = isReady() && isFilled(wasFull ? ROOMY_PERCENT : FULL_PERCENT);
+        if (isSaidFull && !wasFull)
+        {
+            host.log(fullInWords());
+        }
+
+        final boolean isSnapshotDue = host.isSnapshotDue(isOwner && isReady(), nowNs, nowMs);
+        snapshotTick = !isSnapshotDue ? 0 : 0 == snapshotTick ? upkeep.askForTick() : snapshotTick;
+        if (!host.mayCommit())
+        {
+            return;
+        }
+
+        if (isSnapshotDue && upkeep.hasPassed(snapshotTick))
+        {
+            commit();
+            host.storeSnapshot();
+        }
+        else if (committedTxid != store.state().txid() && nowNs - committedNs >= LmdbStore.COMMIT_NS)
+        {
+            commit();
+        }
+    }
+
+    private void commit()
+    {
+        store.commit();
+        committedTxid = store.state().txid();
+        committedNs = nowNs;
+    }
+
+    /** The first frame is the capacity, which only the owner's copy writes, and only into an empty market. */
+    @Override
+    public boolean isReady()
+    {
+        return hasCaughtUp && store.state().txid() > 0;
+    }
+
+    @Override
+    public void describe(final KvStatusEncoder status)
+    {
+        status.conflicts(applier.conflictCount()).snapshotTxid(host.snapshotTxid())
+            .owner(isOwner ? BooleanType.T : BooleanType.F).node(identity.node()).market(config.market()).trouble(trouble())
+            .nodes(NodeAddresses.text(identity.nodes()));
+    }
+
+    private String trouble()
+    {
+        if (!readerTrouble.isEmpty())
+        {
+            return readerTrouble;
+        }
+
+        if (null != reader && reader.nodeName().isEmpty())
+        {
+            return "waits for its node";
+        }
+
+        if (!upkeep.trouble().isEmpty())
+        {
+            return "cannot append: " + upkeep.trouble();
+        }
+
+        if (!isReady())
+        {
+            return !hasCaughtUp ? "catches up with the log" : "waits for the first frame of market '" + config.market() +
+                "', which 'belay kv serve' appends beside its owner: start it there, and look at 'belay status'";
+        }
+
+        if (store.state().capacity() > config.capacity())
+        {
+            return "has a smaller file than the owner's copy: raise belay.kv." + config.name() + ".size";
+        }
+
+        final String ofSnapshots = host.snapshotTrouble();
+
+        return !isFilled(FULL_PERCENT) ? ofSnapshots : fullInWords() + (ofSnapshots.isEmpty() ? "" : ". It also " + ofSnapshots);
+    }
+
+    private boolean isFilled(final int percent)
+    {
+        return 0 != store.state().capacity() && store.state().used() >= store.state().capacity() / 100 * percent;
+    }
+
+    private String fullInWords()
+    {
+        return "is " + 100 * store.state().used() / store.state().capacity() + " % full. It refuses puts that do not fit, " +
+            "and from 112 % on its oldest history goes early: raise belay.kv." + config.name() +
+            ".size, shorten its history, or compact it";
+    }
+
+    @Override
+    public void close()
+    {
+        CloseHelper.quietCloseAll(reader, server);
+    }
+}
