@@ -1,5 +1,6 @@
 package io.belay.simulator;
 
+import io.belay.support.thread.CallGuard;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -145,7 +146,7 @@ final class FaultyClasses extends ClassLoader
         for (final Class<?> type : List.of(
             OwnerAgent.class, Journal.class, FileReceiver.class, OutboundStream.class, HybridLogicalClock.class, Entry.class,
             BelayClient.class, CommittedFrames.class, CoordinationState.class, ColdMarket.class, BelayStore.class,
-            Applier.class, DirectBuffer.class))
+            Applier.class, CallGuard.class, DirectBuffer.class))
         {
             places.add(placeOf(type));
         }
