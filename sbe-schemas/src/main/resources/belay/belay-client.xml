@@ -247,4 +247,9 @@
     <field name="repeated" id="14" type="BooleanType"/>
     <field name="appendCount" id="15" type="uint16"/>
   </sbe:message>
+  <!-- 0xA0A2 -->
+  <sbe:message name="SessionFeatures" id="41122" description="Node to client in answer to a feature probe, and then client to node">
+    <field name="clientSession" id="1" type="uint64"/>
+    <field name="features" id="2" type="uint64" description="Bit set of the protocol features that the sender supports"/>
+  </sbe:message>
 </sbe:messageSchema>

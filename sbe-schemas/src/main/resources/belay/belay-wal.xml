@@ -394,6 +394,6 @@
     <field name="journalId" id="2" type="uint64"/>
     <field name="ownerInstance" id="3" type="uint64"/>
     <field name="replicaNodeId" id="4" type="uint16"/>
-    <field name="features" id="5" type="uint64" description="Bit 0: the replica accepts WalBatch"/>
+    <field name="features" id="5" type="uint64" description="Bit set of the protocol features that the sender supports"/>
   </sbe:message>
 </sbe:messageSchema>

@@ -1,16 +1,28 @@
 package io.belay.wire;
 
-/** Values with which two processes agree on messages that released versions do not know. */
+/**
+ * The protocol features that peers announce as a bit set, in FeatureHeartbeat and SessionFeatures. A receiver ignores bits that
+ * it does not know. See "Features" in PROTOCOL.md.
+ */
 public final class Features
 {
-    /** In the {@code txid} of a Heartbeat's element for market 0: the owner asks for a FeatureHeartbeat. */
-    public static final long QUERY = 1;
-    /** In a FeatureHeartbeat: the replica accepts WalBatch. */
-    public static final long WAL_BATCH = 1;
-    /** The name in an OpenMarket for market 0: the client asks to use AppendBatch and OutcomeRange. */
-    public static final String CLIENT_BATCHES = "batches";
+    /** WalBatch, between owner and replica. */
+    public static final long WAL_BATCH = 1L << 0;
+    /** AppendBatch and OutcomeRange, between client and node. */
+    public static final long APPEND_BATCH = 1L << 1;
+
+    /** An owner's probe: the {@code txid} of a Heartbeat's element for market 0. Released replicas ignore it. */
+    public static final long PROBE_TXID = 1;
+    /** A client's probe: the name in an OpenMarket for market 0. Released nodes answer that they have no such market. */
+    public static final String PROBE_NAME = "features";
 
     private Features()
     {
+    }
+
+    /** Returns whether an announced bit set includes a feature. */
+    public static boolean has(final long features, final long feature)
+    {
+        return 0 != (features & feature);
     }
 }

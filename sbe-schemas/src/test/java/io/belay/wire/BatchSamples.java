@@ -1,5 +1,6 @@
 package io.belay.wire;
 
+import io.belay.sbe.client.SessionFeaturesEncoder;
 import io.belay.sbe.client.AppendBatchEncoder;
 import io.belay.sbe.client.BooleanType;
 import io.belay.sbe.client.MessageHeaderEncoder;
@@ -27,6 +28,7 @@ final class BatchSamples
         samples.add("wal/FeatureHeartbeat", this::featureHeartbeat);
         samples.add("client/AppendBatch", this::appendBatch);
         samples.add("client/OutcomeRange", this::outcomeRange);
+        samples.add("client/SessionFeatures", this::sessionFeatures);
     }
 
     private int walBatch(final MutableDirectBuffer buffer)
@@ -51,6 +53,12 @@ final class BatchSamples
         return new FeatureHeartbeatEncoder().wrapAndApplyHeader(buffer, 0, new io.belay.sbe.wal.MessageHeaderEncoder())
             .replicaInstance(samples.nextLong()).journalId(samples.nextLong()).ownerInstance(samples.nextLong())
             .replicaNodeId(samples.nextShort()).features(samples.nextLong()).limit();
+    }
+
+    private int sessionFeatures(final MutableDirectBuffer buffer)
+    {
+        return new SessionFeaturesEncoder().wrapAndApplyHeader(buffer, 0, header)
+            .clientSession(samples.nextLong()).features(samples.nextLong()).limit();
     }
 
     private int appendBatch(final MutableDirectBuffer buffer)

@@ -69,6 +69,7 @@ class LayoutTest
         Map.entry("client/Held", 0xA05E),
         Map.entry("client/AppendBatch", 0xA0A0),
         Map.entry("client/OutcomeRange", 0xA0A1),
+        Map.entry("client/SessionFeatures", 0xA0A2),
         Map.entry("reader/ReadRequest", 0xA060),
         Map.entry("reader/ReadStart", 0xA061),
         Map.entry("reader/ReadEnd", 0xA062),

@@ -1,5 +1,6 @@
 package io.belay.client;
 
+import io.belay.sbe.client.SessionFeaturesEncoder;
 import java.nio.ByteOrder;
 
 import io.belay.sbe.client.AppendEncoder;
@@ -157,6 +158,12 @@ final class RequestPublisher
         staging.putBytes(0, encoded);
 
         return offer(encoded.length);
+    }
+
+    boolean features(final long sessionId, final long features)
+    {
+        return offer(new SessionFeaturesEncoder().wrapAndApplyHeader(staging, 0, header)
+            .clientSession(sessionId).features(features).limit());
     }
 
     boolean heldRequest(final long sessionId)

@@ -1,5 +1,6 @@
 package io.belay.client;
 
+import io.belay.sbe.client.SessionFeaturesDecoder;
 import io.belay.sbe.client.CommandAnswerDecoder;
 import io.belay.sbe.client.HeldDecoder;
 import io.belay.sbe.client.MarketOpenedDecoder;
@@ -31,6 +32,7 @@ final class ResponseAdapter implements MessageHandler
     private final OutcomeDecoder outcome = new OutcomeDecoder();
     private final OutcomeRangeDecoder range = new OutcomeRangeDecoder();
     private final HeldDecoder held = new HeldDecoder();
+    private final SessionFeaturesDecoder features = new SessionFeaturesDecoder();
     private final SessionOpenedDecoder sessionOpened = new SessionOpenedDecoder();
     private final MarketOpenedDecoder marketOpened = new MarketOpenedDecoder();
     private final CommandAnswerDecoder commandAnswer = new CommandAnswerDecoder();
@@ -57,6 +59,8 @@ final class ResponseAdapter implements MessageHandler
         boolean onOutcome(OutcomeDecoder decoder, int index, long nowNs);
 
         boolean onHeld(HeldDecoder decoder);
+
+        boolean onFeatures(SessionFeaturesDecoder decoder);
 
         boolean onCommandAnswer(CommandAnswerDecoder decoder);
 
@@ -107,6 +111,8 @@ final class ResponseAdapter implements MessageHandler
             case OutcomeRangeDecoder.TEMPLATE_ID -> onRange(buffer, offset, length);
             case HeldDecoder.TEMPLATE_ID ->
                 isWhole(length, HeldDecoder.BLOCK_LENGTH) && listener.onHeld(held.wrapAndApplyHeader(buffer, offset, header));
+            case SessionFeaturesDecoder.TEMPLATE_ID -> isWhole(length, SessionFeaturesDecoder.BLOCK_LENGTH) &&
+                listener.onFeatures(features.wrapAndApplyHeader(buffer, offset, header));
             case SessionOpenedDecoder.TEMPLATE_ID -> onSessionOpened(buffer, offset, length);
             case MarketOpenedDecoder.TEMPLATE_ID -> onMarketOpened(buffer, offset, length);
             case CommandAnswerDecoder.TEMPLATE_ID -> onCommandAnswer(buffer, offset, length);

@@ -1,5 +1,6 @@
 package io.belay.client;
 
+import io.belay.sbe.client.SessionFeaturesDecoder;
 import io.belay.sbe.client.AppendEncoder;
 import io.belay.sbe.client.CommandAnswerDecoder;
 import io.belay.sbe.client.HeldDecoder;
@@ -44,8 +45,10 @@ final class Session implements ResponseAdapter.Listener
     private final Long2LongCounterMap refusals = new Long2LongCounterMap(0);
     private boolean isInOrder;
     private boolean isHeldToAsk;
-    private boolean wantsBatches;
-    private boolean hasAskedForBatches;
+    private long wantedFeatures;
+    /** Supported by both sides, and not yet announced to the node. */
+    private long pendingFeatures;
+    private boolean hasProbed;
     private boolean isHeard = true;
     private long askedNs;
     private long unansweredSinceNs;
@@ -112,7 +115,7 @@ final class Session implements ResponseAdapter.Listener
         {
             isInOrder = context.resendBufferLength > 0;
             isHeldToAsk = null != context.heldHandler;
-            wantsBatches = context.isBatching;
+            wantedFeatures = context.isBatching ? Features.APPEND_BATCH : 0;
             final long correlationId = answer.ask();
             openingNs = clock.nanoTime();
             openingId = isSent(() -> isRemote() ?
@@ -156,19 +159,46 @@ final class Session implements ResponseAdapter.Listener
         askedMarketId = LOOKING == correlationId ? askedMarketId : market.id();
         isHeldToAsk = isHeldToAsk && !isSent(() -> requests.heldRequest(id));
 
-        return !isHeldToAsk && askForBatches() &&
+        return !isHeldToAsk && probeFeatures() &&
             isSent(() -> requests.openMarket(correlationId, id, market.id(), market.incarnation(), market.name()));
     }
 
-    /** A released node answers that it does not know market 0, and is then sent single appends. */
-    private boolean askForBatches()
+    /** Asks once for the node's features, if the client wants any. Returns false while the probe cannot be sent. */
+    private boolean probeFeatures()
     {
-        if (wantsBatches && !hasAskedForBatches)
+        if (0 != wantedFeatures && !hasProbed)
         {
-            hasAskedForBatches = isSent(() -> requests.openMarket(LOOKING, id, MarketId.NONE, 0, Features.CLIENT_BATCHES));
+            hasProbed = isSent(() -> requests.openMarket(LOOKING, id, MarketId.NONE, 0, Features.PROBE_NAME));
         }
 
-        return wantsBatches == hasAskedForBatches;
+        return 0 == wantedFeatures || hasProbed;
+    }
+
+    @Override
+    public boolean onFeatures(final SessionFeaturesDecoder decoder)
+    {
+        if (!hasProbed || id != decoder.clientSession())
+        {
+            return false;
+        }
+
+        pendingFeatures = decoder.features() & wantedFeatures;
+
+        return true;
+    }
+
+    /** A feature is used only after the node has been told of it. If the stream is full, the next poll tries again. */
+    private void announceFeatures()
+    {
+        if (isSent(() -> requests.features(id, pendingFeatures)))
+        {
+            if (Features.has(pendingFeatures, Features.APPEND_BATCH) && null == requests.batcher())
+            {
+                requests.enableBatches(id);
+            }
+
+            pendingFeatures = 0;
+        }
     }
 
     /** Sends the batched appends; returns false if some remain. */
@@ -306,6 +336,11 @@ final class Session implements ResponseAdapter.Listener
         }
         while (POLL_LIMIT == received && remaining > 0 && !listener.isInterrupted());
 
+        if (0 != pendingFeatures)
+        {
+            announceFeatures();
+        }
+
         if (source.hasEnded())
         {
             end.by(BelayException.Code.NODE_LOST, "node '" + nodeName() + "' is gone");
@@ -388,14 +423,9 @@ final class Session implements ResponseAdapter.Listener
         final long incarnation,
         final long lastSequence)
     {
-        if (MarketId.NONE == marketId && hasAskedForBatches)
+        if (MarketId.NONE == marketId && hasProbed)
         {
-            if (RefusalCode.NONE == code && null == requests.batcher())
-            {
-                requests.enableBatches(id);
-            }
-
-            return true;
+            return true; // A released node takes the probe for an unknown market, and has no features.
         }
 
         final boolean isAwaited = marketId == askedMarketId && answer.isTo(correlationId);

@@ -1,5 +1,6 @@
 package io.belay.client;
 
+import io.belay.wire.Features;
 import io.belay.wire.MarketId;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
@@ -37,12 +38,37 @@ class BatchingTest
     @Test
     void shouldSendSingleAppendsImmediatelyToANodeWithoutBatches()
     {
+        node.features = null;
         node.marketCodes.add(UNKNOWN_MARKET);
         burst(3);
 
         assertReceived(3);
         assertEquals(List.of(), node.batches);
+        assertEquals(List.of(), node.clientFeatures);
         assertEquals(0, rig.client.invalidMessages());
+    }
+
+    @Test
+    void shouldSendSingleAppendsToANodeThatAnnouncesOnlyOtherFeatures()
+    {
+        node.features = ~Features.APPEND_BATCH;
+        burst(3);
+
+        assertReceived(3);
+        assertEquals(List.of(), node.batches);
+        assertEquals(0, rig.client.invalidMessages());
+    }
+
+    @Test
+    void shouldAnnounceOnceTheFeaturesThatBothSidesSupport()
+    {
+        node.features = -1L;
+        burst(3);
+        rig.client.poll();
+
+        assertReceived(3);
+        assertEquals(List.of(Features.APPEND_BATCH), node.clientFeatures);
+        assertEquals(List.of(2), node.batches);
     }
 
     @Test

@@ -1,5 +1,9 @@
 package io.belay.client;
 
+import io.belay.sbe.client.SessionFeaturesEncoder;
+import io.belay.sbe.client.SessionFeaturesDecoder;
+import io.belay.wire.Features;
+import io.belay.wire.MarketId;
 import io.belay.sbe.client.AppendBatchDecoder;
 import io.belay.sbe.client.AppendDecoder;
 import io.belay.sbe.client.BooleanType;
@@ -64,6 +68,10 @@ final class FakeNode implements MessageHandler, SourceListener
     final UnsafeBuffer message = new UnsafeBuffer(new byte[512]);
     int frameLengthMax = 4096;
     int windowMax = 1024;
+    /** What it announces; null for a released node, which takes the probe for a market. */
+    Long features = Features.APPEND_BATCH;
+    /** What the client has announced. */
+    final List<Long> clientFeatures = new ArrayList<>();
     /** How many markets were opened when the client asked for the early word; -1 while it has not. */
     int openedBeforeHeldRequest = -1;
     boolean isSilent;
@@ -135,6 +143,8 @@ final class FakeNode implements MessageHandler, SourceListener
             case OpenMarketDecoder.TEMPLATE_ID ->
                 onOpenMarket(new OpenMarketDecoder().wrapAndApplyHeader(buffer, offset, header));
             case AppendBatchDecoder.TEMPLATE_ID -> onBatch(buffer, offset);
+            case SessionFeaturesDecoder.TEMPLATE_ID ->
+                clientFeatures.add(new SessionFeaturesDecoder().wrapAndApplyHeader(buffer, offset, header).features());
             case HeldRequestDecoder.TEMPLATE_ID -> openedBeforeHeldRequest = openedMarkets.size();
             case CloseSessionDecoder.TEMPLATE_ID -> clientHasLeft = true;
             case CommandRequestDecoder.TEMPLATE_ID ->
@@ -285,6 +295,12 @@ final class FakeNode implements MessageHandler, SourceListener
     {
         final long correlationId = open.correlationId();
         final long marketId = open.marketId();
+        if (MarketId.NONE == marketId && null != features)
+        {
+            answer(new SessionFeaturesEncoder().wrapAndApplyHeader(message, 0, headerEncoder)
+                .clientSession(open.clientSession()).features(features).limit());
+            return;
+        }
         openedMarkets.add(open.name());
         if (isSilent)
         {

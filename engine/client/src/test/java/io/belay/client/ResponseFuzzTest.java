@@ -3,6 +3,7 @@ package io.belay.client;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.belay.sbe.client.SessionFeaturesDecoder;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -182,6 +183,12 @@ class ResponseFuzzTest
             return index > 0 || heard.add("outcome " + decoder.kindRaw() + ' ' + decoder.codeRaw() + ' ' + decoder.w() + ' ' +
                 decoder.marketId() + ' ' + decoder.clientSequence() + ' ' + decoder.epoch() + ' ' + decoder.txid() +
                 ' ' + decoder.hlc() + ' ' + decoder.outcomeTimeNs() + ' ' + decoder.repeatedRaw());
+        }
+
+        @Override
+        public boolean onFeatures(final SessionFeaturesDecoder decoder)
+        {
+            return heard.add("features " + decoder.clientSession() + " " + decoder.features());
         }
 
         @Override

@@ -1,5 +1,6 @@
 package io.belay.replication;
 
+import io.belay.sbe.client.SessionFeaturesDecoder;
 import io.belay.replication.client.Append;
 import io.belay.replication.client.ClientRequests;
 import io.belay.replication.client.ClientSession;
@@ -47,6 +48,7 @@ final class ClientAdapter implements MessageHandler
     private final Append append = new Append();
     private final CommandRequestDecoder command = new CommandRequestDecoder();
     private final HeldRequestDecoder heldRequest = new HeldRequestDecoder();
+    private final SessionFeaturesDecoder features = new SessionFeaturesDecoder();
     private final CloseSessionDecoder closeSession = new CloseSessionDecoder();
     private OwnerSnapshots snapshots;
     private boolean isRemoteTaken;
@@ -103,6 +105,7 @@ final class ClientAdapter implements MessageHandler
             case CommandRequestDecoder.TEMPLATE_ID -> onCommand(buffer, offset);
             case SnapshotPutDecoder.TEMPLATE_ID -> onSnapshotPut(buffer, offset, length);
             case HeldRequestDecoder.TEMPLATE_ID -> onHeldRequest(buffer, offset);
+            case SessionFeaturesDecoder.TEMPLATE_ID -> onFeatures(buffer, offset);
             case CloseSessionDecoder.TEMPLATE_ID -> onCloseSession(buffer, offset);
             default ->
             {
@@ -240,6 +243,14 @@ final class ClientAdapter implements MessageHandler
         {
             snapshots.onPut(buffer, offset, length);
         }
+
+        return true;
+    }
+
+    private boolean onFeatures(final DirectBuffer buffer, final int offset)
+    {
+        features.wrapAndApplyHeader(buffer, offset, header);
+        clients.onFeatures(features.clientSession(), features.features());
 
         return true;
     }

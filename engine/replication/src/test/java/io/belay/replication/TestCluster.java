@@ -1,5 +1,6 @@
 package io.belay.replication;
 
+import io.belay.sbe.client.SessionFeaturesEncoder;
 import io.belay.clock.HybridLogicalClock;
 import io.belay.journal.JournalReader;
 import io.belay.journal.MemoryJournal;
@@ -228,7 +229,7 @@ public final class TestCluster
 
     public void askForBatches()
     {
-        requests.openMarket(sessionId, MarketId.NONE, Features.CLIENT_BATCHES, 0);
+        requests.features(sessionId, Features.APPEND_BATCH);
         step();
     }
 
@@ -478,6 +479,12 @@ public final class TestCluster
                 .incarnation(incarnation)
                 .name(name);
             stream.offer(buffer, 0, open.limit());
+        }
+
+        void features(final long session, final long features)
+        {
+            stream.offer(buffer, 0, new SessionFeaturesEncoder().wrapAndApplyHeader(buffer, 0, header)
+                .clientSession(session).features(features).limit());
         }
 
         void heldRequest(final long session)

@@ -1,5 +1,7 @@
 package io.belay.replication.client;
 
+import io.belay.sbe.client.SessionFeaturesEncoder;
+import io.belay.wire.Features;
 import io.belay.replication.log.MarketLog;
 import io.belay.replication.log.OwnerConfig;
 import io.belay.sbe.client.BooleanType;
@@ -228,6 +230,12 @@ public final class ClientPublisher
             .ownerName(ownerName);
 
         return session.stream.offer(staging, 0, marketOpened.limit());
+    }
+
+    boolean features(final ClientSession session)
+    {
+        return session.stream.offer(staging, 0, new SessionFeaturesEncoder().wrapAndApplyHeader(staging, 0, header)
+            .clientSession(session.id).features(Features.APPEND_BATCH).limit());
     }
 
     /** Answers who asks for a market that this node does not serve, or not under that name. */

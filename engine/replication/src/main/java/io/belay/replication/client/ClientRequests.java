@@ -77,11 +77,9 @@ public final class ClientRequests
             return true;
         }
 
-        if (MarketId.NONE == marketId && Features.CLIENT_BATCHES.equals(name))
+        if (MarketId.NONE == marketId && Features.PROBE_NAME.equals(name))
         {
-            session.usesBatches = true;
-
-            return answered(session, sessions.publisher().noMarket(session, RefusalCode.NONE, correlationId, marketId));
+            return answered(session, sessions.publisher().features(session));
         }
 
         final ClientMarket market = markets.get(marketId);
@@ -225,6 +223,15 @@ public final class ClientRequests
 
         return append.session.inFlight(marketId) >= node.config().clientWindowMax() ?
             market.admission.whyFull(nowNs) : market.admission.append(append, nowNs);
+    }
+
+    public void onFeatures(final long sessionId, final long features)
+    {
+        final ClientSession session = session(sessionId);
+        if (null != session)
+        {
+            session.usesBatches = Features.has(features, Features.APPEND_BATCH);
+        }
     }
 
     public void onHeldRequest(final long sessionId)

@@ -128,7 +128,7 @@ public final class OwnerLinks
             return;
         }
 
-        link.entries.allowBatches(0 != (features & Features.WAL_BATCH));
+        link.entries.allowBatches(Features.has(features, Features.WAL_BATCH));
         final boolean wasAlive = link.isAlive();
         final boolean isNew = link.heard(replicaInstance, nowNs);
         if (isNew)

@@ -140,7 +140,7 @@ public final class WalPublisher
             .session(0)
             .epoch(Epoch.NONE)
             .position(heldWishes)
-            .txid(Features.QUERY)
+            .txid(Features.PROBE_TXID)
             .committedTxid(0);
     }
 

@@ -159,7 +159,7 @@ public final class WalAdapter
             if (MarketId.NONE == market.marketId())
             {
                 heldWishes = market.position();
-                asksForFeatures = Features.QUERY == market.txid();
+                asksForFeatures = Features.PROBE_TXID == market.txid();
                 core.onGatheredAcksRead(heartbeat.ownerInstance(), ownerNodeId);
                 continue;
             }
