@@ -643,8 +643,8 @@ class KvStoreTest
     /** With the modules that the client needs, and those jars of others. */
     private static Child program(final String jars) throws URISyntaxException
     {
-        final String ofClient = ".*[/-](client|transport|wake|sbe-schemas|media-driver)(/target/classes/?|-[0-9][^/]*\\.jar)" +
-            "|.*/(" + jars + ")-[^/]*\\.jar";
+        final String ofClient = ".*[/-](client|transport|wake|support|sbe-schemas|media-driver)" +
+            "(/target/classes/?|-[0-9][^/]*\\.jar)|.*/(" + jars + ")-[^/]*\\.jar";
         final String classPath = Stream.of(Child.classPath().split(File.pathSeparator))
             .filter((place) -> place.matches(ofClient)).collect(Collectors.joining(File.pathSeparator)) +
             File.pathSeparator + Path.of(KvProgram.class.getProtectionDomain().getCodeSource().getLocation().toURI());
