@@ -1,5 +1,6 @@
 package io.belay.simulator;
 
+import io.belay.support.thread.CallGuard;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -73,10 +74,11 @@ final class FaultyClasses extends ClassLoader
     private final Set<String> reloaded = new HashSet<>(Set.of(SIMULATOR));
 
     /**
-     * @param root  of the repository.
-     * @param fault to plant.
+     * @param root           of the repository.
+     * @param fault          to plant.
+     * @param withAssertions false to show that the simulator's own checks find a fault that an assertion catches first.
      */
-    FaultyClasses(final Path root, final PlantedFault fault)
+    FaultyClasses(final Path root, final PlantedFault fault, final boolean withAssertions)
     {
         super(FaultyClasses.class.getClassLoader());
         final Map<String, String> sources = new LinkedHashMap<>();
@@ -86,12 +88,19 @@ final class FaultyClasses extends ClassLoader
         }
 
         compile(fault, sources);
-        for (final String name : faulty.keySet())
+        faulty.keySet().forEach((name) -> reload(moduleOf(name)));
+        clearAssertionStatus();
+        setDefaultAssertionStatus(withAssertions);
+        if (!withAssertions)
         {
-            final String module = moduleOf(name);
-            reloaded.add(module);
-            reloaded.addAll(USERS.getOrDefault(module, List.of()));
+            USERS.keySet().forEach(this::reload); // The parent's classes have their assertions enabled.
         }
+    }
+
+    private void reload(final String module)
+    {
+        reloaded.add(module);
+        reloaded.addAll(USERS.getOrDefault(module, List.of()));
     }
 
     private static String moduleOf(final String name)
@@ -137,7 +146,7 @@ final class FaultyClasses extends ClassLoader
         for (final Class<?> type : List.of(
             OwnerAgent.class, Journal.class, FileReceiver.class, OutboundStream.class, HybridLogicalClock.class, Entry.class,
             BelayClient.class, CommittedFrames.class, CoordinationState.class, ColdMarket.class, BelayStore.class,
-            Applier.class, DirectBuffer.class))
+            Applier.class, CallGuard.class, DirectBuffer.class))
         {
             places.add(placeOf(type));
         }

@@ -23,7 +23,8 @@ public final class Jvm
         "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED",
         "--add-exports=java.base/jdk.internal.ref=ALL-UNNAMED");
     private static final List<String> SMALL_FLAGS = List.of(
-        "-XX:TieredStopAtLevel=1", "-XX:CompileThresholdScaling=5", "-XX:+UseSerialGC", "-Xmx256m", "-XX:-UsePerfData");
+        "-XX:TieredStopAtLevel=1", "-XX:CompileThresholdScaling=5", "-XX:+UseSerialGC", "-Xmx256m", "-XX:-UsePerfData",
+        "-ea:io.belay...");
     private static final String INHERITED_PROPERTIES =
         "chronicle\\..*|agrona\\..*|aeron\\.counters\\..*|user\\.(language|country|extensions)";
     private static final long ARCHIVE_TIMEOUT_MS = 180_000;
