@@ -439,7 +439,7 @@ class ScriptsTest
     @Test
     void shouldRunWholeBenchmarksInCi() throws IOException, InterruptedException
     {
-        system.with("JAVA_HOME", system.javaHome("jdk", "17.0.15").toString()).program("mvn", "");
+        system.with("JAVA_HOME", system.javaHome("jdk", "17.0.15").toString()).program("mvn", BUILD);
         final Path ci = Files.createDirectories(system.project().resolve(".ci")).resolve("run");
         Files.copy(Repository.root().resolve(".ci/run"), ci, StandardCopyOption.COPY_ATTRIBUTES,
             StandardCopyOption.REPLACE_EXISTING);
