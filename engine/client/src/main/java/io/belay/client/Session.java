@@ -337,7 +337,7 @@ final class Session implements ResponseAdapter.Listener
         }
         while (POLL_LIMIT == received && remaining > 0 && !listener.isInterrupted());
 
-        if (0 != pendingFeatures)
+        if (0 != pendingFeatures && isOpen())
         {
             announceFeatures();
         }
@@ -372,6 +372,9 @@ final class Session implements ResponseAdapter.Listener
     /** Tells the node, if it can be told at once; it notices otherwise, when the stream ends. */
     void leave()
     {
+        // A probe's answer may still arrive, and the node counts a message for a closed session as an error.
+        wantedFeatures = 0;
+        pendingFeatures = 0;
         if (isOpen())
         {
             isSent(() -> requests.closeSession(id));
