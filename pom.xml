@@ -443,6 +443,22 @@
         <version>3.5.0</version>
         <executions>
           <execution>
+            <!-- Maven keeps deleted resources, and a stale list of services names classes that are gone. -->
+            <id>forget-services</id>
+            <phase>initialize</phase>
+            <goals>
+              <goal>clean</goal>
+            </goals>
+            <configuration>
+              <excludeDefaultDirectories>true</excludeDefaultDirectories>
+              <filesets>
+                <fileset>
+                  <directory>${project.build.outputDirectory}/META-INF/services</directory>
+                </fileset>
+              </filesets>
+            </configuration>
+          </execution>
+          <execution>
             <id>disassemble</id>
             <phase>prepare-package</phase>
             <goals>

@@ -23,7 +23,7 @@
  * <tr><td>{@code cycle}</td><td>the files of a journal, and how they are read</td></tr>
  * <tr><td>{@code chronicle}</td><td>writing, opening, recovery, housekeeping</td></tr>
  * <tr><td>{@code snapshot}</td><td>the files of snapshots; knows neither {@code cycle} nor {@code chronicle}</td></tr>
- * <tr><td>{@code tools}</td><td>commands over the files; knows {@code cycle} of these rooms, and no more</td></tr>
+ * <tr><td>{@code tools}</td><td>reading and verifying the files, and replay targets; uses only {@code cycle}</td></tr>
  * </table>
  * Programs of 0.1.0 have the public types of this package by their names. So a few types stay here that do the work of
  * a room further down the table, and each counts as a part of that room: {@code ChronicleJournal} belongs to
