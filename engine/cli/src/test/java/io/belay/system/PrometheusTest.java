@@ -35,10 +35,12 @@ import io.belay.node.RunningNode;
 import io.belay.transport.Await;
 import org.agrona.CloseHelper;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the Grafana dashboard's queries and the alert rules on a real Prometheus, while exporters and nodes die. */
+@Tag("slow")
 class PrometheusTest
 {
     private static final String BTC = "BTC-USD";

@@ -41,6 +41,7 @@ import io.belay.node.RunningNode;
 import io.belay.transport.Await;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -50,6 +51,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 /** Readers that are listed, moved and forgotten, and those whose place is gone. */
 @Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Execution(ExecutionMode.CONCURRENT) // Most of the time they wait for nodes.
+@Tag("slow")
 class ReaderPlacesTest
 {
     private static final String ETH = "ETH-USD";

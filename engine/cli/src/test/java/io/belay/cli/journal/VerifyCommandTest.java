@@ -30,9 +30,11 @@ import io.belay.wire.Entry;
 import io.belay.wire.MarketId;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
 class VerifyCommandTest
 {
     @TempDir
