@@ -77,6 +77,7 @@ public final class Jvm
     {
         final Path temporary = archive.resolveSibling(archive.getFileName() + "." + ProcessHandle.current().pid());
         final List<String> dump = new ArrayList<>(command);
+        dump.removeIf((flag) -> flag.startsWith("-XX:SharedArchiveFile=")); // It would win, and that archive would be replaced.
         dump.addAll(1, List.of(
             "-Xshare:dump", "-XX:SharedClassListFile=" + classList, "-XX:SharedArchiveFile=" + temporary, "-Xlog:disable"));
         try (ChildProcess process = ChildProcess.start("class archive", dump, ChildProcess.END, null, null))
