@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
+import io.belay.bench.floor.PeerCommand;
 import io.belay.bench.load.WholeBenchmark;
 import io.belay.bench.result.BenchFile;
 import io.belay.bench.result.BenchJson;
@@ -76,8 +77,16 @@ class ChangesCommandTest
     @WholeBenchmark
     void shouldFailOverWithoutAnybodysHelpAndLoseNothing() throws Exception
     {
-        final BenchFile found = run(
-            "--handovers", "0", "--promotions", "0", "--failovers", "2", "--restarts", "1", "--pressure", "1s");
+        final BenchFile found;
+        System.setProperty(PeerCommand.JAR_PROPERTY, directory.resolve("not-built.jar").toString());
+        try
+        {
+            found = run("--handovers", "0", "--promotions", "0", "--failovers", "2", "--restarts", "1", "--pressure", "1s");
+        }
+        finally
+        {
+            System.clearProperty(PeerCommand.JAR_PROPERTY);
+        }
 
         assertTrue(out.toString().matches("(?s).*to the first of the new one +n=2 .*"), out::toString);
         assertTrue(out.toString().matches("(?s).*planned restart: longest pause between two terms +n=2 .*"), out::toString);
