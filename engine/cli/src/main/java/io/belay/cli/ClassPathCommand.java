@@ -69,7 +69,7 @@ final class ClassPathCommand implements Callable<Integer>
         return ExitCodes.OK;
     }
 
-    /** A manifest also names jars that an installation has inside aeron-all, or loads by itself from lib/aws. */
+    /** A manifest also names jars that an installation has inside aeron-all, or loads on demand from lib/aws. */
     private static void addWithDependencies(final Path jar, final Set<Path> jars) throws IOException
     {
         if (!Files.exists(jar) || !jars.add(jar))

@@ -43,7 +43,7 @@ final class StateDesk implements Agent
      * @param log      of the group, which somebody else polls.
      * @param self     this member.
      * @param isLeader whether it leads now, as far as it knows.
-     * @param reads    that tell when the own state is current.
+     * @param reads    that tell when the local state is current.
      * @param streams  of a client with a thread of its own: the one that asks here may be held up for longer than a driver waits.
      * @param secrets  that this member's media driver accepts; null if unknown.
      */

@@ -57,7 +57,7 @@ final class ReportDesk implements Agent
         return 0;
     }
 
-    /** It is not woken: whoever asks can wait for a tenth of a second. */
+    /** It is not woken: a client can wait for a tenth of a second. */
     IdleStrategy idleStrategy()
     {
         return new IdleStrategy()
