@@ -38,6 +38,9 @@ import picocli.CommandLine.Option;
     })
 public final class CompareCommand implements Callable<Integer>
 {
+    private static final int ROUNDS = 10;
+    private static final int QUICK_ROUNDS = 1;
+
     @Option(names = "--core", description = "Measures only the systems and loads that the core goals need.")
     private boolean isCore;
 
@@ -46,8 +49,8 @@ public final class CompareCommand implements Callable<Integer>
             "and prints its directory.")
     private Path baseline;
 
-    @QuickDefault("1")
-    @Option(names = "--rounds", paramLabel = "N", defaultValue = "10", description = "Default: ${DEFAULT-VALUE}.")
+    @QuickDefault("" + QUICK_ROUNDS)
+    @Option(names = "--rounds", paramLabel = "N", defaultValue = "" + ROUNDS, description = "Default: ${DEFAULT-VALUE}.")
     private int rounds;
 
     @QuickDefault("1s")
@@ -108,6 +111,11 @@ public final class CompareCommand implements Callable<Integer>
 
     private int measure(final Findings found) throws IOException, InterruptedException
     {
+        if (0 == rounds) // As in earlier releases, 0 selects the default.
+        {
+            rounds = found.isQuick() ? QUICK_ROUNDS : ROUNDS;
+        }
+
         Comparison.requireFigures(rounds, warmup, duration);
         final long chosenSeed = null == seed ? System.nanoTime() & 0xFFFF_FFFFL : seed;
         final List<Contender> contenders = contenders();
