@@ -38,7 +38,7 @@ public final class NodeInquiry implements AutoCloseable
 
     private final AeronStreams streams;
     private final Map<String, Question> questions = new TreeMap<>();
-    /** By the own address that they come to. */
+    /** By the local address at which they arrive. */
     private final Map<String, InboundStream> answers = new HashMap<>();
 
     private static final class Question

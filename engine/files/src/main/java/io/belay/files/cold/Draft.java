@@ -32,7 +32,7 @@ final class Draft implements AutoCloseable
     /** By position, a few: from there on entries came at that time, and stand at that offset. */
     private final NavigableMap<Long, Mark> marks = new TreeMap<>();
     private boolean isMarkDue = true;
-    /** The position of the last entry that has frames. */
+    /** The position of the last frame. */
     private long lastFrame;
 
     /** @param timeMs Unix time at which the entry was made, as far as that is known. */
@@ -55,7 +55,7 @@ final class Draft implements AutoCloseable
     {
         spool.append(entry);
         last = Entry.position(entry, 0);
-        final boolean isFrame = Entry.lastTxid(entry, 0) > Entry.txidBefore(entry, 0);
+        final boolean isFrame = Entry.WAL_FRAME == Entry.templateId(entry, 0);
         // Other entries repeat the previous frame's time. They were made before they are read, and before the next frame.
         final long timeMs = isFrame ? Hlc.millis(Entry.hlc(entry, 0)) : System.currentTimeMillis();
         if (isFrame && lastFrame < last - 1)
