@@ -1,6 +1,7 @@
 package io.belay.bench.floor;
 
 import io.aeron.AeronVersion;
+import io.belay.bench.load.ChildSpec;
 import io.belay.bench.load.LoadException;
 import io.belay.bench.process.LoadProcess;
 import io.belay.bench.result.FanoutGoals;

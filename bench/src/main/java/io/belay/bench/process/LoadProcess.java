@@ -7,6 +7,7 @@ import io.belay.bench.load.AnswerListener;
 import io.belay.bench.load.ChildResult;
 import io.belay.bench.load.ChildSpec;
 import io.belay.bench.load.Idles;
+import io.belay.bench.load.LoadException;
 import io.belay.bench.load.LoadPlan;
 import io.belay.bench.load.LoadRun;
 import io.belay.bench.load.Target;
