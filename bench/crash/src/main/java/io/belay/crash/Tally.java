@@ -7,12 +7,11 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 
-import com.google.gson.Gson;
 import io.belay.bench.audit.Append;
 import io.belay.bench.audit.Fate;
 import io.belay.bench.audit.Violations;
 import io.belay.bench.audit.Violations.Kind;
-import io.belay.bench.result.BenchJson;
+import io.belay.support.text.JsonLine;
 import io.belay.support.text.TextTable;
 
 /**
@@ -112,23 +111,29 @@ final class Tally
     /** For programs: one line of JSON. */
     String json()
     {
-        final Map<String, Integer> found = new LinkedHashMap<>();
+        final JsonLine json = new JsonLine();
+        json.number("seed", seed);
+        json.number("rounds", rounds);
+        json.number("ms", ms);
+        json.beginObject("faults");
+        done.forEach(json::number);
+        json.endObject();
+        json.number("killed", kills);
+        json.beginObject("skipped");
+        skipped.forEach(json::text);
+        json.endObject();
+        json.number("acknowledged", durable());
+        json.number("refused", fates.getOrDefault(Fate.REFUSED, 0L));
+        json.number("unknown", unknown());
+        json.beginObject("violations");
         for (final Kind kind : Kind.values())
         {
-            found.put(kind.name().toLowerCase(Locale.ROOT), violations.count(kind));
+            json.number(kind.name().toLowerCase(Locale.ROOT), violations.count(kind));
         }
 
-        return new Gson().toJsonTree(BenchJson.object(
-            "seed", seed,
-            "rounds", rounds,
-            "ms", ms,
-            "faults", done,
-            "killed", kills,
-            "skipped", skipped,
-            "acknowledged", durable(),
-            "refused", fates.getOrDefault(Fate.REFUSED, 0L),
-            "unknown", unknown(),
-            "violations", found,
-            "found", violations.lines())).toString();
+        json.endObject();
+        json.texts("found", violations.lines());
+
+        return json.take();
     }
 }

@@ -9,6 +9,7 @@ import java.util.Locale;
 import java.util.concurrent.Callable;
 
 import io.belay.support.process.StandardOutput;
+import io.belay.support.text.TextTable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -110,7 +111,10 @@ public final class SimulatorMain implements Callable<Integer>
         final PrintWriter out = spec.commandLine().getOut();
         if (isListing)
         {
-            PlantedFaults.ALL.forEach((planted) -> out.printf(Locale.ROOT, "%-50s %s%n", planted.name(), planted.breaks()));
+            final TextTable<PlantedFault> table = new TextTable<>(PlantedFaults.ALL);
+            table.left("", PlantedFault::name);
+            table.left("", PlantedFault::breaks);
+            table.rows().forEach(out::println);
             out.flush();
 
             return 0;

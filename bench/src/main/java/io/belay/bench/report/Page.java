@@ -14,11 +14,6 @@ import java.util.TreeMap;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 
-import com.google.gson.Gson;
-import com.google.gson.GsonBuilder;
-import com.google.gson.JsonNull;
-import com.google.gson.JsonPrimitive;
-import com.google.gson.JsonSerializer;
 import io.belay.bench.result.BenchFile;
 import io.belay.bench.result.BenchFile.Figure;
 import io.belay.bench.result.BenchJson;
@@ -35,11 +30,6 @@ import org.HdrHistogram.Histogram;
 public final class Page
 {
     private static final double FOREIGN_WORTH_A_WORD = 0.1;
-    private static final JsonSerializer<Double> NAN_IS_NULL =
-        (value, type, context) -> Double.isFinite(value) ? new JsonPrimitive(value) : JsonNull.INSTANCE;
-    /** Escapes all that markup is made of: no text of a run can end the script that holds it. */
-    private static final Gson GSON = new GsonBuilder()
-        .registerTypeAdapter(Double.class, NAN_IS_NULL).registerTypeAdapter(double.class, NAN_IS_NULL).create();
 
     private final Run run;
     private final List<String> remarks;
@@ -70,7 +60,7 @@ public final class Page
     {
         try (InputStream in = Page.class.getResourceAsStream("page.html"))
         {
-            return new String(in.readAllBytes(), StandardCharsets.UTF_8).replace("\"the run\"", GSON.toJson(figures()));
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8).replace("\"the run\"", BenchJson.script(figures()));
         }
         catch (final IOException ex)
         {

@@ -16,18 +16,26 @@ import java.util.stream.Collectors;
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
 import com.google.gson.JsonElement;
+import com.google.gson.JsonNull;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
+import com.google.gson.JsonPrimitive;
+import com.google.gson.JsonSerializer;
 import io.belay.journal.OutputFile;
 
 /**
- * Writes and reads the files of benchmarks.
+ * Writes and reads the files of benchmarks, and the messages between their processes. Gson maps these to records in both
+ * directions, so that the keys are defined once. Output that is only written, on one line, uses {@code JsonLine}.
  */
 public final class BenchJson
 {
     private static final Gson GSON =
         new GsonBuilder().setPrettyPrinting().serializeSpecialFloatingPointValues().serializeNulls().create();
     private static final Gson PLAIN = new GsonBuilder().setPrettyPrinting().disableHtmlEscaping().create();
+    private static final JsonSerializer<Double> NAN_IS_NULL =
+        (value, type, context) -> Double.isFinite(value) ? new JsonPrimitive(value) : JsonNull.INSTANCE;
+    private static final Gson SCRIPT = new GsonBuilder()
+        .registerTypeAdapter(Double.class, NAN_IS_NULL).registerTypeAdapter(double.class, NAN_IS_NULL).create();
     private static final Pattern NOT_ASCII = Pattern.compile("[^\n -~]");
 
     private BenchJson()
@@ -56,6 +64,12 @@ public final class BenchJson
     public static String text(final Object value)
     {
         return ascii(PLAIN.toJson(value)) + "\n";
+    }
+
+    /** Escapes all that markup is made of: no text of a run can end the script that holds it. */
+    public static String script(final Object value)
+    {
+        return SCRIPT.toJson(value);
     }
 
     /** A value, or null, as one process tells it another: in one line of ASCII. */

@@ -7,6 +7,7 @@ import java.util.Locale;
 import io.belay.bench.result.Goal;
 import io.belay.bench.result.Measurement;
 import io.belay.bench.result.StageFigures;
+import io.belay.support.text.TextTable;
 
 /**
  * What a benchmark shows of itself while it runs.
@@ -69,15 +70,17 @@ public final class BenchScreen
      */
     public void goals(final List<Goal> goals, final List<String> failures)
     {
+        final TextTable<Goal> table = new TextTable<>(goals);
+        table.left("", Goal::name);
+        table.right("", (goal) -> measured(goal, "%.3f", goal.value()));
+        table.left("", Goal::unit).gap(1);
+        table.left("", (goal) -> "spread " + measured(goal, "%.2f", goal.spread()));
+        table.left("", (goal) -> "rounds " + goal.rounds());
+        table.left("", (goal) -> (goal.lowerIsBetter() ? "must <= " : "must >= ") + number(goal.must()));
+        table.left("", (goal) -> "aim " + number(goal.aim()));
+        table.left("", (goal) -> goal.met() + (null == goal.note() ? "" : ": " + goal.note()));
         out.println();
-        for (final Goal goal : goals)
-        {
-            out.println(String.format(Locale.ROOT, "%-66s %9s %-2s  spread %5s  rounds %d  must %s %-5s aim %-5s  %s%s",
-                goal.name(), measured(goal, "%.3f", goal.value()), goal.unit(), measured(goal, "%.2f", goal.spread()),
-                goal.rounds(), goal.lowerIsBetter() ? "<=" : ">=",
-                number(goal.must()), number(goal.aim()), goal.met(), null == goal.note() ? "" : ": " + goal.note()));
-        }
-
+        table.rows().forEach(out::println);
         failures.forEach((failure) -> out.println("not measured, " + failure));
         out.flush();
     }

@@ -2,16 +2,16 @@ package io.belay.cli.service;
 
 import java.io.PrintWriter;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
-import java.util.Locale;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 import io.aeron.CommonContext;
 import io.belay.driver.AeronKeys;
 import io.belay.driver.DriverConfig;
 import io.belay.driver.DriverSetting;
 import io.belay.driver.PropertyFile;
+import io.belay.support.text.JsonLine;
 
 /** The effective configuration of a driver, each value with where it came from. */
 final class ConfigListing
@@ -59,42 +59,24 @@ final class ConfigListing
         return key.equals(CommonContext.AERON_DIR_PROP_NAME) ? config.directory() : AeronKeys.defaultOf(key);
     }
 
+    /** Prints one object, with each setting on a line of its own. */
     private void printJson(final PrintWriter out)
     {
-        out.println("{\"profile\":" + quoted(config.profile().profileName()) +
-            ",\"dir\":" + quoted(config.directory()) + ",\"settings\":[");
-        final Iterator<DriverSetting> settings = effective().iterator();
-        while (settings.hasNext())
-        {
-            final DriverSetting setting = settings.next();
-            out.println("{\"key\":" + quoted(setting.key()) + ",\"value\":" + quoted(setting.value()) +
-                ",\"origin\":" + quoted(setting.origin()) + (settings.hasNext() ? "}," : "}"));
-        }
-
-        out.println("]}");
+        final JsonLine json = new JsonLine();
+        json.text("profile", config.profile().profileName());
+        json.text("dir", config.directory());
+        final String settings = effective().stream().map(ConfigListing::json).collect(Collectors.joining(",\n"));
+        json.nested("settings", "[\n" + settings + "\n]");
+        out.println(json.take());
     }
 
-    /** Not JsonText: the released output has numeric escapes for tabs and line breaks, and none above the blank. */
-    private static String quoted(final String text)
+    private static String json(final DriverSetting setting)
     {
-        final StringBuilder json = new StringBuilder("\"");
-        for (int i = 0; i < text.length(); i++)
-        {
-            final char c = text.charAt(i);
-            if (c == '"' || c == '\\')
-            {
-                json.append('\\').append(c);
-            }
-            else if (c < ' ')
-            {
-                json.append(String.format(Locale.ROOT, "\\u%04x", (int)c));
-            }
-            else
-            {
-                json.append(c);
-            }
-        }
+        final JsonLine json = new JsonLine();
+        json.text("key", setting.key());
+        json.text("value", setting.value());
+        json.text("origin", setting.origin());
 
-        return json.append('"').toString();
+        return json.take();
     }
 }
