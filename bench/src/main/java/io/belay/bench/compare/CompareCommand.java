@@ -11,7 +11,9 @@ import java.util.concurrent.Callable;
 
 import io.belay.bench.floor.PeerCommand;
 import io.belay.bench.load.LoadException;
+import io.belay.bench.result.BenchFile.Figure;
 import io.belay.bench.result.Goals;
+import io.belay.bench.result.PerRound;
 import io.belay.bench.run.BenchOutput;
 import io.belay.bench.run.Duration;
 import io.belay.bench.run.Findings;
@@ -41,7 +43,7 @@ public final class CompareCommand implements Callable<Integer>
     private static final int ROUNDS = 10;
     private static final int QUICK_ROUNDS = 1;
 
-    @Option(names = "--core", description = "Measures only the systems and loads that the core goals need.")
+    @Option(names = "--core", description = "Measures only the systems and loads that the goals need.")
     private boolean isCore;
 
     @Option(names = "--baseline", paramLabel = "DIR",
@@ -127,9 +129,21 @@ public final class CompareCommand implements Callable<Integer>
         comparison.run(contenders, 1, rounds);
         found.revise(FloorSum::added);
         VariantRatios.lines(found.measurements()).forEach(found.screen()::line);
+        List.of(Goals.HELD_P50, Goals.SWITCHES, Goals.IDLE_CPU).forEach((name) -> showMedian(found, name));
         final Goals goals = new Goals(found.measurements(), found.figures());
 
-        return comparison.end(found.file(system.profile(), rounds, isCore ? goals.core() : goals.rows()), output);
+        return comparison.end(found.file(system.profile(), rounds, goals.rows()), output);
+    }
+
+    /** Shows a figure that has no row in the table of goals. */
+    private static void showMedian(final Findings found, final String name)
+    {
+        final List<Figure> figures = found.figures().stream().filter((each) -> name.equals(each.name())).toList();
+        if (!figures.isEmpty())
+        {
+            found.screen().line(String.format(Locale.ROOT, "%s, median of the rounds: %,.3f %s",
+                name, PerRound.median(figures, Figure::value), figures.get(0).unit()));
+        }
     }
 
     private List<Contender> contenders()

@@ -23,7 +23,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 
 /**
@@ -46,7 +45,7 @@ final class Comparison
     private final List<String> failures = new ArrayList<>();
 
     /** A contender that is up. */
-    private record Entrant(Contender contender, Site site, LoadedSystem system, String warmUp, Compilers compilers)
+    private record Entrant(Contender contender, Site site, LoadedSystem system, String warmUp)
     {
     }
 
@@ -133,15 +132,14 @@ final class Comparison
         final Site site = new Site(directory(contender.name(), round), false, contender.java().pausable());
         sites.add(site);
         final LoadedSystem system = contender.starter().start(site, round);
-        final Compilers compilers = new Compilers(Path.of("/proc"), site.processes().pidsWithDescendants());
-        final String warmUp = warmUp(contender, system, compilers);
+        final String warmUp = warmUp(contender, site, system);
         site.pause();
 
-        return new Entrant(contender, site, system, warmUp, compilers);
+        return new Entrant(contender, site, system, warmUp);
     }
 
     /** Returns a description for the report. */
-    private String warmUp(final Contender contender, final LoadedSystem system, final Compilers compilers)
+    private String warmUp(final Contender contender, final Site site, final LoadedSystem system)
         throws RunException, IOException, InterruptedException
     {
         if (0 == warmUpLimitNs)
@@ -151,6 +149,7 @@ final class Comparison
             return LoadPlan.warmUp(contender.plans());
         }
 
+        final Compilers compilers = new Compilers(Path.of("/proc"), site.processes().pidsWithDescendants());
         final WarmUp warmUp = WarmUp.run(system, contender.plans(), compilers, warmUpLimitNs);
         final String line = contender.name() + ": " + warmUp.text();
         found.screen().line(line);
@@ -180,11 +179,9 @@ final class Comparison
     private void measure(final Entrant entrant, final LoadPlan plan, final int round)
         throws RunException, IOException, InterruptedException
     {
-        entrant.compilers.beginTurn();
         entrant.site.processes().resume();
         final List<Measurement> measured = entrant.system.turn(plan, round);
         entrant.site.pause();
-        entrant.compilers.endTurn();
         measured.forEach((each) -> found.add(each.inRound(round)));
     }
 
@@ -197,12 +194,6 @@ final class Comparison
         found.describe(entrant.contender.name(), result.settings(), entrant.warmUp);
         Optional.ofNullable(result.settings().get(BelayTarget.BATCH_SETTING))
             .ifPresent((value) -> found.screen().line(entrant.contender.name() + ": " + BelayTarget.BATCH_SETTING + "=" + value));
-        if (0 != warmUpLimitNs)
-        {
-            found.screen().line(String.format(Locale.ROOT, "%s: the JIT compilers used %.2f cores during the rounds",
-                entrant.contender.name(), entrant.compilers.coresInTurns()));
-        }
-
         entrant.site.discard();
     }
 

@@ -24,8 +24,6 @@ final class Compilers
 
     /** By thread, so that the time of a compiler thread still counts after the JVM has retired it. */
     private final Map<File, Long> ticks = new HashMap<>();
-    private long turnsCpuNs;
-    private long turnsNs;
 
     Compilers(final Path proc, final List<Long> pids)
     {
@@ -58,27 +56,6 @@ final class Compilers
     long cpuNs()
     {
         return ticks.values().stream().mapToLong(Long::longValue).sum() * TICK_NS;
-    }
-
-    /** Starts a measured turn, which {@link #endTurn()} must end. */
-    void beginTurn()
-    {
-        areAsleep();
-        turnsCpuNs -= cpuNs();
-        turnsNs -= System.nanoTime();
-    }
-
-    void endTurn()
-    {
-        turnsNs += System.nanoTime();
-        areAsleep();
-        turnsCpuNs += cpuNs();
-    }
-
-    /** Returns their CPU time during the measured turns, divided by the duration of those. */
-    double coresInTurns()
-    {
-        return turnsCpuNs / (double)Math.max(1, turnsNs);
     }
 
     private static String statOf(final File thread)

@@ -25,7 +25,7 @@ import io.belay.driver.DriverProfile;
  *
  * @param settings of Belay.
  * @param loads    that the systems get.
- * @param isCore   whether systems get only the loads that {@link Goals#core} needs.
+ * @param isCore   whether systems get only the loads that {@link Goals#rows} needs.
  */
 record Contenders(BelaySettings settings, Loads loads, boolean isCore)
 {

@@ -95,11 +95,8 @@ record Merge(BenchFile file, List<String> remarks)
             return List.of();
         }
 
-        final List<String> core = new Goals(List.of(), List.of()).core().stream().map(Goal::name).toList();
-        final boolean isCoreOnly = core.equals(run.goals().stream().map(Goal::name).toList());
         final List<Goal> goals = Stream.of(run.command().split(Pattern.quote(AND)))
             .flatMap((command) -> table(command, measurements, figures).stream())
-            .filter((goal) -> !isCoreOnly || core.contains(goal.name()))
             .toList();
 
         return goals.isEmpty() ? run.goals() : goals;

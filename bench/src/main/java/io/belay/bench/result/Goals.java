@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
-import java.util.stream.Stream;
 
 import io.belay.bench.result.BenchFile.Figure;
 
@@ -68,8 +67,6 @@ public final class Goals
     private static final String NO_DISK_CLUSTER = CLUSTER_PREFIX + 0;
     private static final String NO_BASELINE = "needs --baseline, and both systems in one round";
     private static final double OPEN_RATE = 5000;
-    private static final double LIGHT_RATE = 1000;
-    private static final double PERCENT = 100;
     private static final double MB_PER_BYTE = 1e-6;
 
     private final List<Measurement> measurements;
@@ -85,16 +82,8 @@ public final class Goals
         this.figures = List.copyOf(figures);
     }
 
-    /**
-     * @return every row, in the order of the table.
-     */
-    public List<Goal> rows()
-    {
-        return Stream.concat(core().stream(), further().stream()).toList();
-    }
-
     /** Returns the rows that a release must meet. */
-    public List<Goal> core()
+    public List<Goal> rows()
     {
         return List.of(
             againstPeer("p50, 1 in flight, against the bare pair", PAIR, 1, Measurement::p50Ns, atMost(1.35, 1.05)),
@@ -117,31 +106,6 @@ public final class Goals
                 scaled(IDLE_MEMORY, MB_PER_BYTE), "an idle node was not measured"),
             allocation("bytes allocated per append, the worst of client, owner and journal", ""),
             allocation("bytes allocated per append with 1,000 markets", BELAY_MARKETS + "."));
-    }
-
-    private List<Goal> further()
-    {
-        return List.of(
-            againstPeer("p99, 1 in flight, against the bare pair", PAIR, 1, Measurement::p99Ns, atMost(3, 1.5)),
-            againstPeer("frames/s, 64 in flight, against the bare pair", PAIR, 64, Measurement::rate, atLeast(0.65, 1)),
-            againstPeer("frames/s, 256 in flight, against the bare pair", PAIR, 256, Measurement::rate, atLeast(0.95, 1.3)),
-            ratio("held, p50 at 1 in flight, against DURABLE of the same appends", atMost(0.4, 0.2),
-                scaled(HELD_P50, 1), closed(HELD_SYSTEM, 1, Measurement::p50Ns)),
-            ratio("held, p50 at 1 in flight, against Aeron Cluster at level 0", atMost(0.6, 0.3),
-                scaled(HELD_P50, 1), closed(NO_DISK_CLUSTER, 1, Measurement::p50Ns)),
-            againstPeer("frames/s, 64 in flight, against Aeron Cluster at level 0", NO_DISK_CLUSTER, 64, Measurement::rate,
-                atLeast(0.9, 1.3)),
-            againstPeer("frames/s, 64 in flight, against BookKeeper", "bookkeeper", 64, Measurement::rate, atLeast(6, 12)),
-            ratio("frames/s, 256 in flight, 1,000 markets against 1", atLeast(0.85, 0.95),
-                rateAt256(BELAY_MARKETS),
-                closed(BELAY, 256, Measurement::rate)),
-            goal("context switches an append at 1 in flight", "", atMost(6, 4),
-                scaled(SWITCHES, 1), "they were not counted"),
-            goal("processor time of driver and both nodes at 1,000/s", "cores", atMost(0.5, 0.25),
-                PerRound.of(select(BELAY, (each) -> isOpen(each, LIGHT_RATE)), (each) -> each.cpu() - each.loadCpu()),
-                "it was not measured"),
-            goal("idle node with 1,000 markets: share of a core", "%", atMost(3, 1),
-                scaled(IDLE_CPU, PERCENT), "an idle node was not measured"));
     }
 
     private Goal allocation(final String name, final String prefix)

@@ -133,6 +133,12 @@ public record PerRound(Map<Integer, Double> values)
         return 0 == sorted.length % 2 ? (sorted[half - 1] + sorted[half]) / 2 : sorted[half];
     }
 
+    /** Returns the median of one value of each element; NaN when there are none. */
+    public static <T> double median(final Collection<T> elements, final ToDoubleFunction<T> value)
+    {
+        return median(elements.stream().mapToDouble(value).toArray());
+    }
+
     /**
      * @param values in any order.
      * @return (largest - smallest) / median; 0 when all are 0, NaN when there are none.

@@ -52,8 +52,8 @@ class PageTest
     {
         final String shown = show(new Page(new SampleRun(1, SampleRun.START).file("compare", 0, true), List.of()));
 
-        assertTrue(shown.contains("0 of 23 goals met"), shown);
-        assertTrue(shown.contains("23 not measured"), shown);
+        assertTrue(shown.contains("0 of 12 goals met"), shown);
+        assertTrue(shown.contains("12 not measured"), shown);
         assertFalse(shown.contains("class=\"good\""), shown);
     }
 
@@ -87,14 +87,16 @@ class PageTest
         final SampleRun sample = new SampleRun(5, SampleRun.START);
         sample.add("belay", SampleRun.closed(1, 1), 1, 200_000, 5000, true);
         sample.add("nio-pair", SampleRun.closed(1, 1), 1, 60_000, 16_000, true);
+        sample.add("belay", SampleRun.open(5000), 1, 200_000, 5000, true);
+        sample.add("nio-pair", SampleRun.open(5000), 1, 60_000, 5000, true);
 
         final Verdict verdict = Verdict.of(new Run(sample.file("compare", 1, true)));
 
         assertFalse(verdict.isGood());
-        assertEquals("0 of 23 goals met, none at the aim; 2 missed; 21 not measured.", verdict.text());
+        assertEquals("0 of 12 goals met, none at the aim; 2 missed; 10 not measured.", verdict.text());
         assertTrue(verdict.details().startsWith("Missed: p50, 1 in flight, against the bare pair (3.3"),
             verdict.details());
-        assertTrue(verdict.details().contains("; p99, 1 in flight, against the bare pair (3.3"),
+        assertTrue(verdict.details().contains("; p99, open loop at 5,000/s, against the bare pair in the same loop (3."),
             verdict.details());
     }
 

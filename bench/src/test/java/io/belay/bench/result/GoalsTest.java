@@ -62,7 +62,6 @@ class GoalsTest
         times("nio-pair", new Load("closed", 1, 0, 1, 1024, 1, ""), 1, 10, 10);
 
         assertEquals(1.2, goal("p50, 1 in flight").value(), 1e-9);
-        assertEquals(1.3, goal("p99, 1 in flight").value(), 1e-9);
         assertEquals("unknown", goal("open loop").met());
     }
 
@@ -118,14 +117,13 @@ class GoalsTest
     {
         rate("belay", MANY, 1, 360_000);
         rate("aeron-cluster-1", MANY, 1, 100_000);
-        rate("nio-pair", MANY, 1, 500_000);
-        rate("belay-1000-markets", new Load("closed", 256, 0, 1, 256, 1000, ""), 1, 351_000);
+        rate(Goals.KEEPING_PAIR, MANY, 1, 500_000);
+        rate("aeron-cluster-0", MANY, 1, 351_000);
 
         assertEquals("must", goal("level 1").met());
         assertEquals(3.6, goal("level 1").value(), 1e-9);
-        assertTrue(goals().rows().stream().anyMatch((row) ->
-            "missed".equals(row.met()) && row.name().equals("frames/s, 256 in flight, against the bare pair")));
-        assertEquals("aim", goal("markets against 1").met());
+        assertEquals("missed", goal("256 in flight, against the pair that keeps").met());
+        assertEquals("aim", goal("level 0").met());
     }
 
     @Test
@@ -136,17 +134,7 @@ class GoalsTest
 
         assertEquals(5.5, goal("open loop").value(), 1e-9);
         assertEquals(2, goal("open loop").rounds());
-        assertEquals(2, goal("p99, 1 in flight").rounds());
-    }
-
-    @Test
-    void shouldCountTheProcessorTimeOfTheSystemWithoutThatOfItsLoad()
-    {
-        measurements.add(new Measurement("belay", new Load("open", 0, 1000, 1, 256, 1, ""), 1, null, 1, 1, 0, 1000, true,
-            null, false, 0, 0.75, 0.25, 1, 1, 1, 1, 1, null, List.of(), List.of(), null));
-
-        assertEquals(0.5, goal("processor time").value(), 1e-9);
-        assertEquals("must", goal("processor time").met());
+        assertEquals(2, goal("p50, 1 in flight").rounds());
     }
 
     @Test
@@ -179,18 +167,6 @@ class GoalsTest
     }
 
     @Test
-    void shouldHoldTheEarlyWordAgainstItsOwnOutcomesAndAClusterThatWaitsForNoDisk()
-    {
-        times("belay", ONE, 1, 100, 100);
-        times(Goals.HELD_SYSTEM, ONE, 1, 400, 400);
-        times("aeron-cluster-0", ONE, 1, 200, 200);
-        figure(Goals.HELD_P50, 1, 140);
-
-        assertEquals(0.35, goal("against DURABLE").value(), 1e-9);
-        assertEquals(0.7, goal("held, p50 at 1 in flight, against Aeron Cluster").value(), 1e-9);
-    }
-
-    @Test
     void shouldJudgeTheThreadThatAllocatesMost()
     {
         figure("allocated.client", 1, 0);
@@ -204,13 +180,10 @@ class GoalsTest
     }
 
     @Test
-    void shouldTellAnIdleNodesShareInPercentAndItsMemoryInMegabytes()
+    void shouldTellAnIdleNodesMemoryInMegabytes()
     {
-        figure(Goals.IDLE_CPU, 1, 0.03);
         figure(Goals.IDLE_MEMORY, 1, 110e6);
 
-        assertEquals(3, goal("share of a core").value(), 1e-9);
-        assertEquals("must", goal("share of a core").met());
         assertEquals(110, goal("memory").value(), 1e-9);
         assertEquals("aim", goal("memory").met());
     }
