@@ -6,14 +6,13 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 
 import io.belay.bench.process.NodeFile;
 import io.belay.bench.process.RunException;
 import io.belay.bench.process.Until;
 import io.belay.bench.result.ChangeGoals;
-import io.belay.bench.run.BenchOutput;
+import io.belay.bench.run.Benchmark;
 import io.belay.bench.run.Duration;
 import io.belay.bench.run.Findings;
 import io.belay.bench.run.QuickDefault;
@@ -34,8 +33,6 @@ import picocli.CommandLine.Option;
  */
 @Command(
     name = "changes",
-    mixinStandardHelpOptions = true,
-    sortOptions = false,
     description = "Hands one market to and fro between two nodes under load, then kills its owner and promotes the " +
         "other node, again and again. Shows the time from the last acknowledgement of the old owner to the first one of " +
         "the new one, and that from the command to the first acknowledgement at each promotion: with W=1, since the " +
@@ -47,7 +44,7 @@ import picocli.CommandLine.Option;
         "  as it was acknowledged, 2 wrong command line,",
         "  5 something does not come up, 6 not possible here, 70 a defect."
     })
-public final class ChangesCommand implements Callable<Integer>
+public final class ChangesCommand extends Benchmark
 {
     /** A node that is configured everywhere, and started when a third one is wanted. */
     private static final String THIRD = "gamma";
@@ -91,9 +88,6 @@ public final class ChangesCommand implements Callable<Integer>
     @Option(names = "--keep", description = "Keeps the journals.")
     private boolean keep;
 
-    @Mixin
-    private BenchOutput output;
-
     private long errors;
     private long durable;
     private long repeated;
@@ -101,12 +95,7 @@ public final class ChangesCommand implements Callable<Integer>
     private ChangeFigures figures;
 
     @Override
-    public Integer call() throws IOException, InterruptedException
-    {
-        return output.run(false, this::measure);
-    }
-
-    private int measure(final Findings found) throws RunException, IOException, InterruptedException
+    protected int measure(final Findings found) throws RunException, IOException, InterruptedException
     {
         failovers.check();
         PacedTrader.check(rate);
@@ -128,7 +117,7 @@ public final class ChangesCommand implements Callable<Integer>
         settings.put("appends a second", Integer.toString(rate));
         settings.put("failovers", FailoverPart.conditions());
         found.describe("belay", settings, warmup + " of appends, then " + warmUpHandovers() + " hand-overs");
-        output.write(found.file(system.profile(), 1, new ChangeGoals(found.figures()).rows()));
+        write(found.file(system.profile(), 1, ChangeGoals.rows(found.results())));
 
         return isSound && 0 == errors ? ExitCodes.OK : ExitCodes.NEGATIVE;
     }

@@ -4,16 +4,14 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.Callable;
 
 import io.belay.bench.floor.JournalReplay;
 import io.belay.bench.process.QuietDisk;
 import io.belay.bench.process.RunException;
-import io.belay.bench.result.BenchFile.Figure;
 import io.belay.bench.result.Load;
 import io.belay.bench.result.Measurement;
 import io.belay.bench.result.RecoveryGoals;
-import io.belay.bench.run.BenchOutput;
+import io.belay.bench.run.Benchmark;
 import io.belay.bench.run.Findings;
 import io.belay.bench.run.QuickDefault;
 import io.belay.bench.run.SystemOptions;
@@ -28,8 +26,6 @@ import picocli.CommandLine.Option;
  */
 @Command(
     name = "recovery",
-    mixinStandardHelpOptions = true,
-    sortOptions = false,
     description = "Kills a standby, appends so many frames without it, and starts it again beside live appends: how " +
         "fast it is caught up, against a replay of the same files, and what the appends feel of it. Then kills the " +
         "owner, again and again: how soon its market is live after a start.",
@@ -37,7 +33,7 @@ import picocli.CommandLine.Option;
     footer = {
         "  0 measured, 2 wrong command line, 5 something does not come up or an append",
         "  is not durable, 6 not possible here, 70 a defect."})
-public final class RecoveryCommand implements Callable<Integer>
+public final class RecoveryCommand extends Benchmark
 {
     private static final long CALM_MS = 10_000;
     private static final long QUICK_CALM_MS = 1_000;
@@ -70,18 +66,10 @@ public final class RecoveryCommand implements Callable<Integer>
     @Option(names = "--keep", description = "Keeps the journals.")
     private boolean keep;
 
-    @Mixin
-    private BenchOutput output;
-
     private Findings found;
 
     @Override
-    public Integer call() throws IOException, InterruptedException
-    {
-        return output.run(false, this::measure);
-    }
-
-    private int measure(final Findings findings) throws RunException, IOException, InterruptedException
+    protected int measure(final Findings findings) throws RunException, IOException, InterruptedException
     {
         PacedTrader.check(rate);
         found = findings;
@@ -95,7 +83,7 @@ public final class RecoveryCommand implements Callable<Integer>
         final Map<String, String> settings = system.settings(PacedTrader.IDLE, 1).describe();
         settings.put("frames missed", Long.toString(frames));
         found.describe("belay", settings, RecoveryRun.WARM_UP_MS / 1000 + "s of each load that counts");
-        output.write(found.file(system.profile(), 1, new RecoveryGoals(found.measurements(), found.figures()).rows()));
+        write(found.file(system.profile(), 1, RecoveryGoals.rows(found.results())));
 
         return ExitCodes.OK;
     }
@@ -123,7 +111,7 @@ public final class RecoveryCommand implements Callable<Integer>
         run.awaitSealed();
         for (int i = 1; i <= restarts; i++)
         {
-            figure(RecoveryGoals.RESTART, i, run.restartOwner() / NS_PER_SECOND, "s",
+            found.figure(RecoveryGoals.RESTART, i, run.restartOwner() / NS_PER_SECOND, "s",
                 "from the owner's start until its market is live on two disks");
         }
     }
@@ -147,12 +135,6 @@ public final class RecoveryCommand implements Callable<Integer>
 
     private void figure(final String name, final double value, final String unit, final String label)
     {
-        figure(name, 1, value, unit, label);
-    }
-
-    private void figure(final String name, final int round, final double value, final String unit, final String label)
-    {
-        found.add(new Figure(name, round, value, unit, label));
-        found.screen().line(String.format(Locale.ROOT, "%-70s %,14.2f %s", label, value, unit));
+        found.figure(name, 1, value, unit, label);
     }
 }

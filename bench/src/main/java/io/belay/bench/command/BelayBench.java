@@ -6,7 +6,6 @@ import java.nio.file.Files;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
 
 import io.belay.bench.load.ChildResult;
 import io.belay.bench.load.LoadException;
@@ -15,7 +14,7 @@ import io.belay.bench.process.LoadedSystem;
 import io.belay.bench.process.QuietDisk;
 import io.belay.bench.process.RunException;
 import io.belay.bench.result.Measurement;
-import io.belay.bench.run.BenchOutput;
+import io.belay.bench.run.Benchmark;
 import io.belay.bench.run.Duration;
 import io.belay.bench.run.Findings;
 import io.belay.bench.run.QuickDefault;
@@ -41,7 +40,7 @@ import picocli.CommandLine.Option;
     "Stages: 'own journal' and 'standby' last until the owner knows that the",
     "append is on its own disk, and on the other one."
 })
-abstract class BelayBench implements Callable<Integer>
+abstract class BelayBench extends Benchmark
 {
     private static final String SYSTEM = "belay";
     /** For starting and stopping the processes of a round. */
@@ -91,19 +90,17 @@ abstract class BelayBench implements Callable<Integer>
     @Option(names = "--keep", description = "Keeps the journals.")
     private boolean keep;
 
-    @Mixin
-    private BenchOutput output;
-
     /** What is run in each round, the warm-up first. */
     abstract List<LoadPlan> plans();
 
     @Override
-    public Integer call() throws IOException, InterruptedException
+    protected boolean showsStages()
     {
-        return output.run(true, this::measure);
+        return true;
     }
 
-    private int measure(final Findings found) throws RunException, IOException, InterruptedException
+    @Override
+    protected int measure(final Findings found) throws RunException, IOException, InterruptedException
     {
         final List<LoadPlan> plans = plans();
         final BelaySettings settings = system.settings(clientIdle, markets);
@@ -132,9 +129,11 @@ abstract class BelayBench implements Callable<Integer>
             }
         }
 
-        output.write(found.file(system.profile(), rounds, List.of()));
+        write(found.file(system.profile(), rounds, List.of()));
+        final boolean isPassed =
+            found.isQuick() ? found.passes(List.of()) : found.measurements().stream().allMatch(Measurement::valid);
 
-        return found.measurements().stream().allMatch(Measurement::valid) ? ExitCodes.OK : ExitCodes.NEGATIVE;
+        return isPassed ? ExitCodes.OK : ExitCodes.NEGATIVE;
     }
 
     LoadPlan warmup()

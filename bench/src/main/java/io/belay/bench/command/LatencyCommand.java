@@ -18,8 +18,6 @@ import picocli.CommandLine.Option;
  */
 @Command(
     name = "latency",
-    mixinStandardHelpOptions = true,
-    sortOptions = false,
     description = "Appends at a fixed rate, in bursts or at the times of a real order file (open loop), and measures " +
         "from when each was due to when it was acknowledged from two disks.")
 final class LatencyCommand extends BelayBench

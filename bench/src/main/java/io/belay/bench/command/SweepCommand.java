@@ -12,8 +12,6 @@ import picocli.CommandLine.Option;
  */
 @Command(
     name = "sweep",
-    mixinStandardHelpOptions = true,
-    sortOptions = false,
     description = "Latency at one rate after the other, open loop: where the curve bends is what the machine can do.")
 final class SweepCommand extends BelayBench
 {

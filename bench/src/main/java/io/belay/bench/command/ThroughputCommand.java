@@ -12,8 +12,6 @@ import picocli.CommandLine.Option;
  */
 @Command(
     name = "throughput",
-    mixinStandardHelpOptions = true,
-    sortOptions = false,
     description = "Keeps so many appends in flight (closed loop), and measures how many are acknowledged a second.")
 final class ThroughputCommand extends BelayBench
 {

@@ -102,8 +102,8 @@ record CatchUpRounds(Findings found, Comparison comparison, BelaySettings settin
         throws RunException, IOException, InterruptedException
     {
         final double rate = reading.rate.measure();
-        final String label = String.format(Locale.ROOT, "a new process reads %,d frames", frames);
-        reading.figures.forEach((name) -> found.add(new Figure(name, round, rate, "/s", reading.system + ": " + label)));
-        found.screen().line(String.format(Locale.ROOT, "%-20s round %-2d %s %,11.0f/s", reading.system, round, label, rate));
+        final String label = String.format(Locale.ROOT, "%s: a new process reads %,d frames", reading.system, frames);
+        found.figure(reading.figures.get(0), round, rate, "/s", label);
+        reading.figures.stream().skip(1).forEach((name) -> found.add(new Figure(name, round, rate, "/s", label)));
     }
 }

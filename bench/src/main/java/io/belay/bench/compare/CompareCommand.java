@@ -7,20 +7,17 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Random;
-import java.util.concurrent.Callable;
 
 import io.belay.bench.floor.PeerCommand;
 import io.belay.bench.load.LoadException;
 import io.belay.bench.result.BenchFile.Figure;
 import io.belay.bench.result.Goals;
 import io.belay.bench.result.PerRound;
-import io.belay.bench.run.BenchOutput;
 import io.belay.bench.run.Duration;
 import io.belay.bench.run.Findings;
+import io.belay.bench.run.GoalBenchmark;
 import io.belay.bench.run.QuickDefault;
-import io.belay.bench.run.SystemOptions;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
@@ -28,17 +25,10 @@ import picocli.CommandLine.Option;
  */
 @Command(
     name = "compare",
-    mixinStandardHelpOptions = true,
-    sortOptions = false,
     description = "Measures Belay in its default configuration beside the floor of this machine (disk, network, shared " +
         "memory), Aeron's echo, two bare pairs of Java processes, Aeron Cluster, BookKeeper and an earlier build. Each " +
-        "system is warmed until its JIT compilers are idle. They are then loaded in turn, while the others are stopped.",
-    footerHeading = "%nExit codes:%n",
-    footer = {
-        "  0 every `must` was met, 1 one was missed or could not be measured, 2 usage,",
-        "  6 cannot run here, 70 a defect."
-    })
-public final class CompareCommand implements Callable<Integer>
+        "system is warmed until its JIT compilers are idle. They are then loaded in turn, while the others are stopped.")
+public final class CompareCommand extends GoalBenchmark
 {
     private static final int ROUNDS = 10;
     private static final int QUICK_ROUNDS = 1;
@@ -55,16 +45,17 @@ public final class CompareCommand implements Callable<Integer>
     @Option(names = "--rounds", paramLabel = "N", defaultValue = "" + ROUNDS, description = "Default: ${DEFAULT-VALUE}.")
     private int rounds;
 
-    @QuickDefault("1s")
+    @QuickDefault("300ms")
     @Option(names = "--warmup", paramLabel = "TIME", defaultValue = "90s", converter = Duration.class,
         description = "Time limit of each system's warm-up. Default: ${DEFAULT-VALUE}.")
     private Duration warmup;
 
-    @QuickDefault("300ms")
+    @QuickDefault("200ms")
     @Option(names = "--duration", paramLabel = "TIME", defaultValue = "800ms", converter = Duration.class,
         description = "Length of each measurement; at least 1.2s in open loops. Default: ${DEFAULT-VALUE}.")
     private Duration duration;
 
+    @QuickDefault("5000")
     @Option(names = "--rates", paramLabel = "N,N", split = ",", defaultValue = "5000,1000",
         description = "Requests per second in the open loops; 0 for none. Default: ${DEFAULT-VALUE}.")
     private List<Integer> rates;
@@ -83,16 +74,14 @@ public final class CompareCommand implements Callable<Integer>
     private List<Integer> clusterLevels;
 
     @Option(names = "--only", paramLabel = "NAME,NAME", split = ",",
-        description = "Measures only these, such as belay,floor-disk,nio-pair.")
+        description = "Measures only these, such as belay,floor-disk,nio-pair. Default: all, but with --quick not " +
+            "belay-held, aeron-echo and bookkeeper.")
     private List<String> only = new ArrayList<>();
 
     @Option(names = "--client-idle", paramLabel = "NAME", defaultValue = "wait",
         description = "What Belay's client does while it waits: wait (as the nodes do), yield, adaptive or spin. " +
             "Default: ${DEFAULT-VALUE}.")
     private String clientIdle;
-
-    @Mixin
-    private SystemOptions system;
 
     @Option(names = "--variant", paramLabel = "KEY=VALUE",
         description = "Measures a second Belay with this line in its nodes' configuration, and says what that changes; may be " +
@@ -102,16 +91,8 @@ public final class CompareCommand implements Callable<Integer>
     @Option(names = "--seed", paramLabel = "N", description = "Of the order in the first round. Default: chosen, and printed.")
     private Long seed;
 
-    @Mixin
-    private BenchOutput output;
-
     @Override
-    public Integer call() throws IOException, InterruptedException
-    {
-        return output.run(false, this::measure);
-    }
-
-    private int measure(final Findings found) throws IOException, InterruptedException
+    protected int measure(final Findings found) throws IOException, InterruptedException
     {
         if (0 == rounds) // As in earlier releases, 0 selects the default.
         {
@@ -120,7 +101,7 @@ public final class CompareCommand implements Callable<Integer>
 
         Comparison.requireFigures(rounds, warmup, duration);
         final long chosenSeed = null == seed ? System.nanoTime() & 0xFFFF_FFFFL : seed;
-        final List<Contender> contenders = contenders();
+        final List<Contender> contenders = contenders(found.isQuick());
         final Comparison comparison = new Comparison(found, warmup.ns());
         found.announce(comparison.seconds(contenders, rounds));
         found.screen().line(String.format(Locale.ROOT, "%d systems, %d rounds, seed %d, in %s",
@@ -128,17 +109,17 @@ public final class CompareCommand implements Callable<Integer>
         Collections.shuffle(contenders, new Random(chosenSeed));
         comparison.run(contenders, 1, rounds);
         found.revise(FloorSum::added);
-        VariantRatios.lines(found.measurements()).forEach(found.screen()::line);
+        VariantRatios.lines(found.results()).forEach(found.screen()::line);
         List.of(Goals.HELD_P50, Goals.SWITCHES, Goals.IDLE_CPU).forEach((name) -> showMedian(found, name));
-        final Goals goals = new Goals(found.measurements(), found.figures());
 
-        return comparison.end(found.file(system.profile(), rounds, goals.rows()), output);
+        return conclude(found, rounds, new Goals(found.results()).rows());
     }
 
     /** Shows a figure that has no row in the table of goals. */
     private static void showMedian(final Findings found, final String name)
     {
-        final List<Figure> figures = found.figures().stream().filter((each) -> name.equals(each.name())).toList();
+        final List<Figure> figures =
+            found.results().figures().stream().filter((each) -> name.equals(each.name())).toList();
         if (!figures.isEmpty())
         {
             found.screen().line(String.format(Locale.ROOT, "%s, median of the rounds: %,.3f %s",
@@ -146,7 +127,7 @@ public final class CompareCommand implements Callable<Integer>
         }
     }
 
-    private List<Contender> contenders()
+    private List<Contender> contenders(final boolean isQuick)
     {
         final Contenders contenders =
             new Contenders(system.settings(clientIdle, 1), new Loads(sizes, inFlight, rates, duration.ns()), isCore);
@@ -171,7 +152,8 @@ public final class CompareCommand implements Callable<Integer>
             }
         }
 
-        all.removeIf((each) -> !only.isEmpty() && !only.contains(each.name()));
+        all.removeIf((each) ->
+            only.isEmpty() ? isQuick && Contenders.SYSTEMS_NOT_IN_QUICK_RUN.contains(each.name()) : !only.contains(each.name()));
         if (all.stream().anyMatch(Contenders::isPeer))
         {
             PeerCommand.jar(); // Refuses before anything is measured.

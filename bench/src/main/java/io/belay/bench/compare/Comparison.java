@@ -6,15 +6,11 @@ import io.belay.bench.load.LoadPlan;
 import io.belay.bench.process.LoadedSystem;
 import io.belay.bench.process.QuietDisk;
 import io.belay.bench.process.RunException;
-import io.belay.bench.result.BenchFile;
-import io.belay.bench.result.Goal;
 import io.belay.bench.result.Measurement;
-import io.belay.bench.run.BenchOutput;
 import io.belay.bench.run.Duration;
 import io.belay.bench.run.Findings;
 import io.belay.bench.system.BelayTarget;
 import io.belay.bench.system.Site;
-import io.belay.node.cli.ExitCodes;
 import org.agrona.CloseHelper;
 
 import java.io.IOException;
@@ -41,19 +37,10 @@ final class Comparison
 
     private final Findings found;
     private final long warmUpLimitNs;
-    private final List<String> incompleteWarmUps = new ArrayList<>();
-    private final List<String> failures = new ArrayList<>();
 
     /** A contender that is up. */
     private record Entrant(Contender contender, Site site, LoadedSystem system, String warmUp)
     {
-    }
-
-    /** What may fail without ending the run. */
-    @FunctionalInterface
-    interface Step
-    {
-        void run() throws RunException, IOException, InterruptedException;
     }
 
     /** Warms each system once with those of its plans that have no window. */
@@ -155,7 +142,7 @@ final class Comparison
         found.screen().line(line);
         if (!warmUp.isComplete())
         {
-            incompleteWarmUps.add(line);
+            found.warnings().add(line);
         }
 
         return warmUp.outcome();
@@ -204,36 +191,8 @@ final class Comparison
     }
 
     /** Answers whether the step has succeeded, and names it if not. */
-    boolean attempt(final int round, final Step step) throws IOException, InterruptedException
+    boolean attempt(final int round, final Findings.Step step) throws IOException, InterruptedException
     {
-        try
-        {
-            step.run();
-
-            return true;
-        }
-        catch (final RunException | LoadException ex)
-        {
-            failures.add("round " + round + ": " + ex.getMessage());
-            found.screen().line("round " + round + ": " + ex.getMessage());
-
-            return false;
-        }
-    }
-
-    /** What could not be measured, in words. */
-    List<String> failures()
-    {
-        return failures;
-    }
-
-    /** Writes a file and shows its goals; answers the exit code, which says whether all were met. */
-    int end(final BenchFile file, final BenchOutput output) throws IOException
-    {
-        output.write(file);
-        found.screen().goals(file.goals(), failures);
-        incompleteWarmUps.forEach(found.screen()::line);
-
-        return file.goals().stream().allMatch(Goal::isMet) ? ExitCodes.OK : ExitCodes.NEGATIVE;
+        return found.attempt("round " + round, step);
     }
 }

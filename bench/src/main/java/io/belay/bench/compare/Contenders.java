@@ -34,6 +34,9 @@ record Contenders(BelaySettings settings, Loads loads, boolean isCore)
     private static final String BOOKKEEPER = "bookkeeper";
     private static final int RATE_IN_FLIGHT = 256;
 
+    /** Neither a goal nor the floor needs these, and starting a system takes most of its time in a quick run. */
+    static final List<String> SYSTEMS_NOT_IN_QUICK_RUN = List.of(Goals.HELD_SYSTEM, FloorMain.ECHO, BOOKKEEPER);
+
     /** On the disk, for a system that keeps all that it is sent. */
     private static final long ROOM_BYTES = 6L << 30;
 

@@ -4,20 +4,17 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.concurrent.Callable;
 
 import io.belay.bench.load.LoadPlan;
 import io.belay.bench.process.RunDirectories;
 import io.belay.bench.process.RunException;
 import io.belay.bench.result.FanoutGoals;
-import io.belay.bench.result.Goal;
-import io.belay.bench.run.BenchOutput;
+import io.belay.bench.result.Results;
 import io.belay.bench.run.Duration;
 import io.belay.bench.run.Findings;
+import io.belay.bench.run.GoalBenchmark;
 import io.belay.bench.run.QuickDefault;
-import io.belay.bench.run.SystemOptions;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
@@ -25,16 +22,9 @@ import picocli.CommandLine.Option;
  */
 @Command(
     name = "fanout",
-    mixinStandardHelpOptions = true,
-    sortOptions = false,
     description = "Measures what readers cost the node that they follow, how soon they have a frame once it is committed, " +
-        "and how fast they read files, also beside readers of Aeron Archive: in rounds, each in another order.",
-    footerHeading = "%nExit codes:%n",
-    footer = {
-        "  0 every `must` was met, 1 one was missed or could not be measured, 2 usage,",
-        "  6 cannot run here, 70 a defect."
-    })
-public final class FanoutCommand implements Callable<Integer>
+        "and how fast they read files, also beside readers of Aeron Archive: in rounds, each in another order.")
+public final class FanoutCommand extends GoalBenchmark
 {
     @QuickDefault("1")
     @Option(names = "--rounds", paramLabel = "N", defaultValue = "3",
@@ -61,19 +51,8 @@ public final class FanoutCommand implements Callable<Integer>
             "stored separately.")
     private boolean isUnbatched;
 
-    @Mixin
-    private SystemOptions system;
-
-    @Mixin
-    private BenchOutput output;
-
     @Override
-    public Integer call() throws IOException, InterruptedException
-    {
-        return output.run(false, this::measure);
-    }
-
-    private int measure(final Findings found) throws RunException, IOException, InterruptedException
+    protected int measure(final Findings found) throws RunException, IOException, InterruptedException
     {
         Comparison.requireFigures(rounds, warmup, duration);
         found.announce((isCatchUpOnly ? 0 : rounds * roundSeconds(found)) + CatchUpRounds.seconds(rounds));
@@ -91,10 +70,9 @@ public final class FanoutCommand implements Callable<Integer>
 
         comparison.attempt(1, () -> new CatchUpRounds(found, comparison, system.settings("wait", 1), !isUnbatched).run(rounds));
         found.revise(FloorSum::added);
-        final FanoutGoals table = new FanoutGoals(found.measurements(), found.figures());
-        final List<Goal> goals = isCatchUpOnly ? table.catchUpRows() : table.rows();
+        final Results results = found.results();
 
-        return comparison.end(found.file(system.profile(), rounds, goals), output);
+        return conclude(found, rounds, isCatchUpOnly ? FanoutGoals.catchUpRows(results) : FanoutGoals.rows(results));
     }
 
     private double roundSeconds(final Findings found)

@@ -2,16 +2,14 @@ package io.belay.bench.compare;
 
 import java.io.IOException;
 import java.util.List;
-import java.util.concurrent.Callable;
 
-import io.belay.bench.run.BenchOutput;
+import io.belay.bench.run.Benchmark;
 import io.belay.bench.run.Findings;
 import io.belay.bench.run.ProfileOption;
 import io.belay.bench.run.QuickDefault;
 import io.belay.bench.system.BelaySettings;
 import io.belay.node.cli.ExitCodes;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
@@ -19,13 +17,11 @@ import picocli.CommandLine.Option;
  */
 @Command(
     name = "floor",
-    mixinStandardHelpOptions = true,
-    sortOptions = false,
     description = "Measures what no system on this machine can do without: two processes that write and sync at the " +
         "same time, a round trip over UDP and one through shared memory, and their sum.",
     footerHeading = "%nExit codes:%n",
     footer = "  0 measured, 1 a part could not be measured, 2 usage, 70 a defect.")
-public final class FloorCommand implements Callable<Integer>
+public final class FloorCommand extends Benchmark
 {
     private static final long WINDOW_NS = 2_000_000_000L;
     private static final long WARM_UP_LIMIT_NS = 30_000_000_000L;
@@ -45,16 +41,8 @@ public final class FloorCommand implements Callable<Integer>
             "One for cores to spare is measured on few of them too.")
     private String profile;
 
-    @Mixin
-    private BenchOutput output;
-
     @Override
-    public Integer call() throws IOException, InterruptedException
-    {
-        return output.run(false, this::measure);
-    }
-
-    private int measure(final Findings found) throws IOException, InterruptedException
+    protected int measure(final Findings found) throws IOException, InterruptedException
     {
         final BelaySettings settings = new BelaySettings(profile, "yield", 1, List.of());
         final Comparison comparison = new Comparison(found, found.isQuick() ? QUICK_WARM_UP_LIMIT_NS : WARM_UP_LIMIT_NS);
@@ -68,8 +56,8 @@ public final class FloorCommand implements Callable<Integer>
 
         found.revise(FloorSum::added);
         found.measurements().stream().filter((each) -> FloorSum.NAME.equals(each.system())).forEach(found.screen()::measurement);
-        output.write(found.file(profile, rounds, List.of()));
+        write(found.file(profile, rounds, List.of()));
 
-        return comparison.failures().isEmpty() ? ExitCodes.OK : ExitCodes.NEGATIVE;
+        return found.failures().isEmpty() ? ExitCodes.OK : ExitCodes.NEGATIVE;
     }
 }

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.stream.IntStream;
 
 import io.belay.bench.load.LoadPlan;
@@ -16,17 +15,15 @@ import io.belay.bench.process.RunSecrets;
 import io.belay.bench.result.Goal;
 import io.belay.bench.result.Goals;
 import io.belay.bench.result.LinkGoals;
-import io.belay.bench.run.BenchOutput;
 import io.belay.bench.run.Duration;
 import io.belay.bench.run.Findings;
+import io.belay.bench.run.GoalBenchmark;
 import io.belay.bench.run.QuickDefault;
-import io.belay.bench.run.SystemOptions;
 import io.belay.bench.system.BelaySettings;
 import io.belay.bench.system.BelaySystem;
 import io.belay.driver.SecretFile;
 import io.belay.driver.seal.Role;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
@@ -34,17 +31,10 @@ import picocli.CommandLine.Option;
  */
 @Command(
     name = "links",
-    mixinStandardHelpOptions = true,
-    sortOptions = false,
     description = "Measures Belay in its default configuration with plaintext links and with encrypted ones, in turn. " +
         "The encrypted system is also measured while 50,000 foreign datagrams per second go to its owner, and while the " +
-        "same datagrams go to an unrelated socket of the benchmark. All traffic stays on the loopback interface.",
-    footerHeading = "%nExit codes:%n",
-    footer = {
-        "  0 every `must` was met, 1 one was missed or could not be measured, 2 usage,",
-        "  6 cannot run here, 70 a defect."
-    })
-public final class LinksCommand implements Callable<Integer>
+        "same datagrams go to an unrelated socket of the benchmark. All traffic stays on the loopback interface.")
+public final class LinksCommand extends GoalBenchmark
 {
     private static final int BYTES = 256;
     private static final int IN_FLIGHT = 256;
@@ -72,19 +62,8 @@ public final class LinksCommand implements Callable<Integer>
             "the last release.")
     private Path baseline;
 
-    @Mixin
-    private SystemOptions system;
-
-    @Mixin
-    private BenchOutput output;
-
     @Override
-    public Integer call() throws IOException, InterruptedException
-    {
-        return output.run(false, this::measure);
-    }
-
-    private int measure(final Findings found) throws RunException, IOException, InterruptedException
+    protected int measure(final Findings found) throws RunException, IOException, InterruptedException
     {
         Comparison.requireFigures(rounds, warmup, duration);
         final List<LoadPlan> plans = List.of(
@@ -103,13 +82,13 @@ public final class LinksCommand implements Callable<Integer>
         found.announce(comparison.seconds(contenders, rounds) + floodSeconds);
         RunDirectories.requireEmpty(found.directory());
         comparison.run(contenders, 1, rounds);
-        final List<Goal> goals = new ArrayList<>(LinkGoals.rows(found.measurements(), found.figures()));
+        final List<Goal> goals = new ArrayList<>(LinkGoals.rows(found.results()));
         if (null != baseline)
         {
-            goals.addAll(LinkGoals.againstBaseline(found.measurements()));
+            goals.addAll(LinkGoals.againstBaseline(found.results()));
         }
 
-        return comparison.end(found.file(system.profile(), rounds, goals), output);
+        return conclude(found, rounds, goals);
     }
 
     private BelaySettings settings()

@@ -1,9 +1,7 @@
 package io.belay.bench.compare;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
 
@@ -11,6 +9,8 @@ import io.belay.bench.result.Goals;
 import io.belay.bench.result.Load;
 import io.belay.bench.result.Measurement;
 import io.belay.bench.result.PerRound;
+import io.belay.bench.result.Results;
+import io.belay.support.text.TextTable;
 
 /**
  * What other settings or another build change under each load, as medians of each round's ratios.
@@ -21,38 +21,43 @@ final class VariantRatios
     {
     }
 
-    /** A line for each load that both were measured under. */
-    static List<String> lines(final List<Measurement> all)
+    /** One system against another one under one load. */
+    private record Row(Results results, String label, String system, String base, Load load)
     {
-        return Stream.of(
-                lines(all, "variant", Goals.VARIANT, Goals.BELAY),
-                lines(all, Goals.BELAY, Goals.BELAY, Goals.BASELINE),
-                lines(all, "released client", Goals.RELEASED_CLIENT, Goals.BASELINE))
-            .flatMap(List::stream).toList();
-    }
-
-    private static List<String> lines(final List<Measurement> all, final String label, final String system, final String base)
-    {
-        final List<String> lines = new ArrayList<>();
-        for (final Load load : all.stream().map(Measurement::load).distinct().toList())
+        PerRound ratios(final ToDoubleFunction<Measurement> value)
         {
-            final Function<ToDoubleFunction<Measurement>, PerRound> ratios =
-                (value) -> PerRound.of(of(all, system, load), value).dividedBy(PerRound.of(of(all, base, load), value));
-            final PerRound rates = ratios.apply(Measurement::rate);
-            if (!rates.isEmpty())
-            {
-                lines.add(String.format(Locale.ROOT,
-                    "%s against %s, %-34s frames/s %.2f  p50 %.2f  p99 %.2f  cores %.2f  rounds %d", label, base, load.text(),
-                    rates.median(), ratios.apply(Measurement::p50Ns).median(), ratios.apply(Measurement::p99Ns).median(),
-                    ratios.apply(Measurement::cpu).median(), rates.count()));
-            }
+            return PerRound.of(results.of(system, load::equals), value)
+                .dividedBy(PerRound.of(results.of(base, load::equals), value));
         }
 
-        return lines;
+        String cell(final String name, final ToDoubleFunction<Measurement> value)
+        {
+            return String.format(Locale.ROOT, "%s %.2f", name, ratios(value).median());
+        }
     }
 
-    private static List<Measurement> of(final List<Measurement> all, final String system, final Load load)
+    /** A line for each load that both were measured under. */
+    static List<String> lines(final Results results)
     {
-        return all.stream().filter((each) -> system.equals(each.system()) && load.equals(each.load())).toList();
+        final TextTable<Row> table = new TextTable<>(Stream.of(
+                rows(results, "variant", Goals.VARIANT, Goals.BELAY),
+                rows(results, Goals.BELAY, Goals.BELAY, Goals.BASELINE),
+                rows(results, "released client", Goals.RELEASED_CLIENT, Goals.BASELINE))
+            .flatMap(List::stream).toList());
+        table.left("", (row) -> row.label + " against " + row.base + ", " + row.load.text());
+        table.left("", (row) -> row.cell("frames/s", Measurement::rate));
+        table.left("", (row) -> row.cell("p50", Measurement::p50Ns));
+        table.left("", (row) -> row.cell("p99", Measurement::p99Ns));
+        table.left("", (row) -> row.cell("cores", Measurement::cpu));
+        table.left("", (row) -> "rounds " + row.ratios(Measurement::rate).count());
+
+        return table.rows().toList();
+    }
+
+    private static List<Row> rows(final Results results, final String label, final String system, final String base)
+    {
+        return results.measurements().stream().map(Measurement::load).distinct()
+            .map((load) -> new Row(results, label, system, base, load))
+            .filter((row) -> !row.ratios(Measurement::rate).isEmpty()).toList();
     }
 }

@@ -168,6 +168,6 @@ final class AcksPart implements Part<Machines>
     @Override
     public List<Goal> goals(final Findings found)
     {
-        return FileGoals.acks(found.measurements());
+        return FileGoals.acks(found.results());
     }
 }

@@ -77,6 +77,6 @@ record AddPart(int count, JavaCommand baseline) implements Part<Machines>
     @Override
     public List<Goal> goals(final Findings found)
     {
-        return List.of(FileGoals.add(found.figures(), count));
+        return List.of(FileGoals.add(found.results(), count));
     }
 }

@@ -167,6 +167,6 @@ record CheckPart(int count) implements Part<Machines>
     @Override
     public List<Goal> goals(final Findings found)
     {
-        return FileGoals.check(found.figures(), count, SCALE);
+        return FileGoals.check(found.results(), count, SCALE);
     }
 }

@@ -2,8 +2,8 @@ package io.belay.bench.files;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 
 import io.belay.bench.compare.Baseline;
 import io.belay.bench.load.LoadException;
@@ -11,10 +11,9 @@ import io.belay.bench.process.RunException;
 import io.belay.bench.run.Duration;
 import io.belay.bench.run.Findings;
 import io.belay.bench.run.Part;
-import io.belay.bench.run.Parts;
+import io.belay.bench.run.PartsBenchmark;
 import io.belay.bench.run.QuickDefault;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
@@ -22,30 +21,19 @@ import picocli.CommandLine.Option;
  */
 @Command(
     name = "files",
-    mixinStandardHelpOptions = true,
-    sortOptions = false,
     description = {
         "Measures 'belay files' and 'belay rebuild' beside real pairs of nodes.",
         "pull: one file from a peer, against cp, sync and sha256sum.",
         "acks: 5,000 appends a second while the pair's journal is packed and uploaded and a file is pulled, against none of it.",
         "many: small files are announced, and looked for at the other node. Once.",
-        "add: 'belay files add' of small files, against the build that --baseline names.",
+        "add: 'belay files add' of small files, against the build that --baseline names. Only with that option.",
         "rebuild: order events from a cold tier, against a copy of its objects and 'belay verify'.",
-        "check: time and heap of 'belay files check' of a local folder, against one with a tenth of the objects."},
-    footerHeading = "%nExit codes:%n",
-    footer = {
-        "  0 every `must` was met, 1 one was missed or could not be measured, 2 usage,",
-        "  6 cannot run here, 70 a defect."
-    })
-public final class FilesCommand implements Callable<Integer>
+        "check: time and heap of 'belay files check' of a local folder, against one with a tenth of the objects. " +
+            "With --quick, only if --only names it."})
+public final class FilesCommand extends PartsBenchmark
 {
-    private static final List<String> PARTS = List.of("pull", "acks", "many", "add", "rebuild", "check");
     private static final int HEAP_MEBIBYTES_MIN = 32;
     private static final int OBJECTS_MIN = 100;
-
-    @Option(names = "--only", split = ",", paramLabel = "PART",
-        description = "pull, acks, many, add, rebuild or check. Default: all, but add only with --baseline.")
-    private List<String> only;
 
     @Option(names = "--baseline", paramLabel = "DIR",
         description = "add: another build of Belay to compare with. In a git clone, scripts/baseline builds the last release.")
@@ -56,11 +44,12 @@ public final class FilesCommand implements Callable<Integer>
             "used, and deleted. Default: a folder in --dir.")
     private String cold;
 
-    @QuickDefault("32")
+    @QuickDefault("16")
     @Option(names = "--mib", paramLabel = "N", defaultValue = "1024",
         description = "pull: length of the file. Default: ${DEFAULT-VALUE}.")
     private int mebibytes;
 
+    @QuickDefault("16m")
     @Option(names = "--rate", paramLabel = "BYTES",
         description = "acks: belay.files.rate, such as 16m, or 0 for no limit. Default: that key's.")
     private String rate;
@@ -76,7 +65,7 @@ public final class FilesCommand implements Callable<Integer>
         description = "acks: of each measurement. Default: ${DEFAULT-VALUE}.")
     private Duration duration;
 
-    @QuickDefault("500")
+    @QuickDefault("200")
     @Option(names = "--files", paramLabel = "N", defaultValue = "100000",
         description = "many: how many are announced. Default: ${DEFAULT-VALUE}.")
     private int files;
@@ -90,7 +79,7 @@ public final class FilesCommand implements Callable<Integer>
         description = "add: how many files are added. Default: ${DEFAULT-VALUE}.")
     private int added;
 
-    @QuickDefault("100000")
+    @QuickDefault("20000")
     @Option(names = "--frames", paramLabel = "N", defaultValue = "10000000",
         description = "rebuild: how many the market has. Default: ${DEFAULT-VALUE}.")
     private int frames;
@@ -100,16 +89,8 @@ public final class FilesCommand implements Callable<Integer>
         description = "check: how many the larger cold tier has; at least 100. Default: ${DEFAULT-VALUE}.")
     private int objects;
 
-    @Mixin
-    private Parts parts;
-
     @Override
-    public Integer call() throws IOException, InterruptedException
-    {
-        return parts.run(this::measure);
-    }
-
-    private int measure(final Findings found) throws RunException, IOException, InterruptedException
+    protected int measure(final Findings found) throws RunException, IOException, InterruptedException
     {
         if (mebibytes < 1 || files < 1 || added < 1 || frames < 1 || 0 == warmup.ns() || 0 == duration.ns() ||
             heapMebibytes < HEAP_MEBIBYTES_MIN || objects < OBJECTS_MIN)
@@ -118,28 +99,25 @@ public final class FilesCommand implements Callable<Integer>
                 ", and --objects at least " + OBJECTS_MIN);
         }
 
-        final ColdPlaces places = new ColdPlaces(cold);
-        final List<String> named =
-            null != only ? only : PARTS.stream().filter((name) -> null != baseline || !"add".equals(name)).toList();
-        if (null == baseline && named.contains("add"))
+        if (null == baseline && isNamed("add"))
         {
             throw new LoadException("--only: 'add' needs --baseline DIR");
         }
 
-        return parts.measure(found, Parts.chosen(PARTS, named).stream().map((name) -> part(name, places)).toList(),
-            (site, settings) -> new Machines(site, settings.advised()));
-    }
-
-    private Part<Machines> part(final String name, final ColdPlaces places)
-    {
-        return switch (name)
+        final ColdPlaces places = new ColdPlaces(cold);
+        final List<Part<Machines>> parts = new ArrayList<>(List.of(
+            new PullPart(mebibytes), new AcksPart(places, rate, warmup.ns(), duration.ns()), new ManyPart(files, heapMebibytes)));
+        if (null != baseline)
         {
-            case "pull" -> new PullPart(mebibytes);
-            case "acks" -> new AcksPart(places, rate, warmup.ns(), duration.ns());
-            case "many" -> new ManyPart(files, heapMebibytes);
-            case "add" -> new AddPart(added, Baseline.in(baseline).nodes());
-            case "check" -> new CheckPart(objects);
-            default -> new RebuildPart(places, frames);
-        };
+            parts.add(new AddPart(added, Baseline.in(baseline).nodes()));
+        }
+
+        parts.add(new RebuildPart(places, frames));
+        if (!found.isQuick() || isNamed("check")) // Its search for the least heap starts a dozen JVMs, whatever the size.
+        {
+            parts.add(new CheckPart(objects));
+        }
+
+        return measureParts(found, parts, (site, settings) -> new Machines(site, settings.advised()));
     }
 }

@@ -127,6 +127,6 @@ record ManyPart(int count, int heapMebibytes) implements Part<Machines>
     @Override
     public List<Goal> goals(final Findings found)
     {
-        return List.of(FileGoals.many(found.figures(), count, heapMebibytes));
+        return List.of(FileGoals.many(found.results(), count, heapMebibytes));
     }
 }

@@ -98,6 +98,6 @@ record PullPart(int mebibytes) implements Part<Machines>
     @Override
     public List<Goal> goals(final Findings found)
     {
-        return List.of(FileGoals.pull(found.figures(), mebibytes));
+        return List.of(FileGoals.pull(found.results(), mebibytes));
     }
 }

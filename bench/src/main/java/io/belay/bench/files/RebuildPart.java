@@ -123,6 +123,6 @@ record RebuildPart(ColdPlaces places, int frames) implements Part<Machines>
     @Override
     public List<Goal> goals(final Findings found)
     {
-        return List.of(FileGoals.rebuild(found.figures(), frames, places.kind()));
+        return List.of(FileGoals.rebuild(found.results(), frames, places.kind()));
     }
 }

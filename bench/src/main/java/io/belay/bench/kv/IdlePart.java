@@ -57,6 +57,6 @@ record IdlePart(Turns turns, int keys) implements Part<StoreSite>
     @Override
     public List<Goal> goals(final Findings found)
     {
-        return KvGoals.idle(found.figures());
+        return KvGoals.idle(found.results());
     }
 }

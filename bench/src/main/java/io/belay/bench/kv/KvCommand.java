@@ -2,18 +2,16 @@ package io.belay.bench.kv;
 
 import java.io.IOException;
 import java.util.List;
-import java.util.concurrent.Callable;
 
 import io.belay.bench.load.LoadException;
 import io.belay.bench.process.RunException;
 import io.belay.bench.run.Duration;
 import io.belay.bench.run.Findings;
 import io.belay.bench.run.Part;
-import io.belay.bench.run.Parts;
+import io.belay.bench.run.PartsBenchmark;
 import io.belay.bench.run.QuickDefault;
 import io.belay.kv.lmdb.LmdbStore;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
@@ -21,8 +19,6 @@ import picocli.CommandLine.Option;
  */
 @Command(
     name = "kv",
-    mixinStandardHelpOptions = true,
-    sortOptions = false,
     description = {
         "Measures the key-value store, with keys of 16 bytes drawn at random and values of 100. Two nodes and two 'belay kv " +
             "serve' are real processes. The sides of a ratio take turns.",
@@ -33,20 +29,11 @@ import picocli.CommandLine.Option;
         "size: time per put and get, and memory, against a store of a tenth of the versions. Both begin with 10 versions a " +
             "key, so the larger has 10 times the keys. After each round compaction removes as many as were put. No nodes.",
         "idle: p50 of plain appends, at a pair of nodes with idle store processes against a pair without.",
-        "etcd is the one on the PATH (apt install etcd-server), on loopback; its client is jetcd, by gRPC."},
-    footerHeading = "%nExit codes:%n",
-    footer = {
-        "  0 every `must` was met, 1 one was missed or could not be measured, 2 usage,",
-        "  6 cannot run here, 70 a defect."
-    })
-public final class KvCommand implements Callable<Integer>
+        "etcd is the one on the PATH (apt install etcd-server), on loopback; its client is jetcd, by gRPC."})
+public final class KvCommand extends PartsBenchmark
 {
-    private static final List<String> PARTS = List.of("put", "rate", "txn", "scan", "size", "idle");
     private static final int VERSIONS_MIN = 1000;
     private static final long COMMIT_WAIT_NS = LmdbStore.COMMIT_NS + LmdbStore.COMMIT_NS / 10;
-
-    @Option(names = "--only", split = ",", paramLabel = "PART", description = "put, rate, txn, scan, size or idle. Default: all.")
-    private List<String> only = PARTS;
 
     @QuickDefault("1s")
     @Option(names = "--warmup", paramLabel = "TIME", defaultValue = "15s", converter = Duration.class,
@@ -73,16 +60,8 @@ public final class KvCommand implements Callable<Integer>
         description = "size: of the larger store. Each takes 1.8 KiB of the disk. Default: ${DEFAULT-VALUE}.")
     private int versions;
 
-    @Mixin
-    private Parts parts;
-
     @Override
-    public Integer call() throws IOException, InterruptedException
-    {
-        return parts.run(this::measure);
-    }
-
-    private int measure(final Findings found) throws RunException, IOException, InterruptedException
+    protected int measure(final Findings found) throws RunException, IOException, InterruptedException
     {
         if (keys < 2 || versions < VERSIONS_MIN || 0 == warmup.ns() || 0 == duration.ns() || 0 == turn.ns())
         {
@@ -90,20 +69,14 @@ public final class KvCommand implements Callable<Integer>
         }
 
         final Turns turns = new Turns(warmup.ns(), duration.ns(), found.isQuick() ? 0 : COMMIT_WAIT_NS);
+        final List<Part<StoreSite>> parts = List.of(
+            new PutPart(turns, keys),
+            new RatePart(turns, keys, turn.ns()),
+            new TxnPart(turns, keys),
+            new ScanPart(turns, keys),
+            new SizePart(turns, versions),
+            new IdlePart(turns, keys));
 
-        return parts.measure(found, Parts.chosen(PARTS, only).stream().map((name) -> part(name, turns)).toList(), StoreSite::new);
-    }
-
-    private Part<StoreSite> part(final String name, final Turns turns)
-    {
-        return switch (name)
-        {
-            case "put" -> new PutPart(turns, keys);
-            case "rate" -> new RatePart(turns, keys, turn.ns());
-            case "txn" -> new TxnPart(turns, keys);
-            case "scan" -> new ScanPart(turns, keys);
-            case "size" -> new SizePart(turns, versions);
-            default -> new IdlePart(turns, keys);
-        };
+        return measureParts(found, parts, StoreSite::new);
     }
 }

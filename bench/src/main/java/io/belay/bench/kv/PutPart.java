@@ -45,6 +45,6 @@ record PutPart(Turns turns, int keys) implements Part<StoreSite>
     @Override
     public List<Goal> goals(final Findings found)
     {
-        return KvGoals.put(found.figures());
+        return KvGoals.put(found.results());
     }
 }

@@ -75,6 +75,6 @@ record RatePart(Turns turns, int keys, long turnNs) implements Part<StoreSite>
     @Override
     public List<Goal> goals(final Findings found)
     {
-        return KvGoals.rate(found.figures());
+        return KvGoals.rate(found.results());
     }
 }

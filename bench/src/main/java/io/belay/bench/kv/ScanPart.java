@@ -38,6 +38,6 @@ record ScanPart(Turns turns, int keys) implements Part<StoreSite>
     @Override
     public List<Goal> goals(final Findings found)
     {
-        return KvGoals.scan(found.figures());
+        return KvGoals.scan(found.results());
     }
 }

@@ -70,6 +70,6 @@ record SizePart(Turns turns, int versions) implements Part<StoreSite>
     @Override
     public List<Goal> goals(final Findings found)
     {
-        return KvGoals.size(found.figures(), versions);
+        return KvGoals.size(found.results(), versions);
     }
 }

@@ -53,6 +53,6 @@ record TxnPart(Turns turns, int keys) implements Part<StoreSite>
     @Override
     public List<Goal> goals(final Findings found)
     {
-        return KvGoals.txn(found.figures());
+        return KvGoals.txn(found.results());
     }
 }

@@ -155,7 +155,8 @@ final class Comparison
             if (after.containsKey(name) && !name.startsWith(Goals.CLUSTER_PREFIX))
             {
                 final String unit = figures.get(0).unit();
-                changes.add(new Change(name, unit, median(figures), median(after.get(name)), !"/s".equals(unit),
+                changes.add(new Change(name, unit,
+                    PerRound.median(figures, Figure::value), PerRound.median(after.get(name), Figure::value), !"/s".equals(unit),
                     name.contains(Goals.ALLOCATED_PREFIX) || name.endsWith(Goals.ALLOCATION_MEAN) ? ALLOCATED_NEGLIGIBLE : 0));
             }
         });
@@ -164,11 +165,6 @@ final class Comparison
     private static Map<String, List<Figure>> byName(final BenchFile file)
     {
         return file.figures().stream().collect(Collectors.groupingBy(Figure::name, TreeMap::new, Collectors.toList()));
-    }
-
-    private static double median(final List<Figure> figures)
-    {
-        return PerRound.median(figures.stream().mapToDouble(Figure::value).toArray());
     }
 
     private List<String> otherProcessors()

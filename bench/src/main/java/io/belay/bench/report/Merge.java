@@ -19,6 +19,7 @@ import io.belay.bench.result.Goal;
 import io.belay.bench.result.Goals;
 import io.belay.bench.result.Measurement;
 import io.belay.bench.result.RecoveryGoals;
+import io.belay.bench.result.Results;
 
 /**
  * Several runs made one: the rounds of the second are numbered on from those of the first. Nothing is averaged, so
@@ -69,6 +70,7 @@ record Merge(BenchFile file, List<String> remarks)
         }
 
         final BenchFile first = files.get(0);
+        final Results results = new Results(measurements, figures, files.stream().anyMatch(BenchFile::quick));
 
         return new Merge(
             new BenchFile(
@@ -78,17 +80,17 @@ record Merge(BenchFile file, List<String> remarks)
                     .min(Comparator.naturalOrder()).orElse(null),
                 first.profile(),
                 rounds,
-                files.stream().anyMatch(BenchFile::quick),
+                results.isQuick(),
                 first.environment(),
                 settings,
                 measurements,
                 figures,
-                files.stream().flatMap((each) -> goalsOf(each, measurements, figures).stream()).distinct().toList()),
+                files.stream().flatMap((each) -> goalsOf(each, results).stream()).distinct().toList()),
             remarks(runs));
     }
 
     /** The tables that one run has, from what all have measured. Goals of a command that is unknown here stay as they are. */
-    private static List<Goal> goalsOf(final BenchFile run, final List<Measurement> measurements, final List<Figure> figures)
+    private static List<Goal> goalsOf(final BenchFile run, final Results results)
     {
         if (run.goals().isEmpty())
         {
@@ -96,20 +98,20 @@ record Merge(BenchFile file, List<String> remarks)
         }
 
         final List<Goal> goals = Stream.of(run.command().split(Pattern.quote(AND)))
-            .flatMap((command) -> table(command, measurements, figures).stream())
+            .flatMap((command) -> table(command, results).stream())
             .toList();
 
         return goals.isEmpty() ? run.goals() : goals;
     }
 
-    private static List<Goal> table(final String command, final List<Measurement> measurements, final List<Figure> figures)
+    private static List<Goal> table(final String command, final Results results)
     {
         return switch (command)
         {
-            case "compare" -> new Goals(measurements, figures).rows();
-            case "changes" -> new ChangeGoals(figures).rows();
-            case "recovery" -> new RecoveryGoals(measurements, figures).rows();
-            case "fanout" -> new FanoutGoals(measurements, figures).rows();
+            case "compare" -> new Goals(results).rows();
+            case "changes" -> ChangeGoals.rows(results);
+            case "recovery" -> RecoveryGoals.rows(results);
+            case "fanout" -> FanoutGoals.rows(results);
             default -> List.of();
         };
     }

@@ -181,10 +181,8 @@ public final class Page
 
         return BenchJson.object(
             "label", rounds.get(0).label(),
-            "p50", isKnown ? times.getValueAtPercentile(50) :
-                PerRound.median(rounds.stream().mapToDouble(StageFigures::p50Ns).toArray()),
-            "p99", isKnown ? times.getValueAtPercentile(99) :
-                PerRound.median(rounds.stream().mapToDouble(StageFigures::p99Ns).toArray()));
+            "p50", isKnown ? times.getValueAtPercentile(50) : PerRound.median(rounds, StageFigures::p50Ns),
+            "p99", isKnown ? times.getValueAtPercentile(99) : PerRound.median(rounds, StageFigures::p99Ns));
     }
 
     private static Map<String, Object> figure(final List<Figure> rounds)

@@ -9,14 +9,11 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 
 import io.belay.bench.result.BenchFile;
-import io.belay.bench.result.BenchJson;
 import io.belay.cli.common.InputPath;
-import io.belay.journal.OutputFile;
 import io.belay.node.cli.ExitCodes;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -40,15 +37,8 @@ public final class ReportCommand implements Callable<Integer>
         description = "As --json of a benchmark wrote them.")
     private List<Path> files;
 
-    @Option(names = "--html", paramLabel = "FILE", description = "A page that needs nothing else, for a browser.")
-    private Path html;
-
-    @Option(names = "--json", paramLabel = "FILE", description = "The merged run.")
-    private Path json;
-
-    @Option(names = "--hgrm", paramLabel = "DIR", description = "An interval log (.hlog) and percentiles (.hgrm) for " +
-        "each system under each load, as the tools of HdrHistogram read them.")
-    private Path hgrm;
+    @Mixin
+    private ResultOptions output;
 
     @Spec
     private CommandSpec spec;
@@ -77,20 +67,8 @@ public final class ReportCommand implements Callable<Integer>
 
     private void write(final Merge merge) throws IOException
     {
-        final PrintWriter out = words(spec.commandLine(), json, html);
-        if (null != json)
-        {
-            BenchJson.write(merge.file(), json);
-        }
-        if (null != html)
-        {
-            new Page(merge.file(), merge.remarks()).write(html);
-        }
-        if (null != hgrm)
-        {
-            new HistogramFiles(merge.file()).write(hgrm);
-        }
-
+        final PrintWriter out = output.words(spec.commandLine());
+        output.write(merge.file(), merge.remarks());
         final Verdict verdict = Verdict.of(new Run(merge.file()));
         out.println(verdict.text());
         if (!verdict.details().isEmpty())
@@ -99,26 +77,6 @@ public final class ReportCommand implements Callable<Integer>
         }
         merge.remarks().forEach(out::println);
         out.flush();
-    }
-
-    /**
-     * @param commandLine of a command.
-     * @param results     files that it writes, or null.
-     * @return where its words go: to standard error when a result goes to standard output.
-     * @throws IOException when a result cannot be written where it is wanted.
-     */
-    public static PrintWriter words(final CommandLine commandLine, final Path... results) throws IOException
-    {
-        PrintWriter words = commandLine.getOut();
-        for (final Path result : results)
-        {
-            if (null != result && OutputFile.of(result).isStandardOutput())
-            {
-                words = commandLine.getErr();
-            }
-        }
-
-        return words;
     }
 
     private Merge merged() throws IOException

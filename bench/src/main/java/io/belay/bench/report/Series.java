@@ -36,7 +36,7 @@ record Series(String system, Load load, List<Measurement> rounds)
 
     double median(final ToDoubleFunction<Measurement> value)
     {
-        return PerRound.median(counted().stream().mapToDouble(value).toArray());
+        return PerRound.median(counted(), value);
     }
 
     double spread(final ToDoubleFunction<Measurement> value)

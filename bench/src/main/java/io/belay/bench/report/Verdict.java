@@ -25,14 +25,16 @@ record Verdict(String text, String details, boolean isGood)
 
     private static Verdict ofGoals(final List<Goal> goals)
     {
-        final List<Goal> missed = goals.stream().filter((each) -> "missed".equals(each.met())).toList();
-        final long aims = goals.stream().filter((each) -> "aim".equals(each.met())).count();
-        final long musts = goals.stream().filter((each) -> "must".equals(each.met())).count();
+        final List<Goal> missed = goals.stream().filter((each) -> Goal.MISSED.equals(each.met())).toList();
+        final long aims = goals.stream().filter((each) -> Goal.AIM.equals(each.met())).count();
+        final long musts = goals.stream().filter((each) -> Goal.MUST.equals(each.met())).count();
         final long unknown = goals.size() - missed.size() - aims - musts;
+        final long unevaluated = goals.stream().filter((each) -> Goal.UNKNOWN.equals(each.met()) && each.rounds() > 0).count();
         final String text = (aims + musts) + " of " + goals.size() + " goals met, " +
             (0 == aims ? "none" : aims) + " at the aim" +
             (missed.isEmpty() ? "" : "; " + missed.size() + " missed") +
-            (0 == unknown ? "." : "; " + unknown + " not measured.");
+            (0 == unevaluated ? "" : "; " + unevaluated + " not evaluated in a quick run") +
+            (unknown == unevaluated ? "." : "; " + (unknown - unevaluated) + " not measured.");
 
         return new Verdict(text, missed.isEmpty() ? "" :
             "Missed: " + missed.stream().map(Verdict::describe).collect(Collectors.joining("; ")) + ".",

@@ -2,8 +2,8 @@ package io.belay.bench.result;
 
 import java.util.List;
 
-import io.belay.bench.result.BenchFile.Figure;
-import io.belay.bench.result.Goals.Bounds;
+import static io.belay.bench.result.Bounds.atMost;
+import static io.belay.bench.result.Results.NOT_MEASURED;
 
 /**
  * The table of goals for a market that comes to another owner.
@@ -33,46 +33,31 @@ public final class ChangeGoals
     /** End of the name of a figure that is the largest value. */
     public static final String MAX = ".max";
 
-    private static final String NOT_MEASURED = "not measured";
-    private static final Bounds NONE = new Bounds(0, 0, true);
-
-    private final List<Figure> figures;
-
-    /**
-     * @param figures of the run; times are in milliseconds.
-     */
-    public ChangeGoals(final List<Figure> figures)
+    private ChangeGoals()
     {
-        this.figures = List.copyOf(figures);
     }
 
-    /**
-     * @return every row, in the order of the table.
-     */
-    public List<Goal> rows()
+    /** Returns every row, in the order of the table. The times of the figures are in milliseconds. */
+    public static List<Goal> rows(final Results results)
     {
+        final PerRound failovers = results.figure(FAILOVER + P50);
+
         return List.of(
-            Goals.goal("hand-over: between the acknowledgements of the two owners, p99",
-                "ms", new Bounds(20, 10, true), figure(HAND_OVER + P99), NOT_MEASURED),
-            Goals.goal("promotion after a kill: from the command to the first acknowledgement with W=1, p50",
-                "ms", new Bounds(250, 150, true), figure(PROMOTION + 1 + P50), NOT_MEASURED),
-            Goals.goal("failover after a kill: between the acknowledgements of the two owners, p50",
-                "ms", new Bounds(1000, 500, true), figure(FAILOVER + P50), NOT_MEASURED),
-            Goals.goal("failover after a kill: between the acknowledgements of the two owners, longest",
-                "ms", new Bounds(2000, 1000, true), figure(FAILOVER + MAX), NOT_MEASURED),
-            Goals.goal("failover after a kill, p50, against Aeron Cluster with 3 members",
-                "x", new Bounds(0.5, 0.3, true), figure(FAILOVER + P50).dividedBy(figure(CLUSTER + P50)),
-                figure(FAILOVER + P50).isEmpty() ? NOT_MEASURED : "Aeron Cluster was not measured"),
-            Goals.goal("rolling restart: longest pause between the acknowledgements of two terms, p99",
-                "ms", new Bounds(50, 20, true), figure(RESTART + P99), "not measured: --restarts asks for it"),
-            Goals.goal("appends acknowledged and then missing on a disk", "appends", NONE, figure(LOST), NOT_MEASURED),
-            Goals.goal("appends that stand on a disk twice", "appends", NONE, figure(DOUBLED), NOT_MEASURED),
-            Goals.goal("failovers that nobody caused, under full load and short pauses of the owner",
-                "failovers", NONE, figure(FALSE_FAILOVERS), "not measured: --pressure asks for it"));
-    }
-
-    private PerRound figure(final String name)
-    {
-        return PerRound.largest(figures, name::equals);
+            results.goal("hand-over: between the acknowledgements of the two owners, p99", "ms", atMost(20, 10), HAND_OVER + P99),
+            results.goal("promotion after a kill: from the command to the first acknowledgement with W=1, p50",
+                "ms", atMost(250, 150), PROMOTION + 1 + P50),
+            results.goal("failover after a kill: between the acknowledgements of the two owners, p50",
+                "ms", atMost(1000, 500), FAILOVER + P50),
+            results.goal("failover after a kill: between the acknowledgements of the two owners, longest",
+                "ms", atMost(2000, 1000), FAILOVER + MAX),
+            results.goal("failover after a kill, p50, against Aeron Cluster with 3 members",
+                "x", atMost(0.5, 0.3), failovers.dividedBy(results.figure(CLUSTER + P50)),
+                failovers.isEmpty() ? NOT_MEASURED : "Aeron Cluster was not measured"),
+            results.goal("rolling restart: longest pause between the acknowledgements of two terms, p99",
+                "ms", atMost(50, 20), results.figure(RESTART + P99), "not measured: --restarts asks for it"),
+            results.none("appends acknowledged and then missing on a disk", "appends", LOST, NOT_MEASURED),
+            results.none("appends that stand on a disk twice", "appends", DOUBLED, NOT_MEASURED),
+            results.none("failovers that nobody caused, under full load and short pauses of the owner",
+                "failovers", FALSE_FAILOVERS, "not measured: --pressure asks for it"));
     }
 }

@@ -1,10 +1,9 @@
 package io.belay.bench.result;
 
 import java.util.List;
-import java.util.function.ToDoubleFunction;
 
-import io.belay.bench.result.BenchFile.Figure;
-import io.belay.bench.result.Goals.Bounds;
+import static io.belay.bench.result.Bounds.atLeast;
+import static io.belay.bench.result.Bounds.atMost;
 
 /**
  * The table of goals for readers: what they cost the node that they read, and how fast they are.
@@ -43,71 +42,44 @@ public final class FanoutGoals
     /** Name of the figure that holds what a reader's thread allocates for a frame. */
     public static final String ALLOCATED = Goals.ALLOCATED_PREFIX + "reader";
 
-    private static final String MISSING = "not measured";
-
-    private final List<Measurement> measurements;
-    private final List<Figure> figures;
-
-    /**
-     * @param measurements of all rounds.
-     * @param figures      of all rounds; of allocations only those that count.
-     */
-    public FanoutGoals(final List<Measurement> measurements, final List<Figure> figures)
+    private FanoutGoals()
     {
-        this.measurements = List.copyOf(measurements);
-        this.figures = List.copyOf(figures);
     }
 
-    /**
-     * @return every row, in the order of the table.
-     */
-    public List<Goal> rows()
+    /** Returns every row, in the order of the table. All figures of allocation in the results count. */
+    public static List<Goal> rows(final Results results)
     {
+        final PerRound trips = results.loop(TRIP, true, Measurement::p50Ns);
+
         return List.of(
-            Goals.goal("p50 of acks at 5,000/s, with 16 readers and a stopped one", "x", new Bounds(1.15, 1.05, true),
-                PerRound.against(measurements, CROWD, CALM, false, Measurement::p50Ns), MISSING),
-            Goals.goal("p99 of acks at 5,000/s, with 16 readers and a stopped one", "x", new Bounds(1.3, 1.1, true),
-                PerRound.against(measurements, CROWD, CALM, false, Measurement::p99Ns), MISSING),
-            Goals.goal("frames/s, 256 in flight, with 4 readers", "x", new Bounds(0.9, 0.97, false),
-                PerRound.against(measurements, FEW, CALM, true, Measurement::rate), MISSING),
-            Goals.goal("p50 from commit to reader, one in flight, against one way over Aeron IPC", "x", new Bounds(1.5, 1, true),
-                closed(TRIP, Measurement::p50Ns).dividedBy(closed(ECHO, (each) -> each.p50Ns() / 2.0)),
-                MISSING),
-            againstReplay(),
-            Goals.goal("p50 from commit to reader, one in flight, against Aeron Archive", "x", new Bounds(1, 0.7, true),
-                closed(TRIP, Measurement::p50Ns).dividedBy(figure(ARCHIVE_TRIP)), MISSING),
-            againstArchive(),
-            Goals.goal("bytes allocated per frame, the worst of reader, owner, journals", "B", new Bounds(0, 0, true),
-                PerRound.largest(figures, (name) -> name.startsWith(Goals.ALLOCATED_PREFIX)), MISSING));
+            results.ratio("p50 of acks at 5,000/s, with 16 readers and a stopped one", atMost(1.15, 1.05),
+                results.latencyRatio(CROWD, CALM, Measurement::p50Ns)),
+            results.ratio("p99 of acks at 5,000/s, with 16 readers and a stopped one", atMost(1.3, 1.1),
+                results.latencyRatio(CROWD, CALM, Measurement::p99Ns)),
+            results.ratio("frames/s, 256 in flight, with 4 readers", atLeast(0.9, 0.97), results.rateRatio(FEW, CALM)),
+            results.ratio("p50 from commit to reader, one in flight, against one way over Aeron IPC", atMost(1.5, 1),
+                trips.dividedBy(results.loop(ECHO, true, (each) -> each.p50Ns() / 2.0))),
+            againstReplay(results),
+            results.ratio("p50 from commit to reader, one in flight, against Aeron Archive", atMost(1, 0.7),
+                trips.dividedBy(results.figure(ARCHIVE_TRIP))),
+            againstArchive(results),
+            results.goal("bytes allocated per frame, the worst of reader, owner, journals", "B", Bounds.ZERO,
+                results.largest((name) -> name.startsWith(Goals.ALLOCATED_PREFIX)), Results.NOT_MEASURED));
     }
 
-    /**
-     * @return only the rows about reading stored frames.
-     */
-    public List<Goal> catchUpRows()
+    /** Returns only the rows about reading stored frames. */
+    public static List<Goal> catchUpRows(final Results results)
     {
-        return List.of(againstReplay(), againstArchive());
+        return List.of(againstReplay(results), againstArchive(results));
     }
 
-    private Goal againstReplay()
+    private static Goal againstReplay(final Results results)
     {
-        return Goals.goal("a reader's catch-up from files, frames/s, against a replay", "x", new Bounds(0.7, 1, false),
-            figure(CATCH_UP).dividedBy(figure(REPLAY)), MISSING);
+        return results.ratio("a reader's catch-up from files, frames/s, against a replay", atLeast(0.7, 1), CATCH_UP, REPLAY);
     }
 
-    private Goal againstArchive()
+    private static Goal againstArchive(final Results results)
     {
-        return Goals.goal("a late reader's frames/s, against Aeron Archive", "x", new Bounds(1, 3, false),
-            figure(LATE).dividedBy(figure(ARCHIVE_LATE)), MISSING);
-    }
-
-    private PerRound closed(final String system, final ToDoubleFunction<Measurement> value)
-    {
-        return PerRound.ofLoop(measurements, system, true, value);
-    }
-
-    private PerRound figure(final String name)
-    {
-        return PerRound.largest(figures, name::equals);
+        return results.ratio("a late reader's frames/s, against Aeron Archive", atLeast(1, 3), LATE, ARCHIVE_LATE);
     }
 }

@@ -3,8 +3,8 @@ package io.belay.bench.result;
 import java.util.List;
 import java.util.Locale;
 
-import io.belay.bench.result.BenchFile.Figure;
-import io.belay.bench.result.Goals.Bounds;
+import static io.belay.bench.result.Bounds.atLeast;
+import static io.belay.bench.result.Bounds.atMost;
 
 /**
  * The table of goals for files and the cold tier.
@@ -36,65 +36,57 @@ public final class FileGoals
     /** Figure: the same for the small one. */
     public static final String CHECK_HEAP_SMALL = "check.heap.small";
 
-    private static final String UNKNOWN = "not measured";
-
     private FileGoals()
     {
     }
 
     /** The row of a pull of so many MiB. */
-    public static Goal pull(final List<Figure> all, final int mebibytes)
+    public static Goal pull(final Results results, final int mebibytes)
     {
-        return Goals.goal(String.format(Locale.ROOT, "bytes/s of a pull of %,d MiB, against cp, sync and sha256sum", mebibytes),
-            "x", new Bounds(0.4, 0.8, false), figure(all, PULL_FLOOR).dividedBy(figure(all, PULL)), UNKNOWN);
+        return results.ratio(
+            String.format(Locale.ROOT, "bytes/s of a pull of %,d MiB, against cp, sync and sha256sum", mebibytes),
+            atLeast(0.4, 0.8), PULL_FLOOR, PULL);
     }
 
     /** The rows of acknowledgements: the median round, and the worst one. */
-    public static List<Goal> acks(final List<Measurement> all)
+    public static List<Goal> acks(final Results results)
     {
-        final PerRound ratios = PerRound.against(all, BUSY, Goals.BELAY, false, Measurement::p99Ns);
+        final PerRound ratios = results.latencyRatio(BUSY, Goals.BELAY, Measurement::p99Ns);
 
         return List.of(
-            Goals.goal("p99 of acks at 5,000/s while packing, pulling and uploading", "x", new Bounds(1.5, 1.1, true), ratios,
-                UNKNOWN),
-            Goals.goal("the same, in the worst round", "x", new Bounds(2, 1.1, true), ratios.largestOnly(), UNKNOWN));
+            results.ratio("p99 of acks at 5,000/s while packing, pulling and uploading", atMost(1.5, 1.1), ratios),
+            results.ratio("the same, in the worst round", atMost(2, 1.1), ratios.largestOnly()));
     }
 
     /** The row of so many announced files. */
-    public static Goal many(final List<Figure> all, final int count, final int heapMebibytes)
+    public static Goal many(final Results results, final int count, final int heapMebibytes)
     {
-        return Goals.goal(String.format(Locale.ROOT, "missing of %,d announced files, in a heap of %d MiB", count, heapMebibytes),
-            "", new Bounds(0, 0, true), figure(all, MISSING), UNKNOWN);
+        return results.none(
+            String.format(Locale.ROOT, "missing of %,d announced files, in a heap of %d MiB", count, heapMebibytes),
+            "", MISSING, Results.NOT_MEASURED);
     }
 
     /** The row of adding this many small files. */
-    public static Goal add(final List<Figure> all, final int count)
+    public static Goal add(final Results results, final int count)
     {
-        return Goals.goal(String.format(Locale.ROOT, "files/s of files add, %,d small files, against the baseline", count),
-            "x", new Bounds(3, 10, false), figure(all, ADD).dividedBy(figure(all, ADD_BASELINE)), UNKNOWN);
+        return results.ratio(String.format(Locale.ROOT, "files/s of files add, %,d small files, against the baseline", count),
+            atLeast(3, 10), ADD, ADD_BASELINE);
     }
 
     /** The rows of checking this many objects, against a cold tier that is smaller by a factor. The time must be linear. */
-    public static List<Goal> check(final List<Figure> all, final int count, final int factor)
+    public static List<Goal> check(final Results results, final int count, final int factor)
     {
         final String what = String.format(Locale.ROOT, " of files check, %,d objects against %,d", count, count / factor);
 
         return List.of(
-            Goals.goal("time" + what, "x", new Bounds(factor, factor, true),
-                figure(all, CHECK).dividedBy(figure(all, CHECK_SMALL)), UNKNOWN),
-            Goals.goal("heap" + what, "x", new Bounds(2, 2, true),
-                figure(all, CHECK_HEAP).dividedBy(figure(all, CHECK_HEAP_SMALL)), UNKNOWN));
+            results.ratio("time" + what, atMost(factor, factor), CHECK, CHECK_SMALL),
+            results.ratio("heap" + what, atMost(2, 2), CHECK_HEAP, CHECK_HEAP_SMALL));
     }
 
     /** The row of a rebuild from that kind of store. */
-    public static Goal rebuild(final List<Figure> all, final int frames, final String kind)
+    public static Goal rebuild(final Results results, final int frames, final String kind)
     {
-        return Goals.goal(String.format(Locale.ROOT, "rebuild of %,d frames from %s, against copy + verify", frames, kind),
-            "x", new Bounds(2, 1.2, true), figure(all, REBUILD).dividedBy(figure(all, REBUILD_FLOOR)), UNKNOWN);
-    }
-
-    private static PerRound figure(final List<Figure> all, final String name)
-    {
-        return PerRound.largest(all, name::equals);
+        return results.ratio(String.format(Locale.ROOT, "rebuild of %,d frames from %s, against copy + verify", frames, kind),
+            atMost(2, 1.2), REBUILD, REBUILD_FLOOR);
     }
 }

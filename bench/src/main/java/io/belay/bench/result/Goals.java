@@ -2,16 +2,13 @@ package io.belay.bench.result;
 
 import java.util.List;
 import java.util.Locale;
-import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
 
-import io.belay.bench.result.BenchFile.Figure;
+import static io.belay.bench.result.Bounds.atLeast;
+import static io.belay.bench.result.Bounds.atMost;
 
 /**
- * The table of goals, computed from what was measured. Ratios are taken round by round, because the machine's own speed
- * changes between rounds, and the median over the rounds is what counts.
- * <p>
- * A row that cannot be computed has the value 0, no rounds, and is "unknown", with a note that says what is missing.
+ * The table of goals of {@code bench compare}.
  */
 public final class Goals
 {
@@ -69,17 +66,11 @@ public final class Goals
     private static final double OPEN_RATE = 5000;
     private static final double MB_PER_BYTE = 1e-6;
 
-    private final List<Measurement> measurements;
-    private final List<Figure> figures;
+    private final Results results;
 
-    /**
-     * @param measurements of all rounds.
-     * @param figures      of all rounds.
-     */
-    public Goals(final List<Measurement> measurements, final List<Figure> figures)
+    public Goals(final Results results)
     {
-        this.measurements = List.copyOf(measurements);
-        this.figures = List.copyOf(figures);
+        this.results = results;
     }
 
     /** Returns the rows that a release must meet. */
@@ -96,31 +87,39 @@ public final class Goals
                 atLeast(1.8, 4)),
             againstPeer("frames/s, 256 in flight, against Aeron Cluster at level 0", NO_DISK_CLUSTER, 256, Measurement::rate,
                 atLeast(0.55, 1)),
-            goal("frames/s, 256 in flight, released client, against the baseline", "x", atLeast(1.4, 2.2),
+            results.goal("frames/s, 256 in flight, released client, against the baseline", "x", atLeast(1.4, 2.2),
                 rateAt256(RELEASED_CLIENT).dividedBy(rateAt256(BASELINE)), NO_BASELINE),
-            goal("frames/s, 256 in flight, 1,000 markets, against the baseline", "x", atLeast(1.5, 4),
+            results.goal("frames/s, 256 in flight, 1,000 markets, against the baseline", "x", atLeast(1.5, 4),
                 rateAt256(BELAY_MARKETS).dividedBy(rateAt256(BASELINE_MARKETS)), NO_BASELINE),
-            goal("device bytes per byte of payload, per replica", "", atMost(1.5, 1.1),
-                scaled(DEVICE_BYTES, 1), "needs 256 in flight, and --dir on a block device"),
-            goal("idle node with 1,000 markets: memory", "MB", atMost(250, 120),
-                scaled(IDLE_MEMORY, MB_PER_BYTE), "an idle node was not measured"),
+            results.goal("device bytes per byte of payload, per replica", "", atMost(1.5, 1.1),
+                results.figure(DEVICE_BYTES), "needs 256 in flight, and --dir on a block device"),
+            results.goal("idle node with 1,000 markets: memory", "MB", atMost(250, 120),
+                idleMegabytes(), "an idle node was not measured"),
             allocation("bytes allocated per append, the worst of client, owner and journal", ""),
             allocation("bytes allocated per append with 1,000 markets", BELAY_MARKETS + "."));
     }
 
     private Goal allocation(final String name, final String prefix)
     {
-        final Goal goal = goal(name, "B", atMost(0, 0),
-            PerRound.largest(figures, (figure) -> figure.startsWith(prefix + ALLOCATED_PREFIX)), "allocation was not measured");
-        final PerRound mean = scaled(prefix + ALLOCATION_MEAN, 1);
+        final Goal goal = results.goal(name, "B", Bounds.ZERO,
+            results.largest((figure) -> figure.startsWith(prefix + ALLOCATED_PREFIX)), "allocation was not measured");
+        final PerRound mean = results.figure(prefix + ALLOCATION_MEAN);
 
         return mean.isEmpty() ? goal :
-            noted(goal, goal.met(), String.format(Locale.ROOT, "mean with new files %.2f B", mean.median()));
+            goal.noted(goal.met(), String.format(Locale.ROOT, "mean with new files %.2f B", mean.median()));
+    }
+
+    private PerRound idleMegabytes()
+    {
+        final PerRound values = results.figure(IDLE_MEMORY);
+        values.values().replaceAll((round, bytes) -> bytes * MB_PER_BYTE);
+
+        return values;
     }
 
     private PerRound rateAt256(final String system)
     {
-        return PerRound.of(select(system, (each) -> isClosed(each, 256)), Measurement::rate);
+        return PerRound.of(results.of(system, (load) -> isClosed(load, 256)), Measurement::rate);
     }
 
     /**
@@ -129,35 +128,29 @@ public final class Goals
      */
     private Goal openLoopTailAgainstPair()
     {
-        final List<Measurement> tries = select(BELAY, Goals::isSteadyOpenLoop);
+        final List<Measurement> tries = results.of(BELAY, Goals::isSteadyOpenLoop);
         final long misses = tries.stream().filter((each) -> !each.valid()).count();
         final Goal goal = ratio("p99, open loop at 5,000/s, against the bare pair in the same loop", atMost(1.5, 0.5),
-            PerRound.of(tries, Measurement::p99Ns), PerRound.of(select(PAIR, Goals::isSteadyOpenLoop), Measurement::p99Ns));
+            PerRound.of(tries, Measurement::p99Ns), PerRound.of(results.of(PAIR, Goals::isSteadyOpenLoop), Measurement::p99Ns));
 
-        return 0 == misses ? goal : noted(goal, "missed", "the rate was missed in " + misses + " of " + tries.size() + " rounds");
+        return 0 == misses ? goal : goal.noted(results.isQuick() ? Goal.UNKNOWN : Goal.MISSED,
+            "the rate was missed in " + misses + " of " + tries.size() + " rounds");
     }
 
-    private static boolean isSteadyOpenLoop(final Measurement each)
+    private static boolean isSteadyOpenLoop(final Load load)
     {
-        return isOpen(each, OPEN_RATE);
+        return "open".equals(load.kind()) && OPEN_RATE == load.rate() && BYTES == load.bytes() && load.markets() <= 1;
     }
 
-    private static boolean isOpen(final Measurement each, final double rate)
+    private static boolean isClosed(final Load load, final int inFlight)
     {
-        return "open".equals(each.load().kind()) && rate == each.load().rate() && BYTES == each.load().bytes() &&
-            each.load().markets() <= 1;
-    }
-
-    private static boolean isClosed(final Measurement each, final int inFlight)
-    {
-        return each.load().isClosed() && inFlight == each.load().inFlight() &&
-            BYTES == each.load().bytes();
+        return load.isClosed() && inFlight == load.inFlight() && BYTES == load.bytes();
     }
 
     /** Of a system with one market, and so many in flight. */
     private PerRound closed(final String system, final int inFlight, final ToDoubleFunction<Measurement> value)
     {
-        return PerRound.of(select(system, (each) -> isClosed(each, inFlight) && each.load().markets() <= 1), value);
+        return PerRound.of(results.of(system, (load) -> isClosed(load, inFlight) && load.markets() <= 1), value);
     }
 
     private Goal againstPeer(
@@ -166,65 +159,10 @@ public final class Goals
         return ratio(name, bounds, closed(BELAY, inFlight, value), closed(peer, inFlight, value));
     }
 
-    private static Goal ratio(final String name, final Bounds bounds, final PerRound values, final PerRound bases)
+    private Goal ratio(final String name, final Bounds bounds, final PerRound values, final PerRound bases)
     {
-        return goal(name, "x", bounds, values.dividedBy(bases),
+        return results.goal(name, "x", bounds, values.dividedBy(bases),
             values.isEmpty() ? "Belay was not measured under that load" :
                 bases.isEmpty() ? "there is nothing to compare with" : "the two were not measured in the same round");
-    }
-
-    static Goal goal(
-        final String name, final String unit, final Bounds bounds, final PerRound values, final String missing)
-    {
-        if (values.isEmpty())
-        {
-            return new Goal(
-                name, 0, 0, unit, 0, bounds.must(), bounds.aim(), bounds.lowerIsBetter(), "unknown", missing);
-        }
-
-        return new Goal(name, values.median(), values.spread(), unit, values.count(), bounds.must(), bounds.aim(),
-            bounds.lowerIsBetter(), bounds.met(values.median()), null);
-    }
-
-    private static Goal noted(final Goal goal, final String met, final String note)
-    {
-        return new Goal(goal.name(), goal.value(), goal.spread(), goal.unit(), goal.rounds(), goal.must(), goal.aim(),
-            goal.lowerIsBetter(), met, note);
-    }
-
-    private PerRound scaled(final String name, final double factor)
-    {
-        final PerRound values = PerRound.largest(figures, name::equals);
-        values.values().replaceAll((round, value) -> value * factor);
-
-        return values;
-    }
-
-    private List<Measurement> select(final String system, final Predicate<Measurement> filter)
-    {
-        return measurements.stream().filter((each) -> system.equals(each.system()) && filter.test(each)).toList();
-    }
-
-    private static Bounds atMost(final double must, final double aim)
-    {
-        return new Bounds(must, aim, true);
-    }
-
-    private static Bounds atLeast(final double must, final double aim)
-    {
-        return new Bounds(must, aim, false);
-    }
-
-    record Bounds(double must, double aim, boolean lowerIsBetter)
-    {
-        String met(final double value)
-        {
-            return isWithin(value, aim) ? "aim" : isWithin(value, must) ? "must" : "missed";
-        }
-
-        private boolean isWithin(final double value, final double bound)
-        {
-            return lowerIsBetter ? value <= bound : value >= bound;
-        }
     }
 }

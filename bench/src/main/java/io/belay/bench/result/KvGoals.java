@@ -3,8 +3,8 @@ package io.belay.bench.result;
 import java.util.List;
 import java.util.Locale;
 
-import io.belay.bench.result.BenchFile.Figure;
-import io.belay.bench.result.Goals.Bounds;
+import static io.belay.bench.result.Bounds.atLeast;
+import static io.belay.bench.result.Bounds.atMost;
 
 /**
  * The table of goals for the key-value store. Each row divides two figures of the same round. A figure is named by its part and
@@ -29,43 +29,41 @@ public final class KvGoals
     {
     }
 
-    public static List<Goal> put(final List<Figure> all)
+    public static List<Goal> put(final Results results)
     {
-        return List.of(row("one put, p50, against a plain append", new Bounds(1.4, 1.15, true), all, "put", FLOOR));
+        return againstFloor(results, "one put, p50, against a plain append", atMost(1.4, 1.15), "put");
     }
 
-    public static List<Goal> rate(final List<Figure> all)
+    public static List<Goal> rate(final Results results)
     {
-        return againstEtcd("puts/s, 64 in flight", new Bounds(5, 15, false), all, "rate");
+        return againstEtcd(results, "puts/s, 64 in flight", atLeast(5, 15), "rate");
     }
 
-    public static List<Goal> txn(final List<Figure> all)
+    public static List<Goal> txn(final Results results)
     {
-        return againstEtcd("transaction with two puts, p50", new Bounds(0.3, 0.1, true), all, "txn");
+        return againstEtcd(results, "transaction with two puts, p50", atMost(0.3, 0.1), "txn");
     }
 
-    public static List<Goal> scan(final List<Figure> all)
+    public static List<Goal> scan(final Results results)
     {
-        return List.of(row("keys/s of a scan of the present, against a raw LMDB cursor", new Bounds(0.7, 0.9, false), all,
-            "scan", FLOOR));
+        return againstFloor(results, "keys/s of a scan of the present, against a raw LMDB cursor", atLeast(0.7, 0.9), "scan");
     }
 
     /** The rows of a store of so many versions. */
-    public static List<Goal> size(final List<Figure> all, final long versions)
+    public static List<Goal> size(final Results results, final long versions)
     {
         final String against = String.format(Locale.ROOT, ", %,d versions against a tenth", versions);
-        final Bounds bounds = new Bounds(2, 1.3, true);
+        final Bounds bounds = atMost(2, 1.3);
 
         return List.of(
-            ratio("time per put" + against, bounds, all, "size.put" + LARGE, "size.put" + SMALL),
-            ratio("time per get" + against, bounds, all, "size.get" + LARGE, "size.get" + SMALL),
-            ratio("anonymous memory" + against, bounds, all, "size.own" + LARGE, "size.own" + SMALL));
+            results.ratio("time per put" + against, bounds, "size.put" + LARGE, "size.put" + SMALL),
+            results.ratio("time per get" + against, bounds, "size.get" + LARGE, "size.get" + SMALL),
+            results.ratio("anonymous memory" + against, bounds, "size.own" + LARGE, "size.own" + SMALL));
     }
 
-    public static List<Goal> idle(final List<Figure> all)
+    public static List<Goal> idle(final Results results)
     {
-        return List.of(row("p50 of plain appends, idle store beside them against none", new Bounds(1.05, 1, true), all,
-            "idle", FLOOR));
+        return againstFloor(results, "p50 of plain appends, idle store beside them against none", atMost(1.05, 1), "idle");
     }
 
     /** For people. */
@@ -74,19 +72,14 @@ public final class KvGoals
         return "etcd with " + members + (1 == members ? " member" : " members");
     }
 
-    private static List<Goal> againstEtcd(final String name, final Bounds bounds, final List<Figure> all, final String part)
+    private static List<Goal> againstEtcd(final Results results, final String name, final Bounds bounds, final String part)
     {
-        return MEMBERS.stream().map((count) -> row(name + ", against " + etcd(count), bounds, all, part, ETCD + count)).toList();
+        return MEMBERS.stream()
+            .map((count) -> results.ratio(name + ", against " + etcd(count), bounds, part + BELAY, part + ETCD + count)).toList();
     }
 
-    private static Goal row(final String name, final Bounds bounds, final List<Figure> all, final String part, final String base)
+    private static List<Goal> againstFloor(final Results results, final String name, final Bounds bounds, final String part)
     {
-        return ratio(name, bounds, all, part + BELAY, part + base);
-    }
-
-    private static Goal ratio(final String name, final Bounds bounds, final List<Figure> all, final String of, final String base)
-    {
-        return Goals.goal(name, "x", bounds, PerRound.largest(all, of::equals).dividedBy(PerRound.largest(all, base::equals)),
-            "not measured");
+        return List.of(results.ratio(name, bounds, part + BELAY, part + FLOOR));
     }
 }

@@ -2,9 +2,10 @@ package io.belay.bench.result;
 
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 
-import io.belay.bench.result.BenchFile.Figure;
-import io.belay.bench.result.Goals.Bounds;
+import static io.belay.bench.result.Bounds.atLeast;
+import static io.belay.bench.result.Bounds.atMost;
 
 /**
  * The table of goals for sealed links: what they cost, and what strangers can make them cost.
@@ -26,43 +27,38 @@ public final class LinkGoals
 
     /** A sender that gets too little CPU time would make the flood look harmless. */
     private static final double FLOOD_RATE_MIN = 45_000;
-    private static final String MISSING = "not measured";
 
     private LinkGoals()
     {
     }
 
-    /**
-     * @param all     measurements of all rounds.
-     * @param figures of all rounds.
-     * @return every row, in the order of the table.
-     */
-    public static List<Goal> rows(final List<Measurement> all, final List<Figure> figures)
+    /** Returns every row, in the order of the table. */
+    public static List<Goal> rows(final Results results)
     {
-        final double sent = PerRound.largest(figures, (FLOODED + FLOOD_RATE)::equals).median();
+        final double sent = results.figure(FLOODED + FLOOD_RATE).median();
         final boolean isTooWeak = sent < FLOOD_RATE_MIN;
 
         return List.of(
-            Goals.goal("p50 of acks at 5,000/s, sealed against plain", "x", new Bounds(1.25, 1.1, true),
-                PerRound.against(all, SEALED, Goals.BELAY, false, Measurement::p50Ns), MISSING),
-            Goals.goal("p99 of acks at 5,000/s, sealed against plain", "x", new Bounds(1.5, 1.15, true),
-                PerRound.against(all, SEALED, Goals.BELAY, false, Measurement::p99Ns), MISSING),
-            Goals.goal("frames/s, 256 in flight, sealed against plain", "x", new Bounds(0.75, 0.9, false),
-                PerRound.against(all, SEALED, Goals.BELAY, true, Measurement::rate), MISSING),
-            Goals.goal("p99 of acks under 50,000 foreign datagrams/s, against none", "x", new Bounds(2, 1.3, true),
-                PerRound.against(all, FLOODED, SEALED, false, Measurement::p99Ns), MISSING),
-            Goals.goal("p99 under 50,000 foreign datagrams/s, against an unrelated socket", "x", new Bounds(2, 1.2, true),
-                PerRound.against(isTooWeak ? List.of() : all, FLOODED, BESIDE_FLOOD, false, Measurement::p99Ns),
-                isTooWeak ? String.format(Locale.ROOT, "only %,.0f datagrams/s were sent", sent) : MISSING));
+            results.ratio("p50 of acks at 5,000/s, sealed against plain", atMost(1.25, 1.1),
+                results.latencyRatio(SEALED, Goals.BELAY, Measurement::p50Ns)),
+            results.ratio("p99 of acks at 5,000/s, sealed against plain", atMost(1.5, 1.15),
+                results.latencyRatio(SEALED, Goals.BELAY, Measurement::p99Ns)),
+            results.ratio("frames/s, 256 in flight, sealed against plain", atLeast(0.75, 0.9),
+                results.rateRatio(SEALED, Goals.BELAY)),
+            results.ratio("p99 of acks under 50,000 foreign datagrams/s, against none", atMost(2, 1.3),
+                results.latencyRatio(FLOODED, SEALED, Measurement::p99Ns)),
+            results.goal("p99 under 50,000 foreign datagrams/s, against an unrelated socket", "x", atMost(2, 1.2),
+                isTooWeak ? new PerRound(Map.of()) : results.latencyRatio(FLOODED, BESIDE_FLOOD, Measurement::p99Ns),
+                isTooWeak ? String.format(Locale.ROOT, "only %,.0f datagrams/s were sent", sent) : Results.NOT_MEASURED));
     }
 
     /** Returns the rows that compare encrypted links with those of another build. */
-    public static List<Goal> againstBaseline(final List<Measurement> all)
+    public static List<Goal> againstBaseline(final Results results)
     {
         return List.of(
-            Goals.goal("p50 of acks at 5,000/s, sealed against the baseline sealed", "x", new Bounds(1.05, 1.02, true),
-                PerRound.against(all, SEALED, BASELINE_SEALED, false, Measurement::p50Ns), MISSING),
-            Goals.goal("frames/s, 256 in flight, sealed against the baseline sealed", "x", new Bounds(0.95, 0.98, false),
-                PerRound.against(all, SEALED, BASELINE_SEALED, true, Measurement::rate), MISSING));
+            results.ratio("p50 of acks at 5,000/s, sealed against the baseline sealed", atMost(1.05, 1.02),
+                results.latencyRatio(SEALED, BASELINE_SEALED, Measurement::p50Ns)),
+            results.ratio("frames/s, 256 in flight, sealed against the baseline sealed", atLeast(0.95, 0.98),
+                results.rateRatio(SEALED, BASELINE_SEALED)));
     }
 }

@@ -2,15 +2,11 @@ package io.belay.bench.result;
 
 import java.util.Arrays;
 import java.util.Collection;
-import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.DoubleBinaryOperator;
-import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
-
-import io.belay.bench.result.BenchFile.Figure;
 
 /**
  * One value a round. Values of the same round were measured within seconds of each other, so their ratio says more than
@@ -29,34 +25,6 @@ public record PerRound(Map<Integer, Double> values)
     {
         return new PerRound(measurements.stream().filter(Measurement::valid)
             .collect(Collectors.groupingBy(Measurement::round, TreeMap::new, Collectors.averagingDouble(value))));
-    }
-
-    /** Of one system. An open loop that was late counts, too: its times begin when appends were due, so that they tell of it. */
-    static PerRound ofLoop(
-        final List<Measurement> all, final String system, final boolean isClosed, final ToDoubleFunction<Measurement> value)
-    {
-        return new PerRound(all.stream()
-            .filter((each) -> system.equals(each.system()) && isClosed == each.load().isClosed())
-            .filter((each) -> each.count() > 0 && 0 == each.failed())
-            .collect(Collectors.toMap(Measurement::round, value::applyAsDouble, Math::max, TreeMap::new)));
-    }
-
-    /** The same, divided by that of another system. */
-    static PerRound against(
-        final List<Measurement> all,
-        final String system,
-        final String base,
-        final boolean isClosed,
-        final ToDoubleFunction<Measurement> value)
-    {
-        return ofLoop(all, system, isClosed, value).dividedBy(ofLoop(all, base, isClosed, value));
-    }
-
-    /** The largest of each round, of the figures whose name is meant. */
-    static PerRound largest(final List<Figure> figures, final Predicate<String> isMeant)
-    {
-        return new PerRound(figures.stream().filter((each) -> isMeant.test(each.name()))
-            .collect(Collectors.toMap(Figure::round, Figure::value, Math::max, TreeMap::new)));
     }
 
     /**

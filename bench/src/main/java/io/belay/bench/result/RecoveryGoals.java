@@ -2,8 +2,8 @@ package io.belay.bench.result;
 
 import java.util.List;
 
-import io.belay.bench.result.BenchFile.Figure;
-import io.belay.bench.result.Goals.Bounds;
+import static io.belay.bench.result.Bounds.atLeast;
+import static io.belay.bench.result.Bounds.atMost;
 
 /**
  * The table of goals for nodes that come back.
@@ -23,43 +23,19 @@ public final class RecoveryGoals
     /** Name of the figure that holds the seconds of a restart. */
     public static final String RESTART = "restart";
 
-    private final List<Measurement> measurements;
-    private final List<Figure> figures;
-
-    /**
-     * @param measurements of live appends.
-     * @param figures      of the run.
-     */
-    public RecoveryGoals(final List<Measurement> measurements, final List<Figure> figures)
+    private RecoveryGoals()
     {
-        this.measurements = List.copyOf(measurements);
-        this.figures = List.copyOf(figures);
     }
 
-    /**
-     * @return every row, in the order of the table.
-     */
-    public List<Goal> rows()
+    /** Returns every row, in the order of the table. */
+    public static List<Goal> rows(final Results results)
     {
         return List.of(
-            Goals.goal("catch-up beside live appends, frames/s, against a replay of the same files over Aeron's UDP",
-                "x", new Bounds(0.5, 1, false), figure(CATCH_UP).dividedBy(figure(REPLAY_AERON)), "not measured"),
-            Goals.goal("the same against a replay that only reads and checks them",
-                "x", new Bounds(0.5, 1, false), figure(CATCH_UP).dividedBy(figure(REPLAY)), "not measured"),
-            Goals.goal("p99 of live appends beside a catch-up, against without",
-                "x", new Bounds(2, 1.2, true), tail(BUSY).dividedBy(tail(CALM)), "not measured"),
-            Goals.goal("restart of an owner after a kill, until its market is live on two disks",
-                "s", new Bounds(3, 2, true), figure(RESTART), "not measured"));
-    }
-
-    private PerRound figure(final String name)
-    {
-        return PerRound.largest(figures, name::equals);
-    }
-
-    private PerRound tail(final String system)
-    {
-        return PerRound.of(
-            measurements.stream().filter((each) -> system.equals(each.system())).toList(), Measurement::p99Ns);
+            results.ratio("catch-up beside live appends, frames/s, against a replay of the same files over Aeron's UDP",
+                atLeast(0.5, 1), CATCH_UP, REPLAY_AERON),
+            results.ratio("the same against a replay that only reads and checks them", atLeast(0.5, 1), CATCH_UP, REPLAY),
+            results.ratio("p99 of live appends beside a catch-up, against without", atMost(2, 1.2),
+                results.latencyRatio(BUSY, CALM, Measurement::p99Ns)),
+            results.goal("restart of an owner after a kill, until its market is live on two disks", "s", atMost(3, 2), RESTART));
     }
 }

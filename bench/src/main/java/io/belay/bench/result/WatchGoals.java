@@ -3,8 +3,7 @@ package io.belay.bench.result;
 import java.util.List;
 import java.util.Locale;
 
-import io.belay.bench.result.BenchFile.Figure;
-import io.belay.bench.result.Goals.Bounds;
+import static io.belay.bench.result.Bounds.atMost;
 
 /**
  * The table of goals for watching a cluster.
@@ -20,33 +19,28 @@ public final class WatchGoals
     /** Figure: seconds from the kill of a node to its row. */
     public static final String ROW = "kill.row";
 
-    private static final String UNKNOWN = "not measured";
-
     private WatchGoals()
     {
     }
 
     /** The rows of {@code belay metrics} with so many markets. */
-    public static List<Goal> metrics(final List<Measurement> all, final List<Figure> figures, final int markets)
+    public static List<Goal> metrics(final Results results, final int markets)
     {
         final String with = String.format(Locale.ROOT, " with %,d markets", markets);
-        final Bounds acks = new Bounds(1.05, 1, true);
+        final Bounds acks = atMost(1.05, 1);
 
         return List.of(
-            Goals.goal("p50 of acks at 5,000/s" + with + ", scraped against not", "x", acks,
-                PerRound.against(all, SCRAPED, Goals.BELAY, false, Measurement::p50Ns), UNKNOWN),
-            Goals.goal("p99 of acks at 5,000/s" + with + ", scraped against not", "x", acks,
-                PerRound.against(all, SCRAPED, Goals.BELAY, false, Measurement::p99Ns), UNKNOWN),
-            Goals.goal("time of /metrics" + with, "ms", new Bounds(100, 20, true),
-                PerRound.largest(figures, SCRAPE::equals), UNKNOWN),
-            Goals.goal("resident memory of belay metrics" + with, "MB", new Bounds(100, 60, true),
-                PerRound.largest(figures, MEMORY::equals), UNKNOWN));
+            results.ratio("p50 of acks at 5,000/s" + with + ", scraped against not", acks,
+                results.latencyRatio(SCRAPED, Goals.BELAY, Measurement::p50Ns)),
+            results.ratio("p99 of acks at 5,000/s" + with + ", scraped against not", acks,
+                results.latencyRatio(SCRAPED, Goals.BELAY, Measurement::p99Ns)),
+            results.goal("time of /metrics" + with, "ms", atMost(100, 20), SCRAPE),
+            results.goal("resident memory of belay metrics" + with, "MB", atMost(100, 60), MEMORY));
     }
 
     /** The row of a node's death. */
-    public static Goal kill(final List<Figure> figures)
+    public static Goal kill(final Results results)
     {
-        return Goals.goal("from kill -9 of a node to its row in cluster status --watch", "s", new Bounds(2, 1, true),
-            PerRound.largest(figures, ROW::equals), UNKNOWN);
+        return results.goal("from kill -9 of a node to its row in cluster status --watch", "s", atMost(2, 1), ROW);
     }
 }

@@ -5,11 +5,13 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 
+import io.belay.bench.load.LoadException;
 import io.belay.bench.load.LoadPlan;
 import io.belay.bench.process.LoadedSystem;
 import io.belay.bench.process.RunException;
@@ -17,6 +19,7 @@ import io.belay.bench.result.BenchFile;
 import io.belay.bench.result.BenchFile.Figure;
 import io.belay.bench.result.Goal;
 import io.belay.bench.result.Measurement;
+import io.belay.bench.result.Results;
 
 /**
  * What a benchmark has found so far. A measurement is shown as soon as it is added.
@@ -31,6 +34,15 @@ public final class Findings
     private final Map<String, Map<String, String>> settings = new TreeMap<>();
     private final List<Measurement> measurements = new ArrayList<>();
     private final List<Figure> figures = new ArrayList<>();
+    private final List<String> failures = new ArrayList<>();
+    private final List<String> warnings = new ArrayList<>();
+
+    /** What may fail without ending the run. */
+    @FunctionalInterface
+    public interface Step
+    {
+        void run() throws RunException, IOException, InterruptedException;
+    }
 
     public Findings(final String command, final Path directory, final BenchScreen screen, final QuickOption quick)
     {
@@ -96,6 +108,58 @@ public final class Findings
         figures.add(figure);
     }
 
+    /** Adds a figure, and shows it. */
+    public void figure(final String name, final int round, final double value, final String unit, final String label)
+    {
+        add(new Figure(name, round, value, unit, label));
+        screen.line(String.format(Locale.ROOT, "round %d  %-70s %,14.2f %s", round, label, value, unit));
+    }
+
+    /** Answers whether the step has succeeded. If not, its failure is shown and kept, after the words that say where it was. */
+    public boolean attempt(final String where, final Step step) throws IOException, InterruptedException
+    {
+        try
+        {
+            step.run();
+
+            return true;
+        }
+        catch (final RunException | LoadException ex)
+        {
+            failures.add(where + ": " + ex.getMessage());
+            screen.line(where + ": " + ex.getMessage());
+
+            return false;
+        }
+    }
+
+    /** What could not be measured, in words. */
+    public List<String> failures()
+    {
+        return failures;
+    }
+
+    /** Lines that are repeated below the table of goals. */
+    public List<String> warnings()
+    {
+        return warnings;
+    }
+
+    /**
+     * Returns whether nothing has failed and all goals are met. A quick run evaluates only the goals of correctness, so it passes
+     * if no goal is missed and no request has failed.
+     */
+    public boolean passes(final List<Goal> goals)
+    {
+        if (isQuick())
+        {
+            return failures.isEmpty() && goals.stream().noneMatch((goal) -> Goal.MISSED.equals(goal.met())) &&
+                measurements.stream().allMatch((each) -> 0 == each.failed());
+        }
+
+        return failures.isEmpty() && goals.stream().allMatch(Goal::isMet);
+    }
+
     /** Replaces all measurements by what can be said of them only at the end. Nothing is shown. */
     public void revise(final UnaryOperator<List<Measurement>> revision)
     {
@@ -109,9 +173,9 @@ public final class Findings
         return measurements;
     }
 
-    public List<Figure> figures()
+    public Results results()
     {
-        return figures;
+        return new Results(measurements, figures, isQuick());
     }
 
     /** All of it, with a look at the machine. */

@@ -1,9 +1,6 @@
 package io.belay.bench.run;
 
 import java.util.List;
-import java.util.Locale;
-
-import io.belay.bench.result.BenchFile.Figure;
 
 /**
  * Where a part puts what it finds.
@@ -20,7 +17,6 @@ public record Notes(Findings found, List<String> failures)
 
     public void figure(final String name, final int round, final double value, final String unit, final String label)
     {
-        found.add(new Figure(name, round, value, unit, label));
-        found.screen().line(String.format(Locale.ROOT, "round %d  %-70s %,14.2f %s", round, label, value, unit));
+        found.figure(name, round, value, unit, label);
     }
 }

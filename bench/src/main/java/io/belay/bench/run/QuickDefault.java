@@ -6,7 +6,8 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Gives an option another default under {@code --quick}. The field must be an {@code int}, a {@code long} or a {@link Duration}.
+ * Gives an option another default under {@code --quick}. The field must be an {@code int}, a {@code long}, a list of integers, a
+ * {@code String} or a {@link Duration}.
  */
 @Target(ElementType.FIELD)
 @Retention(RetentionPolicy.RUNTIME)

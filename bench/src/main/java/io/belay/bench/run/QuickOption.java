@@ -3,6 +3,7 @@ package io.belay.bench.run;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 import picocli.CommandLine;
 import picocli.CommandLine.Model.OptionSpec;
@@ -21,7 +22,7 @@ public final class QuickOption
 
     @Option(names = "--quick",
         description = "Lowers the defaults so that the run takes under two minutes on two idle cores. Options that you give " +
-            "still apply. The results are marked as quick.")
+            "still apply. The results are marked as quick, and goals of speed are not evaluated.")
     private boolean isQuick;
 
     private final List<String> applied = new ArrayList<>();
@@ -52,6 +53,16 @@ public final class QuickOption
         if (int.class == type)
         {
             return Integer.valueOf(value);
+        }
+
+        if (List.class == type)
+        {
+            return Stream.of(value.split(",", -1)).map(Integer::valueOf).toList();
+        }
+
+        if (String.class == type)
+        {
+            return value;
         }
 
         return long.class == type ? Long.valueOf(value) : new Duration().convert(value);

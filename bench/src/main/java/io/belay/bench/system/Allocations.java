@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 
 import io.belay.bench.process.NodeFile;
 import io.belay.bench.result.BenchFile;
+import io.belay.bench.result.PerRound;
 import io.belay.node.NodeCounters.NodeField;
 import io.belay.node.NodeStatus;
 
@@ -83,12 +84,11 @@ final class Allocations
 
     private BenchFile.Figure figure(final String name, final String label, final ToLongFunction<Seen> bytes)
     {
-        final double[] perAppend = stretches.stream()
-            .mapToDouble((stretch) -> bytes.applyAsLong(stretch) / (double)stretch.appends).sorted().toArray();
+        final double perAppend = PerRound.median(stretches, (stretch) -> bytes.applyAsLong(stretch) / (double)stretch.appends);
 
-        return new BenchFile.Figure(name, round, perAppend[perAppend.length / 2], "B/append",
+        return new BenchFile.Figure(name, round, perAppend, "B/append",
             String.format(Locale.ROOT, "%s, the median of %d looks; %,d bytes in all, for %,d appends", label,
-                perAppend.length, stretches.stream().mapToLong(bytes).sum(), stretches.stream().mapToLong(Seen::appends).sum()));
+                stretches.size(), stretches.stream().mapToLong(bytes).sum(), stretches.stream().mapToLong(Seen::appends).sum()));
     }
 
     /** Starts a count that leaves nothing out. The result gives the bytes per append since now, of the worst node thread. */

@@ -51,7 +51,7 @@ final class KillPart implements Part<Pair>
     @Override
     public List<Goal> goals(final Findings found)
     {
-        return List.of(WatchGoals.kill(found.figures()));
+        return List.of(WatchGoals.kill(found.results()));
     }
 
     @Override

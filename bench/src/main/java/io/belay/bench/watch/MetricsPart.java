@@ -47,7 +47,7 @@ record MetricsPart(int markets, long warmupNs, long windowNs) implements Part<Pa
     @Override
     public List<Goal> goals(final Findings found)
     {
-        return WatchGoals.metrics(found.measurements(), found.figures(), markets);
+        return WatchGoals.metrics(found.results(), markets);
     }
 
     @Override

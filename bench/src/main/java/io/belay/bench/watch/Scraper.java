@@ -104,7 +104,7 @@ final class Scraper implements AutoCloseable
             throw failure;
         }
 
-        final double medianMs = PerRound.median(timesMs.stream().mapToDouble(Double::doubleValue).toArray());
+        final double medianMs = PerRound.median(timesMs, Double::doubleValue);
         timesMs.clear();
 
         return medianMs;

@@ -2,17 +2,15 @@ package io.belay.bench.watch;
 
 import java.io.IOException;
 import java.util.List;
-import java.util.concurrent.Callable;
 
 import io.belay.bench.load.LoadException;
 import io.belay.bench.process.RunException;
 import io.belay.bench.run.Duration;
 import io.belay.bench.run.Findings;
 import io.belay.bench.run.Part;
-import io.belay.bench.run.Parts;
+import io.belay.bench.run.PartsBenchmark;
 import io.belay.bench.run.QuickDefault;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
@@ -20,25 +18,13 @@ import picocli.CommandLine.Option;
  */
 @Command(
     name = "watch",
-    mixinStandardHelpOptions = true,
-    sortOptions = false,
     description = {
         "Measures 'belay metrics' and 'belay cluster status' beside real pairs of nodes.",
         "metrics: 5,000 appends a second over all markets while the owner's metrics are scraped each second, against no such " +
             "process; the time of those scrapes, and the memory of the process.",
-        "kill: from kill -9 of a node with two markets to its row in 'cluster status --watch'."},
-    footerHeading = "%nExit codes:%n",
-    footer = {
-        "  0 every `must` was met, 1 one was missed or could not be measured, 2 usage,",
-        "  6 cannot run here, 70 a defect."
-    })
-public final class WatchCommand implements Callable<Integer>
+        "kill: from kill -9 of a node with two markets to its row in 'cluster status --watch'."})
+public final class WatchCommand extends PartsBenchmark
 {
-    private static final List<String> PARTS = List.of(MetricsPart.NAME, KillPart.NAME);
-
-    @Option(names = "--only", split = ",", paramLabel = "PART", description = "metrics or kill. Default: both.")
-    private List<String> only = PARTS;
-
     @Option(names = "--markets", paramLabel = "N", defaultValue = "1000",
         description = "metrics: how many there are. Default: ${DEFAULT-VALUE}.")
     private int markets;
@@ -53,28 +39,16 @@ public final class WatchCommand implements Callable<Integer>
         description = "metrics: of each measurement. Default: ${DEFAULT-VALUE}.")
     private Duration duration;
 
-    @Mixin
-    private Parts parts;
-
     @Override
-    public Integer call() throws IOException, InterruptedException
-    {
-        return parts.run(this::measure);
-    }
-
-    private int measure(final Findings found) throws RunException, IOException, InterruptedException
+    protected int measure(final Findings found) throws RunException, IOException, InterruptedException
     {
         if (markets < 1 || 0 == warmup.ns() || 0 == duration.ns())
         {
             throw new LoadException("--markets, --warmup and --duration must be above 0");
         }
 
-        return parts.measure(found, Parts.chosen(PARTS, only).stream().map(this::part).toList(),
-            (site, settings) -> new Pair(site, settings.advised()));
-    }
+        final List<Part<Pair>> parts = List.of(new MetricsPart(markets, warmup.ns(), duration.ns()), new KillPart());
 
-    private Part<Pair> part(final String name)
-    {
-        return MetricsPart.NAME.equals(name) ? new MetricsPart(markets, warmup.ns(), duration.ns()) : new KillPart();
+        return measureParts(found, parts, (site, settings) -> new Pair(site, settings.advised()));
     }
 }

@@ -69,7 +69,7 @@ class RecoveryCommandTest
             () -> out + "\n" + err);
 
         final BenchFile found = BenchJson.readBench(json);
-        assertEquals(List.of(), found.goals().stream().filter((goal) -> "unknown".equals(goal.met())).toList());
+        assertEquals(List.of(), found.goals().stream().filter((goal) -> 0 == goal.rounds()).toList());
         assertTrue(found.goals().stream().mapToDouble(Goal::value).allMatch((value) -> value > 0), out::toString);
         assertEquals(2, found.measurements().size());
         assertTrue(out.toString().contains("caught up, beside live appends"), out::toString);

@@ -59,11 +59,12 @@ class QuickOptionTest
     }
 
     @Test
-    void shouldSetTheOptionsOfACommandAndOfItsMixins() throws IOException
+    void shouldSetTheOptionsOfACommandAndOfItsSuperclassesAndMixins() throws IOException
     {
         final String line = firstLine("watch --quick");
 
-        assertTrue(line.contains("(--warmup 4s --duration 2s --rounds 1)"), line);
+        assertTrue(line.contains("(--rounds 1 --warmup 4s --duration 2s)"), line);
+        assertTrue(firstLine("changes --quick").contains("--failovers 2"));
     }
 
     @Test
@@ -72,7 +73,20 @@ class QuickOptionTest
         assertEquals("This quick run takes about 3 minutes on two idle cores.", firstLine("recovery --quick --frames 10000000"));
     }
 
+    @Test
+    void shouldTakeZeroRoundsOfAComparisonAsTheDefault() throws IOException
+    {
+        assertEquals(firstLine("compare --only belay"), firstLine("compare --only belay --rounds 0"));
+        assertTrue(output("compare --only belay --rounds 0").contains("1 systems, 10 rounds"));
+        assertTrue(output("compare --only belay --rounds 0 --quick").contains("1 systems, 1 rounds"));
+    }
+
     private String firstLine(final String command) throws IOException
+    {
+        return output(command).lines().findFirst().orElseThrow();
+    }
+
+    private String output(final String command) throws IOException
     {
         final Path file = Files.writeString(directory.resolve("file"), "");
         final StringWriter out = new StringWriter();
@@ -81,6 +95,6 @@ class QuickOptionTest
             Stream.concat(Stream.of(("bench " + command).split(" ", -1)), Stream.of("--dir", file.toString()))
                 .toArray(String[]::new));
 
-        return out.toString().lines().findFirst().orElse(err.toString());
+        return out.toString() + err;
     }
 }

@@ -121,7 +121,7 @@ class ComparisonTest
 
         final Comparison comparison = run(2);
 
-        assertEquals(List.of("round " + round + ": " + step + ": no room on the disk"), comparison.failures());
+        assertEquals(List.of("round " + round + ": " + step + ": no room on the disk"), found.failures());
         assertEquals(count, found.measurements().size());
         assertTrue(screen.toString().contains("no room on the disk"), screen.toString());
         assertTrue(Files.exists(comparison.directory("c", 1)));

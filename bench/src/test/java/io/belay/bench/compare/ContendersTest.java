@@ -74,7 +74,7 @@ class ContendersTest
 
         comparison.run(List.of(new Contender(name, plans, real.starter())), 1, rounds);
 
-        assertEquals(List.of(), comparison.failures());
+        assertEquals(List.of(), found.failures());
         assertFalse(Files.exists(comparison.directory(name, 1)), "nothing is left behind");
 
         return found.measurements();

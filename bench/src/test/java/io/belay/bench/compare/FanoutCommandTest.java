@@ -63,13 +63,12 @@ class FanoutCommandTest
         final Path page = directory.resolve("page.html");
         final Path run = directory.resolve("run");
 
-        // Which goals are met says nothing after so short a time, and beside other tests.
-        assertTrue(run("bench", "fanout", "--quick", "--warmup", "400ms", "--duration", "500ms",
-            "--dir", run.toString(), "--json", json.toString(), "--html", page.toString()) <= 1, () -> out + "\n" + err);
+        assertEquals(0, run("bench", "fanout", "--quick", "--warmup", "400ms", "--duration", "500ms",
+            "--dir", run.toString(), "--json", json.toString(), "--html", page.toString()), () -> out + "\n" + err);
 
         final BenchFile found = BenchJson.readBench(json);
         assertEquals(8, found.goals().size());
-        assertEquals(List.of(), found.goals().stream().filter((goal) -> "unknown".equals(goal.met())).toList(), out::toString);
+        assertEquals(List.of(), found.goals().stream().filter((goal) -> 0 == goal.rounds()).toList(), out::toString);
         assertTrue(found.goals().stream().filter((goal) -> "x".equals(goal.unit())).mapToDouble(Goal::value)
             .allMatch((value) -> value > 0), out::toString);
         assertTrue(Files.readString(page).contains("commit to reader"));

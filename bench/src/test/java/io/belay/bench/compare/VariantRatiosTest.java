@@ -7,6 +7,7 @@ import java.util.List;
 
 import io.belay.bench.result.Load;
 import io.belay.bench.result.Measurement;
+import io.belay.bench.result.Results;
 import org.junit.jupiter.api.Test;
 
 class VariantRatiosTest
@@ -16,19 +17,24 @@ class VariantRatiosTest
     @Test
     void shouldSayNothingWithoutBothSides()
     {
-        assertEquals(List.of(), VariantRatios.lines(List.of(of("belay", 1, 100))));
-        assertEquals(List.of(), VariantRatios.lines(List.of(of("belay", 1, 100), of("belay-variant", 2, 100))));
+        assertEquals(List.of(), lines(List.of(of("belay", 1, 100))));
+        assertEquals(List.of(), lines(List.of(of("belay", 1, 100), of("belay-variant", 2, 100))));
     }
 
     @Test
     void shouldTakeTheMedianOfEachRoundsRatios()
     {
-        final List<String> lines = VariantRatios.lines(List.of(
+        final List<String> lines = lines(List.of(
             of("belay", 1, 100), of("belay-variant", 1, 50), of("belay", 2, 400), of("belay-variant", 2, 320),
             of("belay", 3, 100), of("belay-variant", 3, 900), of("nio-pair", 3, 1)));
 
         assertEquals(1, lines.size());
         assertTrue(lines.get(0).endsWith("frames/s 1.25  p50 0.80  p99 0.80  cores 1.00  rounds 3"), lines.get(0));
+    }
+
+    private static List<String> lines(final List<Measurement> all)
+    {
+        return VariantRatios.lines(new Results(all, List.of(), false));
     }
 
     private static Measurement of(final String system, final int round, final long ns)

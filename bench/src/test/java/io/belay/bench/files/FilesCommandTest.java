@@ -48,7 +48,7 @@ class FilesCommandTest
         final Path other = Files.writeString(cold.resolve("other"), "not of the benchmark");
 
         final int code = bench("--quick --mib 2 --rate 256k --warmup 300ms --duration 600ms --files 20 --frames 1000",
-            "--objects", "100", "--cold", cold.toString(), "--json", json.toString());
+            "--only", "pull,acks,many,rebuild,check", "--objects", "100", "--cold", cold.toString(), "--json", json.toString());
 
         assertTrue(code <= 1, said::toString);
         final List<Goal> goals = BenchJson.readBench(json).goals();

@@ -14,6 +14,7 @@ import io.belay.bench.result.Goal;
 import io.belay.bench.result.HistogramText;
 import io.belay.bench.result.Measurement;
 import io.belay.bench.result.RecoveryGoals;
+import io.belay.bench.result.Results;
 import org.HdrHistogram.Histogram;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -107,6 +108,17 @@ class MergeTest
     }
 
     @Test
+    void shouldNotEvaluateTheGoalsOfAQuickRun()
+    {
+        final BenchFile quick = new BenchFile(first.schema(), first.command(), first.startedAt(), first.profile(),
+            first.rounds(), true, first.environment(), first.settings(), first.measurements(), first.figures(), first.goals());
+
+        final Verdict verdict = Verdict.of(new Run(Merge.of(runs(quick)).file()));
+
+        assertEquals(new Verdict("0 of 12 goals met, none at the aim; 12 not evaluated in a quick run.", "", false), verdict);
+    }
+
+    @Test
     void shouldInventNoGoalsWhenNoRunHasAny()
     {
         assertEquals(List.of(), Merge.of(runs(SampleRun.sweep(1))).file().goals());
@@ -142,11 +154,12 @@ class MergeTest
     private BenchFile restartOf(final String command, final double seconds)
     {
         final List<Figure> figures = List.of(new Figure(RecoveryGoals.RESTART, 1, seconds, "s", "restart"));
+        final Results results = new Results(List.of(), figures, false);
         final List<Goal> goals = switch (command)
         {
-            case "changes" -> new ChangeGoals(figures).rows();
-            case "recovery" -> new RecoveryGoals(List.of(), figures).rows();
-            case "fanout" -> new FanoutGoals(List.of(), figures).rows();
+            case "changes" -> ChangeGoals.rows(results);
+            case "recovery" -> RecoveryGoals.rows(results);
+            case "fanout" -> FanoutGoals.rows(results);
             default -> List.of(new Goal("unknown here", seconds, 0, "s", 1, 3, 2, true, "aim", null));
         };
 

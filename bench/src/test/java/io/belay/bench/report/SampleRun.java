@@ -16,6 +16,7 @@ import io.belay.bench.result.HistogramText;
 import io.belay.bench.result.IntervalFigures;
 import io.belay.bench.result.Load;
 import io.belay.bench.result.Measurement;
+import io.belay.bench.result.Results;
 import io.belay.bench.result.StageFigures;
 import org.HdrHistogram.Histogram;
 
@@ -114,7 +115,7 @@ final class SampleRun
                 List.of("-XX:+UseSerialGC", "-Dagrona.disable.bounds.checks=true"), "data", "ext4 on /dev/vda",
                 "write-back cache", "dev", "0123456789ab", "1.51.0"),
             settings(), List.copyOf(measurements), List.copyOf(figures),
-            hasGoals ? new Goals(measurements, figures).rows() : List.of());
+            hasGoals ? new Goals(new Results(measurements, figures, false)).rows() : List.of());
     }
 
     private void compareRound(final int round)

@@ -43,7 +43,7 @@ class ChangeGoalsTest
 
     private static List<Goal> rows(final Figure... figures)
     {
-        return new ChangeGoals(Arrays.asList(figures)).rows();
+        return ChangeGoals.rows(new Results(List.of(), Arrays.asList(figures), false));
     }
 
     private static Goal row(final String words, final Figure... figures)

@@ -12,10 +12,10 @@ class FileGoalsTest
     @Test
     void shouldMissTheGoalOfAcksIfOneRoundIsSlowAlthoughTheMedianIsNot()
     {
-        final List<Goal> goals = FileGoals.acks(List.of(
+        final List<Goal> goals = FileGoals.acks(new Results(List.of(
             p99(Goals.BELAY, 1, 100), p99(FileGoals.BUSY, 1, 100),
             p99(Goals.BELAY, 2, 100), p99(FileGoals.BUSY, 2, 900),
-            p99(Goals.BELAY, 3, 100), p99(FileGoals.BUSY, 3, 120)));
+            p99(Goals.BELAY, 3, 100), p99(FileGoals.BUSY, 3, 120)), List.of(), false));
 
         assertEquals(List.of(1.2, 9.0), goals.stream().map(Goal::value).toList());
         assertEquals(List.of("must", "missed"), goals.stream().map(Goal::met).toList());

@@ -18,6 +18,7 @@ class GoalsTest
 
     private final List<Measurement> measurements = new ArrayList<>();
     private final List<Figure> figures = new ArrayList<>();
+    private boolean isQuick;
 
     @Test
     void shouldCallEveryRowUnknownWhenNothingWasMeasured()
@@ -188,6 +189,22 @@ class GoalsTest
         assertEquals("aim", goal("memory").met());
     }
 
+    @Test
+    void shouldGiveValuesButEvaluateNothingInAQuickRun()
+    {
+        isQuick = true;
+        ratio(1, 900, 100);
+        add("belay", OPEN, 1, 100, 100, 4000, false, false);
+        figure("allocated.owner", 1, 24);
+        figure(Goals.ALLOCATION_MEAN, 1, 30);
+
+        assertEquals(List.of("unknown"), goals().rows().stream().map(Goal::met).distinct().toList());
+        assertEquals(9, goal("p50, 1 in flight").value());
+        assertEquals("not evaluated in a quick run", goal("p50, 1 in flight").note());
+        assertEquals("not evaluated in a quick run; mean with new files 30.00 B", goal("the worst of").note());
+        assertEquals("the rate was missed in 1 of 1 rounds", goal("open loop").note());
+    }
+
     private String metAt(final long ns)
     {
         measurements.clear();
@@ -198,7 +215,7 @@ class GoalsTest
 
     private Goals goals()
     {
-        return new Goals(measurements, figures);
+        return new Goals(new Results(measurements, figures, isQuick));
     }
 
     private Goal goal(final String words)

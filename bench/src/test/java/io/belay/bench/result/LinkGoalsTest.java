@@ -25,9 +25,9 @@ class LinkGoalsTest
 
     private static Goal floodGoal(final double sent)
     {
-        return LinkGoals.rows(
+        return LinkGoals.rows(new Results(
             List.of(p99(LinkGoals.SEALED, 100), p99(LinkGoals.BESIDE_FLOOD, 600), p99(LinkGoals.FLOODED, 900)),
-            List.of(new Figure(LinkGoals.FLOODED + LinkGoals.FLOOD_RATE, 1, sent, "/s", ""))).get(4);
+            List.of(new Figure(LinkGoals.FLOODED + LinkGoals.FLOOD_RATE, 1, sent, "/s", "")), false)).get(4);
     }
 
     private static Measurement p99(final String system, final long ns)

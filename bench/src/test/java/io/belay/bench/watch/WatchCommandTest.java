@@ -53,7 +53,7 @@ class WatchCommandTest
     {
         final int code = bench("--quick --markets 3 --warmup 100ms --duration 300ms");
 
-        assertTrue(code <= 1, said::toString);
+        assertEquals(0, code, said::toString);
         assertFalse(said.toString().contains("not measured"), said::toString);
         final BenchFile found = BenchJson.readBench(directory.resolve("watch.json"));
         assertTrue(found.quick());

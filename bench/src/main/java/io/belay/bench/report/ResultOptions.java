@@ -1,0 +1,70 @@
+package io.belay.bench.report;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.List;
+
+import io.belay.bench.result.BenchFile;
+import io.belay.bench.result.BenchJson;
+import io.belay.journal.OutputFile;
+import picocli.CommandLine;
+import picocli.CommandLine.Option;
+
+/**
+ * The options that say where results go, of every benchmark and of {@code bench report}.
+ */
+public final class ResultOptions
+{
+    @Option(names = "--json", paramLabel = "FILE", description = "Writes all results as JSON.")
+    private Path json;
+
+    @Option(names = "--html", paramLabel = "FILE", description = "Writes the report: one page that needs no network.")
+    private Path html;
+
+    @Option(names = "--hgrm", paramLabel = "DIR", description = "Writes an interval log (.hlog) and percentiles (.hgrm) for " +
+        "each system under each load, as the tools of HdrHistogram read them.")
+    private Path hgrm;
+
+    /**
+     * @param commandLine of the command that has these options.
+     * @return where its words go: to standard error when a result goes to standard output.
+     * @throws IOException when a result cannot be written where it is wanted.
+     */
+    public PrintWriter words(final CommandLine commandLine) throws IOException
+    {
+        PrintWriter words = commandLine.getOut();
+        for (final Path result : new Path[]{json, html})
+        {
+            if (null != result && OutputFile.of(result).isStandardOutput())
+            {
+                words = commandLine.getErr();
+            }
+        }
+
+        return words;
+    }
+
+    /**
+     * Writes what was asked for.
+     *
+     * @param file    of a run, or of several that were merged.
+     * @param remarks for the report.
+     * @throws IOException when a file cannot be written.
+     */
+    public void write(final BenchFile file, final List<String> remarks) throws IOException
+    {
+        if (null != json)
+        {
+            BenchJson.write(file, json);
+        }
+        if (null != html)
+        {
+            new Page(file, remarks).write(html);
+        }
+        if (null != hgrm)
+        {
+            new HistogramFiles(file).write(hgrm);
+        }
+    }
+}

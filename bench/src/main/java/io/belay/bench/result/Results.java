@@ -1,0 +1,106 @@
+package io.belay.bench.result;
+
+import java.util.List;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.Collectors;
+
+import io.belay.bench.result.BenchFile.Figure;
+
+/**
+ * What a run has measured, and the rows that every table of goals makes of it. Ratios are taken round by round, because the
+ * machine's own speed changes between rounds, and the median over the rounds is what counts.
+ * <p>
+ * A row that cannot be computed has the value 0, no rounds, and is "unknown", with a note that says what is missing.
+ *
+ * @param measurements of all rounds.
+ * @param figures      of all rounds.
+ * @param isQuick      whether the run was too short for the JIT compilers. Its rows then have values, but are "unknown",
+ *                     except for those of {@link #none}.
+ */
+public record Results(List<Measurement> measurements, List<Figure> figures, boolean isQuick)
+{
+    static final String NOT_MEASURED = "not measured";
+
+    PerRound figure(final String name)
+    {
+        return largest(name::equals);
+    }
+
+    /** The largest of each round, of the figures whose name is meant. */
+    PerRound largest(final Predicate<String> isMeant)
+    {
+        return new PerRound(figures.stream().filter((each) -> isMeant.test(each.name()))
+            .collect(Collectors.toMap(Figure::round, Figure::value, Math::max, TreeMap::new)));
+    }
+
+    /** Returns the measurements of one system under the loads that are meant, whether they are valid or not. */
+    public List<Measurement> of(final String system, final Predicate<Load> isMeant)
+    {
+        return measurements.stream().filter((each) -> system.equals(each.system()) && isMeant.test(each.load())).toList();
+    }
+
+    /** Of one system. An open loop that was late counts, too: its times begin when appends were due, so that they tell of it. */
+    PerRound loop(final String system, final boolean isClosed, final ToDoubleFunction<Measurement> value)
+    {
+        return new PerRound(of(system, (load) -> isClosed == load.isClosed()).stream()
+            .filter((each) -> each.count() > 0 && 0 == each.failed())
+            .collect(Collectors.toMap(Measurement::round, value::applyAsDouble, Math::max, TreeMap::new)));
+    }
+
+    /** Returns a latency of one system in the open loop, divided by that of another system. */
+    PerRound latencyRatio(final String system, final String base, final ToDoubleFunction<Measurement> value)
+    {
+        return loop(system, false, value).dividedBy(loop(base, false, value));
+    }
+
+    /** Returns the rate of one system in the closed loop, divided by that of another system. */
+    PerRound rateRatio(final String system, final String base)
+    {
+        return loop(system, true, Measurement::rate).dividedBy(loop(base, true, Measurement::rate));
+    }
+
+    /** Returns the row of one figure divided by another. */
+    Goal ratio(final String name, final Bounds bounds, final String figure, final String base)
+    {
+        return ratio(name, bounds, figure(figure).dividedBy(figure(base)));
+    }
+
+    Goal ratio(final String name, final Bounds bounds, final PerRound ratios)
+    {
+        return goal(name, "x", bounds, ratios, NOT_MEASURED);
+    }
+
+    /** Returns the row of one figure. */
+    Goal goal(final String name, final String unit, final Bounds bounds, final String figure)
+    {
+        return goal(name, unit, bounds, figure(figure), NOT_MEASURED);
+    }
+
+    /** Returns a row about speed or resources; {@code missing} is its note if there are no values. */
+    Goal goal(final String name, final String unit, final Bounds bounds, final PerRound values, final String missing)
+    {
+        final Goal goal = evaluate(name, unit, bounds, values, missing);
+
+        return isQuick && !values.isEmpty() ? goal.noted(Goal.UNKNOWN, "not evaluated in a quick run") : goal;
+    }
+
+    /** Returns a row about correctness: the figure counts what must never happen, however short the run. */
+    Goal none(final String name, final String unit, final String figure, final String missing)
+    {
+        return evaluate(name, unit, Bounds.ZERO, figure(figure), missing);
+    }
+
+    private static Goal evaluate(
+        final String name, final String unit, final Bounds bounds, final PerRound values, final String missing)
+    {
+        if (values.isEmpty())
+        {
+            return new Goal(name, 0, 0, unit, 0, bounds.must(), bounds.aim(), bounds.lowerIsBetter(), Goal.UNKNOWN, missing);
+        }
+
+        return new Goal(name, values.median(), values.spread(), unit, values.count(), bounds.must(), bounds.aim(),
+            bounds.lowerIsBetter(), bounds.met(values.median()), null);
+    }
+}

@@ -1,0 +1,97 @@
+package io.belay.bench.run;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.LocalDateTime;
+import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.Callable;
+
+import io.belay.bench.load.LoadException;
+import io.belay.bench.process.RunException;
+import io.belay.bench.report.ResultOptions;
+import io.belay.bench.result.BenchFile;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/**
+ * A command that measures. It has the options of all benchmarks: whether the run is a quick one, where it works, and where its
+ * results go.
+ */
+@Command(mixinStandardHelpOptions = true, sortOptions = false)
+public abstract class Benchmark implements Callable<Integer>
+{
+    @Mixin
+    private QuickOption quick;
+
+    @Option(names = "--dir", paramLabel = "DIR",
+        description = "Directory for the journals, on the disk to measure. Default: a new one in ./belay-out.")
+    private Path directory;
+
+    @Mixin
+    private ResultOptions output;
+
+    @Spec
+    private CommandSpec spec;
+
+    /** Adds to what was found, and answers the exit code. A {@link LoadException} is a wrong command line. */
+    protected abstract int measure(Findings found) throws RunException, IOException, InterruptedException;
+
+    /** Returns whether the stages of each measurement are shown. */
+    protected boolean showsStages()
+    {
+        return false;
+    }
+
+    /**
+     * @return the exit code.
+     * @throws IOException when a result cannot be written where it is wanted: that is seen before anything is measured.
+     */
+    @Override
+    public final Integer call() throws IOException, InterruptedException
+    {
+        final BenchScreen screen = new BenchScreen(output.words(spec.commandLine()), showsStages());
+        quick.applyTo(spec.commandLine());
+        try
+        {
+            final int exitCode =
+                measure(new Findings(spec.name(), null == directory ? newDirectory() : directory, screen, quick));
+            if (quick.isQuick())
+            {
+                screen.line(QuickOption.REMARK);
+            }
+
+            return exitCode;
+        }
+        catch (final LoadException ex)
+        {
+            throw new ParameterException(spec.commandLine(), ex.getMessage(), ex);
+        }
+        catch (final RunException ex)
+        {
+            spec.commandLine().getErr().println("belay bench " + spec.name() + ": " + ex.getMessage());
+
+            return ex.exitCode();
+        }
+    }
+
+    private Path newDirectory()
+    {
+        final String time = LocalDateTime.now(ZoneId.systemDefault())
+            .format(DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss", Locale.ROOT));
+
+        return Path.of("belay-out", "bench-" + spec.name() + "-" + time + "-" + ProcessHandle.current().pid());
+    }
+
+    /** Writes the files that were asked for. */
+    protected final void write(final BenchFile file) throws IOException
+    {
+        output.write(file, List.of());
+    }
+}

@@ -1,0 +1,35 @@
+package io.belay.bench.run;
+
+import java.io.IOException;
+import java.util.List;
+
+import io.belay.bench.result.Goal;
+import io.belay.node.cli.ExitCodes;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/**
+ * A benchmark that ends with a table of goals, which decides its exit code.
+ */
+@Command(
+    footerHeading = "%nExit codes:%n",
+    footer = {
+        "  0 every `must` was met, 1 one was missed or could not be measured, 2 usage,",
+        "  6 cannot run here, 70 a defect. With --quick, goals of speed and resources",
+        "  are not evaluated: 1 means that the run or a check of correctness failed."
+    })
+public abstract class GoalBenchmark extends Benchmark
+{
+    @Mixin
+    protected SystemOptions system;
+
+    /** Writes the results, shows the goals, and returns the exit code. */
+    protected final int conclude(final Findings found, final int rounds, final List<Goal> goals) throws IOException
+    {
+        write(found.file(system.profile(), rounds, goals));
+        found.screen().goals(goals, found.failures());
+        found.warnings().forEach(found.screen()::line);
+
+        return found.passes(goals) ? ExitCodes.OK : ExitCodes.NEGATIVE;
+    }
+}

@@ -1,0 +1,82 @@
+package io.belay.bench.run;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.function.BiFunction;
+
+import io.belay.bench.load.LoadException;
+import io.belay.bench.process.RunDirectories;
+import io.belay.bench.process.RunException;
+import io.belay.bench.system.BelaySettings;
+import io.belay.bench.system.Site;
+import picocli.CommandLine.Option;
+
+/**
+ * A benchmark that is made of parts. One that fails does not keep the others from being measured.
+ */
+public abstract class PartsBenchmark extends GoalBenchmark
+{
+    /** For starting and stopping the processes of a part. */
+    private static final int START_SECONDS = 7;
+
+    @Option(names = "--only", split = ",", paramLabel = "PART",
+        description = "Measures only these of the parts that are described above. Default: all.")
+    private List<String> only;
+
+    @QuickDefault("1")
+    @Option(names = "--rounds", paramLabel = "N", defaultValue = "5", description = "Default: ${DEFAULT-VALUE}.")
+    private int rounds;
+
+    /** Returns whether {@code --only} is given and names this part. */
+    protected final boolean isNamed(final String part)
+    {
+        return null != only && only.contains(part);
+    }
+
+    /** Measures one after the other, shows the table of goals, and answers the exit code. Nodes have two markets. */
+    protected final <M> int measureParts(
+        final Findings found, final List<Part<M>> all, final BiFunction<Site, BelaySettings, M> machines)
+        throws RunException, IOException, InterruptedException
+    {
+        final List<Part<M>> parts = chosen(all);
+        if (rounds < 1)
+        {
+            throw new LoadException("--rounds must be above 0");
+        }
+
+        found.announce(parts.stream().mapToDouble((part) -> START_SECONDS + part.seconds(rounds)).sum());
+        RunDirectories.requireEmpty(found.directory());
+        for (final Part<M> part : parts)
+        {
+            found.attempt(part.name(), () -> measurePart(found, part, machines));
+        }
+
+        return conclude(found, rounds, parts.stream().flatMap((part) -> part.goals(found).stream()).toList());
+    }
+
+    /** Those that {@code --only} names, in the order of the benchmark. */
+    private <M> List<Part<M>> chosen(final List<Part<M>> all)
+    {
+        final List<String> known = all.stream().map(Part::name).toList();
+        if (null != only && !known.containsAll(only))
+        {
+            throw new LoadException("--only knows " + String.join(", ", known) + ", not " + String.join(",", only));
+        }
+
+        return all.stream().filter((part) -> null == only || isNamed(part.name())).toList();
+    }
+
+    private <M> void measurePart(final Findings found, final Part<M> part, final BiFunction<Site, BelaySettings, M> machines)
+        throws RunException, IOException, InterruptedException
+    {
+        final int failureCount = found.failures().size();
+        try (Site site = new Site(found.directory().resolve(part.name()), false))
+        {
+            part.measure(machines.apply(site, system.settings("wait", 2)), new Notes(found, found.failures()), rounds);
+            if (found.failures().size() == failureCount) // Else its logs may tell why.
+            {
+                site.discard();
+            }
+        }
+    }
+}
