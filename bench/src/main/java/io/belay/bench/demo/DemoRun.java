@@ -13,8 +13,8 @@ import java.util.Locale;
 
 import io.belay.bench.audit.History;
 import io.belay.bench.flow.OrderEvent;
-import io.belay.bench.latency.LatencyReport;
 import io.belay.bench.latency.Stage;
+import io.belay.bench.latency.StageTimes;
 import io.belay.bench.process.JavaCommand;
 import io.belay.bench.process.NodeFile;
 import io.belay.bench.process.RunDirectories;
@@ -109,7 +109,7 @@ final class DemoRun implements Demo
     private Verdict check(final History history, final DemoReaders readers) throws RunException, IOException, InterruptedException
     {
         final TraderResult result = TraderResult.of(history, config.markets().size(), accident.killNs());
-        final LatencyReport latencies = reportLatencies(result);
+        final StageTimes latencies = reportLatencies(result);
         final boolean areLinksTight = null == links || links.prove(result.stateHash());
 
         stopNodes();
@@ -329,7 +329,7 @@ final class DemoRun implements Demo
             .forEach(screen::notice);
     }
 
-    private LatencyReport reportLatencies(final TraderResult result) throws IOException
+    private StageTimes reportLatencies(final TraderResult result) throws IOException
     {
         screen.step("orders", String.format(Locale.ROOT,
             "%,d acknowledged in %.1f s, %,.0f/s; %,d sent again; %,d without an end",
@@ -341,7 +341,7 @@ final class DemoRun implements Demo
         }
 
         reportCompilerWarning();
-        final LatencyReport latencies = LatencyReport.read(directories.out().resolve("latency.hlog"));
+        final StageTimes latencies = StageTimes.read(directories.out().resolve("latency.hlog"));
         for (final Stage stage : Stage.values())
         {
             latencies.writeDistribution(

@@ -6,8 +6,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
 
-import io.belay.bench.latency.LatencyReport;
 import io.belay.bench.latency.Stage;
+import io.belay.bench.latency.StageTimes;
 import io.belay.bench.result.BenchJson;
 import io.belay.support.text.TextTable;
 
@@ -24,7 +24,7 @@ final class LatencyTable
     }
 
     /** All columns of figures are as wide as the longest figure. */
-    static void print(final Screen screen, final LatencyReport report, final boolean asap, final String title)
+    static void print(final Screen screen, final StageTimes report, final boolean asap, final String title)
     {
         screen.line(title);
         final List<Stage> stages = Stream.of(Stage.values()).filter((stage) -> report.count(stage) > 0).toList();
@@ -42,12 +42,12 @@ final class LatencyTable
         table.lines().forEach((line) -> screen.line("  " + line));
     }
 
-    private static String micros(final LatencyReport report, final Stage stage, final double percentile)
+    private static String micros(final StageTimes report, final Stage stage, final double percentile)
     {
         return String.format(Locale.ROOT, "%,.1f", report.valueNs(stage, percentile) / 1000.0);
     }
 
-    static Map<String, Object> json(final LatencyReport report, final Stage stage)
+    static Map<String, Object> json(final StageTimes report, final Stage stage)
     {
         final Map<String, Object> json = BenchJson.object("count", report.count(stage));
         for (int i = 0; i < NAMES.length; i++)

@@ -7,8 +7,8 @@ import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-import io.belay.bench.latency.LatencyReport;
 import io.belay.bench.latency.Stage;
+import io.belay.bench.latency.StageTimes;
 import io.belay.bench.result.BenchJson;
 import io.belay.driver.DriverProfile;
 
@@ -25,7 +25,7 @@ final class Summary
         final DemoConfig config,
         final Verdict verdict,
         final AccidentReport accident,
-        final LatencyReport latencies,
+        final StageTimes latencies,
         final long elapsedMs)
     {
         final TraderResult trader = verdict.trader();

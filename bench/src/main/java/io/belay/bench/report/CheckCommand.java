@@ -52,48 +52,48 @@ public final class CheckCommand implements Callable<Integer>
     @Override
     public Integer call()
     {
-        final Comparison comparison;
+        final RunDifference difference;
         try
         {
-            comparison = new Comparison(ResultFile.read(base), ResultFile.read(now));
+            difference = new RunDifference(ResultFile.read(base), ResultFile.read(now));
         }
         catch (final IOException ex)
         {
             return refuse(ex.getMessage());
         }
 
-        if (comparison.isApart() || (comparison.changes().isEmpty() && comparison.losses().isEmpty()))
+        if (difference.isApart() || (difference.changes().isEmpty() && difference.losses().isEmpty()))
         {
             return refuse("the two runs have nothing of Belay's in common: no load that both measured and that is valid");
         }
 
-        if (!comparison.foreignness().isEmpty())
+        if (!difference.foreignness().isEmpty())
         {
             return refuse("the two runs are of different machines, and not both have the floor to compare with: " +
-                String.join(" ", comparison.foreignness()) + " Measure both on one machine, or with 'belay bench compare'");
+                String.join(" ", difference.foreignness()) + " Measure both on one machine, or with 'belay bench compare'");
         }
 
-        return print(comparison) ? ExitCodes.OK : ExitCodes.NEGATIVE;
+        return print(difference) ? ExitCodes.OK : ExitCodes.NEGATIVE;
     }
 
-    private boolean print(final Comparison comparison)
+    private boolean print(final RunDifference difference)
     {
         final PrintWriter out = spec.commandLine().getOut();
-        final List<Change> worse = comparison.changes().stream()
+        final List<Change> worse = difference.changes().stream()
             .filter((each) -> each.isRegression(tolerance)).toList();
-        final TextTable<Change> table = new TextTable<>(comparison.changes());
+        final TextTable<Change> table = new TextTable<>(difference.changes());
         table.left("what", Change::what).atLeast(WHAT_WIDTH_MIN);
         table.right("base", (each) -> value(each, each.base())).width(10);
         table.right("new", (each) -> value(each, each.now())).width(10);
         table.right("change", CheckCommand::percent).width(8);
         table.left("", (each) -> unit(each) + (worse.contains(each) ? "  WORSE" : ""));
         table.lines().forEach(out::println);
-        comparison.losses().forEach((each) -> out.println("NO LONGER VALID  " + each));
-        comparison.remarks().forEach(out::println);
+        difference.losses().forEach((each) -> out.println("NO LONGER VALID  " + each));
+        difference.remarks().forEach(out::println);
 
-        final int count = worse.size() + comparison.losses().size();
+        final int count = worse.size() + difference.losses().size();
         out.println((0 == count ? "ok: nothing is" : count + (1 == count ? " figure is" : " figures are")) +
-            " worse by more than " + Figures.trimmed(Figures.number(tolerance * 100)) + "%");
+            " worse by more than " + NumberText.trimmed(NumberText.number(tolerance * 100)) + "%");
         out.flush();
 
         return 0 == count;
@@ -112,9 +112,9 @@ public final class CheckCommand implements Callable<Integer>
     {
         return switch (String.valueOf(change.unit()))
         {
-            case "ns" -> Figures.time(value);
-            case "/s" -> Figures.rate(value);
-            default -> Figures.number(value);
+            case "ns" -> NumberText.time(value);
+            case "/s" -> NumberText.rate(value);
+            default -> NumberText.number(value);
         };
     }
 

@@ -37,7 +37,7 @@ public final class HistogramFiles
      */
     public HistogramFiles(final BenchFile file)
     {
-        run = new Run(ResultFile.complete(file));
+        run = new Run(file);
     }
 
     /**
@@ -75,7 +75,7 @@ public final class HistogramFiles
 
         return word(series.system()) + "_" + word(load.kind()) +
             (load.inFlight() > 0 ? "_inflight=" + load.inFlight() : "") +
-            (load.rate() > 0 ? "_rate=" + Figures.trimmed(String.format(Locale.ROOT, "%.1f", load.rate())) : "") +
+            (load.rate() > 0 ? "_rate=" + NumberText.trimmed(String.format(Locale.ROOT, "%.1f", load.rate())) : "") +
             (load.burst() > 1 ? "_burst=" + load.burst() : "") +
             "_length=" + load.bytes() + "_markets=" + load.markets();
     }

@@ -40,7 +40,7 @@ public final class Page
      */
     public Page(final BenchFile file, final List<String> remarks)
     {
-        run = new Run(ResultFile.complete(file));
+        run = new Run(file);
         this.remarks = List.copyOf(remarks);
     }
 
@@ -78,7 +78,7 @@ public final class Page
             "startedAt", file.startedAt(),
             "profile", file.profile(),
             "rounds", file.rounds(),
-            "verdict", Verdict.of(run),
+            "verdict", Headline.of(run),
             "remarks", allRemarks(),
             "goals", file.goals(),
             "series", series.stream().map(this::series).toList(),
@@ -117,7 +117,7 @@ public final class Page
         if (foreign.length > 0)
         {
             all.add(String.format(Locale.ROOT, "Other programs took up to %s of all cores in %d of %d measurements: their " +
-                "figures are those of a busy machine.", Figures.percent(foreign[foreign.length - 1]), foreign.length,
+                "figures are those of a busy machine.", NumberText.percent(foreign[foreign.length - 1]), foreign.length,
                 measurements.size()));
         }
 
@@ -135,7 +135,7 @@ public final class Page
             "meaning", KnownSystem.of(each.system()).meaning(),
             "title", each.title(),
             "load", each.load(),
-            "loadKey", Series.keyOf(each.load()),
+            "loadKey", each.load().key(),
             "isFloor", each.isFloor(),
             "isValid", each.isValid(),
             "count", each.counted().stream().mapToLong(Measurement::count).sum(),

@@ -69,7 +69,7 @@ public final class ReportCommand implements Callable<Integer>
     {
         final PrintWriter out = output.words(spec.commandLine());
         output.write(merge.file(), merge.remarks());
-        final Verdict verdict = Verdict.of(new Run(merge.file()));
+        final Headline verdict = Headline.of(new Run(merge.file()));
         out.println(verdict.text());
         if (!verdict.details().isEmpty())
         {

@@ -3,7 +3,6 @@ package io.belay.bench.report;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -80,15 +79,6 @@ record Series(String system, Load load, List<Measurement> rounds)
 
         return label + ", " + (load.text().endsWith(markets) ?
             load.text().substring(0, load.text().length() - markets.length()) : load.text());
-    }
-
-    /** A load in a word: closed-64, open-5000. */
-    static String keyOf(final Load load)
-    {
-        final String size = load.inFlight() > 0 ? "-" + load.inFlight() :
-            load.rate() > 0 ? "-" + Figures.trimmed(String.format(Locale.ROOT, "%.1f", load.rate())) : "";
-
-        return load.kind() + size + (load.burst() > 1 ? "-burst-" + load.burst() : "");
     }
 
     boolean isFloor()

@@ -2,6 +2,7 @@ package io.belay.bench.result;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /**
  * All that a run of a benchmark found: what {@code --json} writes.
@@ -33,6 +34,16 @@ public record BenchFile(
 {
     /** Name of the layout; a change that a reader would trip over gets another number. */
     public static final String SCHEMA = "belay.bench/1";
+
+    /** A file may leave out its command and its lists. */
+    public BenchFile
+    {
+        command = Objects.requireNonNullElse(command, "run");
+        settings = Objects.requireNonNullElse(settings, Map.of());
+        measurements = Objects.requireNonNullElse(measurements, List.of());
+        figures = Objects.requireNonNullElse(figures, List.of());
+        goals = Objects.requireNonNullElse(goals, List.of());
+    }
 
     /**
      * One number that is not a time of requests.

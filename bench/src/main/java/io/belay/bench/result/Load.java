@@ -1,5 +1,7 @@
 package io.belay.bench.result;
 
+import java.util.Locale;
+
 /**
  * The load that was put on a system.
  *
@@ -13,6 +15,26 @@ package io.belay.bench.result;
  */
 public record Load(String kind, int inFlight, double rate, int burst, int bytes, int markets, String text)
 {
+    /** A file may leave out the text. */
+    public Load
+    {
+        text = null == text ? key(kind, inFlight, rate, burst) : text;
+    }
+
+    /** The load in a word: closed-64, open-5000. */
+    public String key()
+    {
+        return key(kind, inFlight, rate, burst);
+    }
+
+    private static String key(final String kind, final int inFlight, final double rate, final int burst)
+    {
+        final String size = inFlight > 0 ? "-" + inFlight :
+            rate > 0 ? "-" + String.format(Locale.ROOT, "%.1f", rate).replace(".0", "") : "";
+
+        return kind + size + (burst > 1 ? "-burst-" + burst : "");
+    }
+
     /**
      * @return whether a number of requests await their answer always, in place of a rate.
      */

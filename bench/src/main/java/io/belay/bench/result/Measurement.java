@@ -1,6 +1,7 @@
 package io.belay.bench.result;
 
 import java.util.List;
+import java.util.Objects;
 
 import org.HdrHistogram.Histogram;
 
@@ -56,6 +57,13 @@ public record Measurement(
     List<StageFigures> stages,
     HiccupFigures hiccups)
 {
+    /** A file may leave out the lists. */
+    public Measurement
+    {
+        intervals = Objects.requireNonNullElse(intervals, List.of());
+        stages = Objects.requireNonNullElse(stages, List.of());
+    }
+
     /**
      * @param isDisturbed whether the figures were disturbed.
      * @return the same measurement, marked so.

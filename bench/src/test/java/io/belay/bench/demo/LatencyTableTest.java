@@ -12,7 +12,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-import io.belay.bench.latency.LatencyReport;
+import io.belay.bench.latency.StageTimes;
 import org.HdrHistogram.Histogram;
 import org.HdrHistogram.HistogramLogWriter;
 import org.junit.jupiter.api.Test;
@@ -64,7 +64,7 @@ class LatencyTableTest
 
         final StringWriter out = new StringWriter();
         final PrintWriter writer = new PrintWriter(out);
-        LatencyTable.print(new Screen(writer, writer, Map.of(), false, false, false), LatencyReport.read(log), asap, "title");
+        LatencyTable.print(new Screen(writer, writer, Map.of(), false, false, false), StageTimes.read(log), asap, "title");
 
         return out.toString().lines().toList();
     }

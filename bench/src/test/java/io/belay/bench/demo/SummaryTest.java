@@ -12,7 +12,7 @@ import java.util.Map;
 import io.belay.bench.audit.Violations;
 import io.belay.bench.audit.Violations.Kind;
 import io.belay.bench.latency.LatencyLog;
-import io.belay.bench.latency.LatencyReport;
+import io.belay.bench.latency.StageTimes;
 import io.belay.bench.result.BenchJson;
 import io.belay.driver.DriverProfile;
 import org.junit.jupiter.api.Test;
@@ -85,7 +85,7 @@ class SummaryTest
             new DemoConfig(null, 0, 42, 10, 20_000, 1, false, List.of("DEMO-01"), directory, false, Fault.NONE, 0, false),
             verdict(EXACT),
             AccidentReport.NONE,
-            LatencyReport.read(log),
+            StageTimes.read(log),
             1234));
 
         for (final String member : List.of(

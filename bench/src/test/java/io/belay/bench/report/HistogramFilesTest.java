@@ -85,8 +85,8 @@ class HistogramFilesTest
     @Test
     void shouldWriteNothingForSystemsWithoutHistograms() throws IOException
     {
-        final BenchFile bare = ResultFile.complete(new BenchFile(BenchFile.SCHEMA, "run", null, "dev", 1, false, null,
-            Map.of(), List.of(), List.of(), List.of()));
+        final BenchFile bare = new BenchFile(BenchFile.SCHEMA, "run", null, "dev", 1, false, null,
+            Map.of(), List.of(), List.of(), List.of());
 
         assertEquals(List.of(), new HistogramFiles(bare).write(folder));
     }

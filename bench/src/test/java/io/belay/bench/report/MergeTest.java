@@ -113,9 +113,9 @@ class MergeTest
         final BenchFile quick = new BenchFile(first.schema(), first.command(), first.startedAt(), first.profile(),
             first.rounds(), true, first.environment(), first.settings(), first.measurements(), first.figures(), first.goals());
 
-        final Verdict verdict = Verdict.of(new Run(Merge.of(runs(quick)).file()));
+        final Headline verdict = Headline.of(new Run(Merge.of(runs(quick)).file()));
 
-        assertEquals(new Verdict("0 of 12 goals met, none at the aim; 12 not evaluated in a quick run.", "", false), verdict);
+        assertEquals(new Headline("0 of 12 goals met, none at the aim; 12 not evaluated in a quick run.", "", false), verdict);
     }
 
     @Test

@@ -104,7 +104,7 @@ class PageInBrowserTest
         for (final Goal goal : run.goals())
         {
             assertEquals(
-                List.of("g-" + goal.met(), Figures.withUnit(goal.value(), goal.unit())),
+                List.of("g-" + goal.met(), NumberText.withUnit(goal.value(), goal.unit())),
                 goals.getAsJsonArray(goal.name()).asList().stream().map((each) -> each.getAsString()).toList());
         }
     }
@@ -113,9 +113,9 @@ class PageInBrowserTest
     {
         final Series series = series(run, "aeron-cluster-1", 256);
 
-        assertEquals(Figures.time(series.median(Measurement::p50Ns)),
+        assertEquals(NumberText.time(series.median(Measurement::p50Ns)),
             rows.getAsJsonArray("aeron-cluster-1 closed-256").get(0).getAsString());
-        assertEquals(Figures.rate(series.median(Measurement::rate)),
+        assertEquals(NumberText.rate(series.median(Measurement::rate)),
             rows.getAsJsonArray("aeron-cluster-1 closed-256").get(4).getAsString());
     }
 

@@ -90,7 +90,7 @@ class PageTest
         sample.add("belay", SampleRun.open(5000), 1, 200_000, 5000, true);
         sample.add("nio-pair", SampleRun.open(5000), 1, 60_000, 5000, true);
 
-        final Verdict verdict = Verdict.of(new Run(sample.file("compare", 1, true)));
+        final Headline verdict = Headline.of(new Run(sample.file("compare", 1, true)));
 
         assertFalse(verdict.isGood());
         assertEquals("0 of 12 goals met, none at the aim; 2 missed; 10 not measured.", verdict.text());
@@ -103,7 +103,7 @@ class PageTest
     @Test
     void shouldNameTheHighestRateThatWasHeld()
     {
-        final Verdict verdict = Verdict.of(new Run(SampleRun.sweep(1)));
+        final Headline verdict = Headline.of(new Run(SampleRun.sweep(1)));
 
         assertTrue(
             verdict.text().startsWith("5 of 7 rates held; the highest: Belay, open loop, 100,000/s, 256 bytes: p50 "),
@@ -113,7 +113,7 @@ class PageTest
     @Test
     void shouldCallASingleMeasurementInvalidWhenItsRateWasMissed()
     {
-        final Verdict verdict = Verdict.of(new Run(new SampleRun(1, SampleRun.START)
+        final Headline verdict = Headline.of(new Run(new SampleRun(1, SampleRun.START)
             .add("belay", SampleRun.open(5000), 1, 90_000, 4000, false).file("latency", 1, false)));
 
         assertFalse(verdict.isGood());
@@ -194,7 +194,7 @@ class PageTest
 
         final String row = row(show(new Page(run, List.of())), "bookkeeper", "closed-256");
 
-        assertTrue(row.contains(">" + Figures.time(p99Ns) + "<"), row);
+        assertTrue(row.contains(">" + NumberText.time(p99Ns) + "<"), row);
     }
 
     @Test

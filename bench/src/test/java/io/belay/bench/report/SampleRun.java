@@ -84,7 +84,7 @@ final class SampleRun
 
     static Load open(final double rate)
     {
-        return new Load("open", 0, rate, 1, 256, 1, "open loop, " + Figures.rate(rate) + "/s, 256 bytes");
+        return new Load("open", 0, rate, 1, 256, 1, "open loop, " + NumberText.rate(rate) + "/s, 256 bytes");
     }
 
     SampleRun add(

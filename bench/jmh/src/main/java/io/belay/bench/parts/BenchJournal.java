@@ -4,15 +4,13 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
-import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.stream.Stream;
 
 import io.belay.journal.ChronicleJournal;
 import io.belay.journal.HousekeepingIdleStrategy;
 import io.belay.journal.JournalConfig;
 import io.belay.wire.MarketId;
+import org.agrona.IoUtil;
 import org.agrona.concurrent.AgentRunner;
 import org.agrona.concurrent.SystemEpochClock;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -89,19 +87,7 @@ final class BenchJournal implements AutoCloseable
     {
         housekeeping.close();
         journal.close();
-        try (Stream<Path> files = Files.walk(directory))
-        {
-            final List<Path> deepestFirst = files.sorted(Comparator.reverseOrder()).toList();
-            for (final Path file : deepestFirst)
-            {
-                Files.delete(file);
-            }
-        }
-        catch (final IOException ex)
-        {
-            throw new UncheckedIOException(ex);
-        }
-
+        IoUtil.delete(directory.toFile(), false);
         if (null != housekeepingFailure.get())
         {
             throw new IllegalStateException("housekeeping failed", housekeepingFailure.get());

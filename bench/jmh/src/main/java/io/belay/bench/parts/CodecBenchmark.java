@@ -1,7 +1,5 @@
 package io.belay.bench.parts;
 
-import java.util.concurrent.TimeUnit;
-
 import io.belay.sbe.client.AppendDecoder;
 import io.belay.sbe.client.AppendEncoder;
 import io.belay.sbe.client.BooleanType;
@@ -18,27 +16,13 @@ import io.belay.wire.MarketId;
 import io.belay.wire.MessageGuard;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.openjdk.jmh.annotations.Benchmark;
-import org.openjdk.jmh.annotations.BenchmarkMode;
-import org.openjdk.jmh.annotations.Fork;
-import org.openjdk.jmh.annotations.Measurement;
-import org.openjdk.jmh.annotations.Mode;
-import org.openjdk.jmh.annotations.OutputTimeUnit;
 import org.openjdk.jmh.annotations.Param;
-import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
-import org.openjdk.jmh.annotations.State;
-import org.openjdk.jmh.annotations.Warmup;
 
 /**
  * Writes and reads the three messages that each append costs, with the checks that a receiver makes.
  */
-@State(Scope.Thread)
-@BenchmarkMode(Mode.AverageTime)
-@OutputTimeUnit(TimeUnit.NANOSECONDS)
-@Fork(1)
-@Warmup(iterations = 3, time = 1)
-@Measurement(iterations = 5, time = 1)
-public class CodecBenchmark
+public class CodecBenchmark extends PartBenchmark
 {
     private static final long MARKET_ID = MarketId.of("BTC-USD");
     private static final int APPEND_BYTES_OFFSET =

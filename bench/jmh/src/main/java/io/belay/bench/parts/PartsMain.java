@@ -95,13 +95,7 @@ public final class PartsMain
 
             return USAGE;
         }
-        catch (final RunnerException ex)
-        {
-            System.err.println("belay: " + ex.getMessage());
-
-            return NEGATIVE;
-        }
-        catch (final IOException ex)
+        catch (final RunnerException | IOException ex)
         {
             System.err.println("belay: " + ex.getMessage());
 

@@ -5,7 +5,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-class FiguresTest
+class NumberTextTest
 {
     @ParameterizedTest
     @CsvSource({
@@ -13,7 +13,7 @@ class FiguresTest
         "999499, 999 µs", "999600, 1.00 ms", "1520000, 1.52 ms", "12000000000, 12.0 s", "NaN, –"})
     void shouldTellATimeInThreeDigits(final double ns, final String text)
     {
-        assertEquals(text, Figures.time(ns));
+        assertEquals(text, NumberText.time(ns));
     }
 
     @ParameterizedTest
@@ -21,7 +21,7 @@ class FiguresTest
         "0;0", "940;940", "12345;12,300", "99960;100,000", "999499;999,000", "1250000;1.25 M", "NaN;–"})
     void shouldTellARateInThreeDigits(final double rate, final String text)
     {
-        assertEquals(text, Figures.rate(rate));
+        assertEquals(text, NumberText.rate(rate));
     }
 
     @ParameterizedTest
@@ -29,13 +29,13 @@ class FiguresTest
         "10.0 µs;10 µs", "1.50 ms;1.5 ms", "100 µs;100 µs", "3,000;3,000", "0.35;0.35", "5.00;5", "1.00 M/s;1 M/s"})
     void shouldDropZerosThatEndAFraction(final String figure, final String text)
     {
-        assertEquals(text, Figures.trimmed(figure));
+        assertEquals(text, NumberText.trimmed(figure));
     }
 
     @ParameterizedTest
     @CsvSource(delimiter = ';', value = {"0;0 %", "0.031;3.1 %", "0.14;14 %", "-0.05;-5.0 %", "NaN;–"})
     void shouldTellAShareInPercent(final double share, final String text)
     {
-        assertEquals(text, Figures.percent(share));
+        assertEquals(text, NumberText.percent(share));
     }
 }

@@ -14,16 +14,16 @@ import io.belay.bench.result.Measurement;
  * @param details what the line has no room for; may be empty.
  * @param isGood  whether nothing was missed.
  */
-record Verdict(String text, String details, boolean isGood)
+record Headline(String text, String details, boolean isGood)
 {
-    static Verdict of(final Run run)
+    static Headline of(final Run run)
     {
         final List<Goal> goals = run.file().goals();
 
         return goals.isEmpty() ? ofFigures(run) : ofGoals(goals);
     }
 
-    private static Verdict ofGoals(final List<Goal> goals)
+    private static Headline ofGoals(final List<Goal> goals)
     {
         final List<Goal> missed = goals.stream().filter((each) -> Goal.MISSED.equals(each.met())).toList();
         final long aims = goals.stream().filter((each) -> Goal.AIM.equals(each.met())).count();
@@ -36,27 +36,27 @@ record Verdict(String text, String details, boolean isGood)
             (0 == unevaluated ? "" : "; " + unevaluated + " not evaluated in a quick run") +
             (unknown == unevaluated ? "." : "; " + (unknown - unevaluated) + " not measured.");
 
-        return new Verdict(text, missed.isEmpty() ? "" :
-            "Missed: " + missed.stream().map(Verdict::describe).collect(Collectors.joining("; ")) + ".",
+        return new Headline(text, missed.isEmpty() ? "" :
+            "Missed: " + missed.stream().map(Headline::describe).collect(Collectors.joining("; ")) + ".",
             missed.isEmpty() && 0 == unknown);
     }
 
     private static String describe(final Goal goal)
     {
         final String value = 0 == goal.rounds() ? "" :
-            " (" + Figures.withUnit(goal.value(), goal.unit()) +
+            " (" + NumberText.withUnit(goal.value(), goal.unit()) +
             (goal.lowerIsBetter() ? ", at most " : ", at least ") +
-            Figures.trimmed(Figures.number(goal.must())) + ")";
+            NumberText.trimmed(NumberText.number(goal.must())) + ")";
 
         return goal.name() + value;
     }
 
-    private static Verdict ofFigures(final Run run)
+    private static Headline ofFigures(final Run run)
     {
         final List<Series> subjects = run.subjects();
         if (subjects.isEmpty())
         {
-            return new Verdict("Nothing was measured.", "", false);
+            return new Headline("Nothing was measured.", "", false);
         }
 
         final List<Series> invalid = subjects.stream().filter((each) -> !each.isValid()).toList();
@@ -64,7 +64,7 @@ record Verdict(String text, String details, boolean isGood)
         final Series first = subjects.get(0);
         if (open.size() < 2)
         {
-            return new Verdict((invalid.isEmpty() ? "" : "INVALID. ") + describe(first) + ".",
+            return new Headline((invalid.isEmpty() ? "" : "INVALID. ") + describe(first) + ".",
                 invalid.isEmpty() ? "" : "Invalid: " + invalid.get(0).rounds().get(0).invalidReason() + ".",
                 invalid.isEmpty());
         }
@@ -72,15 +72,15 @@ record Verdict(String text, String details, boolean isGood)
         final Series best = open.stream().filter(Series::isValid)
             .max(Comparator.comparingDouble((each) -> each.load().rate())).orElse(null);
 
-        return new Verdict(null == best ? "No rate was held." : (open.size() - invalid.size()) + " of " + open.size() +
+        return new Headline(null == best ? "No rate was held." : (open.size() - invalid.size()) + " of " + open.size() +
             " rates held; the highest: " + describe(best) + ".", "", null != best);
     }
 
     private static String describe(final Series series)
     {
         return series.title() + ": p50 " +
-            Figures.time(series.median(Measurement::p50Ns)) + ", p99 " +
-            Figures.time(series.median(Measurement::p99Ns)) +
-            ", " + Figures.rate(series.median(Measurement::rate)) + " a second";
+            NumberText.time(series.median(Measurement::p50Ns)) + ", p99 " +
+            NumberText.time(series.median(Measurement::p99Ns)) +
+            ", " + NumberText.rate(series.median(Measurement::rate)) + " a second";
     }
 }

@@ -5,13 +5,13 @@ import java.util.Locale;
 /**
  * Numbers as people read them: three digits that count, and a unit.
  */
-final class Figures
+final class NumberText
 {
     private static final double US_NS = 1e3;
     private static final double MS_NS = 1e6;
     private static final double S_NS = 1e9;
 
-    private Figures()
+    private NumberText()
     {
     }
 

@@ -18,7 +18,7 @@ import io.belay.bench.result.PerRound;
  * ratio to the floor of the same round: the machine may have been another, or slower. Peers are not compared: they
  * are not ours. Rounds that were disturbed count only where no other is left.
  */
-final class Comparison
+final class RunDifference
 {
     /** Bytes an append: the smallest object takes 16, so less than this is one in many appends. */
     private static final double ALLOCATED_NEGLIGIBLE = 0.5;
@@ -32,7 +32,7 @@ final class Comparison
     private boolean isRelative;
     private boolean isPlain;
 
-    Comparison(final BenchFile base, final BenchFile now)
+    RunDifference(final BenchFile base, final BenchFile now)
     {
         this.base = new Run(quiet(base));
         this.now = new Run(quiet(now));
