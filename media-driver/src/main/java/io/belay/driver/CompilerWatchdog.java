@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-import io.belay.support.thread.UnpinnedThread;
+import io.belay.support.thread.Daemons;
 import org.agrona.CloseHelper;
 
 /**
@@ -53,9 +53,7 @@ final class CompilerWatchdog
             throw ex;
         }
 
-        final Thread thread = new UnpinnedThread(this::watch, "belay-compiler-watchdog");
-        thread.setDaemon(true);
-        thread.start();
+        Daemons.create("belay-compiler-watchdog", this::watch).start();
     }
 
     private void watch()

@@ -1,5 +1,7 @@
 package io.belay.driver;
 
+import io.belay.support.thread.Daemons;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -35,28 +37,19 @@ final class DirectoryWatch implements AutoCloseable
     /** Tell once that it is gone, on a thread of this watch. */
     void onGone(final Runnable listener)
     {
-        final Thread thread = new Thread(() -> watch(listener), "belay-driver-directory");
-        thread.setDaemon(true);
-        thread.start();
+        Daemons.create("belay-driver-directory", () -> watch(listener)).start();
     }
 
-    private void watch(final Runnable listener)
+    private void watch(final Runnable listener) throws InterruptedException
     {
-        try
+        while (!closed.await(LOOK_INTERVAL_MS, TimeUnit.MILLISECONDS))
         {
-            while (!closed.await(LOOK_INTERVAL_MS, TimeUnit.MILLISECONDS))
+            if (!isThere())
             {
-                if (!isThere())
-                {
-                    listener.run();
+                listener.run();
 
-                    return;
-                }
+                return;
             }
-        }
-        catch (final InterruptedException ex)
-        {
-            Thread.currentThread().interrupt();
         }
     }
 

@@ -23,6 +23,7 @@ import io.belay.driver.seal.Refusal;
 import io.belay.driver.seal.Role;
 import io.belay.driver.seal.Sealer;
 import io.belay.driver.seal.Secret;
+import io.belay.support.thread.Daemons;
 import io.belay.transport.AcceptedSecrets;
 import org.agrona.concurrent.SystemEpochClock;
 import org.agrona.concurrent.SystemNanoClock;
@@ -91,9 +92,7 @@ public final class Link implements AutoCloseable
         }
 
         final Link link = new Link(config);
-        final Thread thread = new Thread(link::watch, "belay-link");
-        thread.setDaemon(true);
-        thread.start();
+        Daemons.create("belay-link", link::watch).start();
 
         return link;
     }
@@ -202,7 +201,7 @@ public final class Link implements AutoCloseable
         return refused.get(refusal.ordinal());
     }
 
-    private void watch()
+    private void watch() throws InterruptedException
     {
         final RefusalWatch watch = new RefusalWatch(true, this::refused, new RefusalWatch.Listener()
         {
@@ -218,20 +217,13 @@ public final class Link implements AutoCloseable
                 refusals.accept(text);
             }
         });
-        try
+        for (long ms = LOOK_INTERVAL_MS; !closed.await(LOOK_INTERVAL_MS, TimeUnit.MILLISECONDS); ms += LOOK_INTERVAL_MS)
         {
-            for (long ms = LOOK_INTERVAL_MS; !closed.await(LOOK_INTERVAL_MS, TimeUnit.MILLISECONDS); ms += LOOK_INTERVAL_MS)
+            look();
+            if (0 == ms % TimeUnit.SECONDS.toMillis(1))
             {
-                look();
-                if (0 == ms % TimeUnit.SECONDS.toMillis(1))
-                {
-                    watch.look();
-                }
+                watch.look();
             }
-        }
-        catch (final InterruptedException ex)
-        {
-            Thread.currentThread().interrupt();
         }
     }
 

@@ -9,6 +9,8 @@ import java.util.function.Consumer;
 
 import io.belay.fanout.ReaderException;
 import io.belay.files.cold.ForeignStoreException;
+import io.belay.support.thread.Daemons;
+import io.belay.support.thread.Interrupts;
 import io.belay.transport.TransportException;
 
 /** A thread that does one kind of work, and begins it again after whatever has failed. It says each trouble once. */
@@ -41,8 +43,7 @@ final class Duty
     {
         this.name = name;
         this.words = words;
-        thread = new Thread(() -> run(session), "belay-files " + name);
-        thread.setDaemon(true);
+        thread = Daemons.create("belay-files " + name, () -> run(session));
     }
 
     void start()
@@ -146,13 +147,6 @@ final class Duty
 
     void awaitEnd(final long timeoutMs)
     {
-        try
-        {
-            thread.join(timeoutMs);
-        }
-        catch (final InterruptedException ex)
-        {
-            Thread.currentThread().interrupt();
-        }
+        Interrupts.runUntilInterrupted(() -> thread.join(timeoutMs));
     }
 }

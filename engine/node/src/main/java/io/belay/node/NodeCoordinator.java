@@ -15,6 +15,8 @@ import io.belay.driver.DriverLaunch;
 import io.belay.driver.Link;
 import io.belay.driver.LinkConfig;
 import io.belay.node.status.NodeErrors;
+import io.belay.support.thread.Daemons;
+import io.belay.support.thread.Interrupts;
 import org.agrona.CloseHelper;
 
 /**
@@ -77,8 +79,7 @@ public final class NodeCoordinator implements AutoCloseable
                 "as " + CoordinatorConfig.MEMBER + "=" + config.name() + " says: leave that out where another process does", ex);
         }
 
-        thread = new Thread(() -> run(member), "belay-coordinator");
-        thread.setDaemon(true);
+        thread = Daemons.create("belay-coordinator", () -> run(member));
         thread.start();
     }
 
@@ -247,14 +248,7 @@ public final class NodeCoordinator implements AutoCloseable
             }
 
             LockSupport.unpark(thread);
-            try
-            {
-                thread.join();
-            }
-            catch (final InterruptedException ex)
-            {
-                Thread.currentThread().interrupt();
-            }
+            Interrupts.runUntilInterrupted(thread::join);
         }
     }
 }

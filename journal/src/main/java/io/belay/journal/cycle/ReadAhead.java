@@ -5,7 +5,7 @@ import java.util.concurrent.locks.LockSupport;
 import io.belay.journal.EntryHandler;
 import io.belay.journal.JournalReader;
 import io.belay.journal.disk.BackgroundThread;
-import io.belay.support.thread.UnpinnedThread;
+import io.belay.support.thread.Daemons;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableDirectByteBuffer;
 import org.agrona.concurrent.OneToOneConcurrentArrayQueue;
@@ -97,9 +97,7 @@ public final class ReadAhead implements JournalReader
     public static ReadAhead start(final JournalReader source)
     {
         final ReadAhead reader = new ReadAhead(source);
-        final Thread thread = new UnpinnedThread(reader::read, "belay-read-ahead");
-        thread.setDaemon(true);
-        thread.start();
+        Daemons.create("belay-read-ahead", reader::read).start();
 
         return reader;
     }

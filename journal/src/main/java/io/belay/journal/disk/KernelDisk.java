@@ -87,23 +87,7 @@ public final class KernelDisk implements Disk
     /** Defers interrupts: the process must have exited before the file is used, as some C libraries emulate it with writes. */
     private static int exitStatus(final Process process)
     {
-        boolean wasInterrupted = false;
-        while (process.isAlive())
-        {
-            try
-            {
-                process.waitFor();
-            }
-            catch (final InterruptedException ex)
-            {
-                wasInterrupted = true;
-            }
-        }
-
-        if (wasInterrupted)
-        {
-            Thread.currentThread().interrupt();
-        }
+        Interrupts.runUninterruptibly(process::waitFor);
 
         return process.exitValue();
     }

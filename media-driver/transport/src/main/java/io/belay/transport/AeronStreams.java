@@ -12,6 +12,7 @@ import io.aeron.exceptions.ClientTimeoutException;
 import io.aeron.exceptions.ConductorServiceTimeoutException;
 import io.aeron.exceptions.DriverTimeoutException;
 import io.aeron.exceptions.RegistrationException;
+import io.belay.support.thread.Daemons;
 import io.belay.support.thread.Interrupts;
 import io.belay.wake.ConductorSleep;
 import io.belay.wake.Sleeper;
@@ -122,13 +123,8 @@ public final class AeronStreams implements Streams, AutoCloseable
     /** For a client within somebody else's program, which may end without closing it. */
     static Aeron.Context ofProgram(final String directory, final String clientName)
     {
-        return new Aeron.Context().aeronDirectoryName(directory).clientName(clientName).threadFactory((task) ->
-        {
-            final Thread thread = new Thread(task);
-            thread.setDaemon(true);
-
-            return thread;
-        });
+        return new Aeron.Context().aeronDirectoryName(directory).clientName(clientName)
+            .threadFactory(Daemons.factory("aeron-client"));
     }
 
     /** As above, to a driver that was seen to live. */

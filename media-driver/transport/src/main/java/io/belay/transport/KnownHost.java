@@ -5,7 +5,7 @@ import java.net.UnknownHostException;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
-import io.belay.support.thread.UnpinnedThread;
+import io.belay.support.thread.Daemons;
 
 /**
  * The address of a host that is known by its name. The name is looked up on a thread of its own: a name service that is away may
@@ -81,9 +81,7 @@ final class KnownHost
     {
         isAsking = true;
         askedNs = System.nanoTime();
-        final Thread thread = new UnpinnedThread(this::lookUp, "belay-host-lookup");
-        thread.setDaemon(true);
-        thread.start();
+        Daemons.create("belay-host-lookup", this::lookUp).start();
     }
 
     private void lookUp()

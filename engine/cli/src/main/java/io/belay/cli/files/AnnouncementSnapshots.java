@@ -20,6 +20,7 @@ import io.belay.files.cold.Rebuild;
 import io.belay.files.pull.AnnouncementLog;
 import io.belay.journal.JournalFiles;
 import io.belay.node.NodeStatus;
+import io.belay.support.thread.Daemons;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -39,7 +40,7 @@ public final class AnnouncementSnapshots implements AutoCloseable
     private final FilesConfig config;
     private final NodeHere node;
     private final Consumer<String> log;
-    private final Thread thread = new Thread(this::run, "belay-files snapshots");
+    private final Thread thread = Daemons.create("belay-files snapshots", this::run);
     private volatile boolean isClosed;
     private long renewalNs = System.nanoTime();
     private boolean isStartKept;
@@ -56,7 +57,6 @@ public final class AnnouncementSnapshots implements AutoCloseable
         this.config = config;
         this.log = log;
         node = settings.nodeHere();
-        thread.setDaemon(true);
     }
 
     /** Does nothing on a machine without a node or without a files market. */

@@ -9,6 +9,7 @@ import io.belay.cli.common.Terminal;
 import io.belay.node.ConfigException;
 import io.belay.node.NodeStatus;
 import io.belay.support.process.OutputReader;
+import io.belay.support.thread.Interrupts;
 
 /**
  * Looks at a node again and again, and shows each time what it is and how fast it goes. A node that stops is waited for.
@@ -81,18 +82,7 @@ public final class StatusWatch
     /** From one look to the next, however long that took: rates over a shorter time would be chance. */
     public static boolean pause(final long intervalNs)
     {
-        try
-        {
-            TimeUnit.NANOSECONDS.sleep(intervalNs);
-
-            return true;
-        }
-        catch (final InterruptedException ex)
-        {
-            Thread.currentThread().interrupt();
-
-            return false;
-        }
+        return Interrupts.runUntilInterrupted(() -> TimeUnit.NANOSECONDS.sleep(intervalNs));
     }
 
     /**

@@ -21,6 +21,7 @@ import io.belay.node.CoordinatorConfig;
 import io.belay.node.Settings;
 import io.belay.node.config.LinkSettings;
 import io.belay.node.runtime.NodeReport;
+import io.belay.support.thread.Daemons;
 import io.belay.transport.AcceptedSecrets;
 import io.belay.transport.HostAddress;
 import org.agrona.CloseHelper;
@@ -41,13 +42,7 @@ public final class ClusterLook implements AutoCloseable
     private final List<String> markets;
     private final GroupMembers members;
     private final BelayDriver driver;
-    private final ExecutorService asker = Executors.newSingleThreadExecutor((task) ->
-    {
-        final Thread thread = new Thread(task, "belay-group-look");
-        thread.setDaemon(true);
-
-        return thread;
-    });
+    private final ExecutorService asker = Executors.newSingleThreadExecutor(Daemons.factory("belay-group-look"));
     private NodeInquiry nodes;
     private CoordinatorInquiry group;
     private CompletableFuture<CoordinatorInquiry.Findings> asking;

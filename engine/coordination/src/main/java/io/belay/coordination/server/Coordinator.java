@@ -11,6 +11,7 @@ import java.util.function.Supplier;
 import io.aeron.CommonContext;
 import io.aeron.driver.MediaDriver;
 import io.belay.coordination.cluster.GroupMembers;
+import io.belay.support.thread.Daemons;
 import io.belay.transport.SteadyEpochClock;
 import org.agrona.CloseHelper;
 import org.agrona.ErrorHandler;
@@ -176,21 +177,17 @@ public final class Coordinator implements AutoCloseable
     /** Whoever notices that it must runs in the life that ends. */
     void beginAnew()
     {
-        final Thread beginning = new Thread(
-            () ->
+        Daemons.create("belay-group-return", () ->
+        {
+            try
             {
-                try
-                {
-                    begin();
-                }
-                catch (final Throwable ex)
-                {
-                    end(ex);
-                }
-            },
-            "belay-group-return");
-        beginning.setDaemon(true);
-        beginning.start();
+                begin();
+            }
+            catch (final Throwable ex)
+            {
+                end(ex);
+            }
+        }).start();
     }
 
     private void end(final Throwable cause)

@@ -11,6 +11,7 @@ import java.util.concurrent.Future;
 import java.util.function.Supplier;
 
 import io.belay.files.store.SegmentStore;
+import io.belay.support.thread.Daemons;
 
 /** Downloads announced files from a cold tier, on threads of its own so that a slow store never blocks the puller. */
 public final class ColdSource implements Puller.Fallback, AutoCloseable
@@ -18,13 +19,7 @@ public final class ColdSource implements Puller.Fallback, AutoCloseable
     private final Supplier<SegmentStore> stores;
     private final FolderShelf shelf;
     private final Queue<SegmentStore> idle = new ConcurrentLinkedQueue<>();
-    private final ExecutorService threads = Executors.newCachedThreadPool((task) ->
-    {
-        final Thread thread = new Thread(task, "belay-files download");
-        thread.setDaemon(true);
-
-        return thread;
-    });
+    private final ExecutorService threads = Executors.newCachedThreadPool(Daemons.factory("belay-files download"));
 
     /**
      * @param stores opens the cold tier, once for each concurrent download.

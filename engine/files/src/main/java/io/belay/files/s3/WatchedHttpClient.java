@@ -9,6 +9,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 
+import io.belay.support.thread.Daemons;
+import io.belay.support.thread.Interrupts;
 import software.amazon.awssdk.http.ExecutableHttpRequest;
 import software.amazon.awssdk.http.HttpExecuteRequest;
 import software.amazon.awssdk.http.HttpExecuteResponse;
@@ -21,13 +23,7 @@ import software.amazon.awssdk.http.SdkHttpClient;
 record WatchedHttpClient(SdkHttpClient http, long stallMs) implements SdkHttpClient
 {
     private static final long CHECK_INTERVAL_MS = 100;
-    private static final Executor WATCHERS = Executors.newCachedThreadPool((task) ->
-    {
-        final Thread thread = new Thread(task, "belay-s3-watchdog");
-        thread.setDaemon(true);
-
-        return thread;
-    });
+    private static final Executor WATCHERS = Executors.newCachedThreadPool(Daemons.factory("belay-s3-watchdog"));
 
     @Override
     public ExecutableHttpRequest prepareRequest(final HttpExecuteRequest request)
@@ -89,7 +85,7 @@ record WatchedHttpClient(SdkHttpClient http, long stallMs) implements SdkHttpCli
         public HttpExecuteResponse call() throws IOException
         {
             final Thread caller = Thread.currentThread();
-            WATCHERS.execute(() -> watch(caller));
+            WATCHERS.execute(() -> Interrupts.runUntilInterrupted(() -> watch(caller)));
             try
             {
                 return request.call();
@@ -111,23 +107,16 @@ record WatchedHttpClient(SdkHttpClient http, long stallMs) implements SdkHttpCli
             }
         }
 
-        private void watch(final Thread caller)
+        private void watch(final Thread caller) throws InterruptedException
         {
-            try
+            while (!done.await(CHECK_INTERVAL_MS, TimeUnit.MILLISECONDS))
             {
-                while (!done.await(CHECK_INTERVAL_MS, TimeUnit.MILLISECONDS))
+                isStalled = isStalled ||
+                    (!isReadingContent && System.nanoTime() - progressNs > TimeUnit.MILLISECONDS.toNanos(stallMs));
+                if (isStalled || caller.isInterrupted())
                 {
-                    isStalled = isStalled ||
-                        (!isReadingContent && System.nanoTime() - progressNs > TimeUnit.MILLISECONDS.toNanos(stallMs));
-                    if (isStalled || caller.isInterrupted())
-                    {
-                        abort();
-                    }
+                    abort();
                 }
-            }
-            catch (final InterruptedException ex)
-            {
-                Thread.currentThread().interrupt();
             }
         }
 

@@ -16,6 +16,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
+import io.belay.support.thread.Daemons;
+import io.belay.support.thread.Interrupts;
 import io.belay.wake.SharedAccess;
 import org.agrona.CloseHelper;
 
@@ -39,7 +41,7 @@ public final class OperatorSocket implements AutoCloseable
     private final CommandRegistry registry;
     private final Consumer<String> warnings;
     private final Deque<SocketChannel> connections = new ArrayDeque<>();
-    private final Thread thread = new Thread(this::run, "belay-operators");
+    private final Thread thread = Daemons.create("belay-operators", this::run);
     private ServerSocketChannel server;
     private Selector selector;
     private volatile boolean isClosed;
@@ -81,7 +83,6 @@ public final class OperatorSocket implements AutoCloseable
         server.bind(UnixDomainSocketAddress.of(path), CONNECTIONS_MAX);
         SharedAccess.grant(path);
         server.configureBlocking(false).register(selector, SelectionKey.OP_ACCEPT);
-        thread.setDaemon(true);
         thread.start();
     }
 
@@ -168,14 +169,8 @@ public final class OperatorSocket implements AutoCloseable
         if (thread.isAlive())
         {
             selector.wakeup();
-            try
-            {
-                thread.join(CLOSE_TIMEOUT_MS); // A name service that hangs must not delay the node's shutdown.
-            }
-            catch (final InterruptedException ex)
-            {
-                Thread.currentThread().interrupt();
-            }
+            // A name service that hangs must not delay the node's shutdown.
+            Interrupts.runUntilInterrupted(() -> thread.join(CLOSE_TIMEOUT_MS));
         }
     }
 }

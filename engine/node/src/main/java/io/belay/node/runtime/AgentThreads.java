@@ -6,6 +6,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 
 import io.belay.driver.CpuAffinity;
+import io.belay.support.thread.Interrupts;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.AgentRunner;
@@ -148,26 +149,13 @@ final class AgentThreads implements AutoCloseable
     @Override
     public void close()
     {
-        boolean wasInterrupted = false;
         while (!running.isEmpty())
         {
             final Running last = running.peek();
             last.agent.isToEnd = true;
             LockSupport.unpark(last.thread);
-            try
-            {
-                last.thread.join();
-                running.pop();
-            }
-            catch (final InterruptedException ex)
-            {
-                wasInterrupted = true;
-            }
-        }
-
-        if (wasInterrupted)
-        {
-            Thread.currentThread().interrupt();
+            Interrupts.runUninterruptibly(last.thread::join);
+            running.pop();
         }
     }
 }

@@ -4,6 +4,7 @@ import java.io.PrintStream;
 import java.util.concurrent.TimeUnit;
 
 import io.belay.driver.BelayDriver;
+import io.belay.support.thread.Daemons;
 
 /**
  * Says what a node waits for whose media driver does not answer soon: until it gives up or has one, that says nothing else.
@@ -16,7 +17,7 @@ public final class DriverWait implements AutoCloseable
 
     private final String directory;
     private final PrintStream err;
-    private final Thread thread = new Thread(this::run, "belay-driver-wait");
+    private final Thread thread = Daemons.create("belay-driver-wait", this::run);
 
     private DriverWait(final String directory, final PrintStream err)
     {
@@ -27,31 +28,23 @@ public final class DriverWait implements AutoCloseable
     public static DriverWait begin(final String directory, final PrintStream err)
     {
         final DriverWait wait = new DriverWait(directory, err);
-        wait.thread.setDaemon(true);
         wait.thread.start();
 
         return wait;
     }
 
-    private void run()
+    private void run() throws InterruptedException
     {
-        try
+        boolean isAlive = true;
+        for (long waitedMs = 0; isAlive && waitedMs < LATE_MS; waitedMs += SOON_MS)
         {
-            boolean isAlive = true;
-            for (long waitedMs = 0; isAlive && waitedMs < LATE_MS; waitedMs += SOON_MS)
-            {
-                TimeUnit.MILLISECONDS.sleep(SOON_MS);
-                isAlive = BelayDriver.isAliveIn(directory);
-            }
+            TimeUnit.MILLISECONDS.sleep(SOON_MS);
+            isAlive = BelayDriver.isAliveIn(directory);
+        }
 
-            err.println("belay: " + (isAlive ? "the media driver in " + directory + " runs, and has not answered yet" :
-                "waits for the media driver in " + directory + "; where none runs, 'belay driver --dir " + directory +
-                "' starts one"));
-        }
-        catch (final InterruptedException ignore)
-        {
-            // Nobody waits any more.
-        }
+        err.println("belay: " + (isAlive ? "the media driver in " + directory + " runs, and has not answered yet" :
+            "waits for the media driver in " + directory + "; where none runs, 'belay driver --dir " + directory +
+            "' starts one"));
     }
 
     /** The driver has answered, or the node has given up. */

@@ -9,6 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 import io.belay.node.config.Endpoint;
+import io.belay.support.thread.Daemons;
 import org.agrona.ErrorHandler;
 
 /**
@@ -26,7 +27,7 @@ final class HostLookup implements AutoCloseable
     private final long promptNs;
     private final ErrorHandler errorHandler;
     private final CompletableFuture<Void> answer = new CompletableFuture<>();
-    private final Thread thread = new Thread(this::run, "belay-host-lookup");
+    private final Thread thread = Daemons.create("belay-host-lookup", this::run);
     private volatile boolean isMissed;
     private boolean isClosed;
 
@@ -49,22 +50,14 @@ final class HostLookup implements AutoCloseable
         this.names = names;
         this.promptNs = promptNs;
         this.errorHandler = errorHandler;
-        thread.setDaemon(true);
         thread.start();
     }
 
-    private void run()
+    private void run() throws InterruptedException
     {
-        try
+        while (!isKnown())
         {
-            while (!isKnown())
-            {
-                Thread.sleep(RETRY_MS);
-            }
-        }
-        catch (final InterruptedException ex)
-        {
-            Thread.currentThread().interrupt(); // By close.
+            Thread.sleep(RETRY_MS);
         }
     }
 

@@ -15,7 +15,7 @@ import io.belay.node.NodeConfig;
 import io.belay.node.NodeFailure;
 import io.belay.node.status.NodeErrors;
 import io.belay.node.status.NodePulse;
-import io.belay.support.thread.UnpinnedThread;
+import io.belay.support.thread.Daemons;
 import io.belay.transport.AeronStreams;
 import io.belay.transport.DriverListener;
 import io.belay.transport.TransportException;
@@ -140,8 +140,7 @@ public final class NodeFailures implements DriverListener
     {
         if (isTold.compareAndSet(false, true))
         {
-            final Thread teller = new UnpinnedThread(() -> listener.accept(failure), "belay-failure");
-            teller.setDaemon(true);
+            final Thread teller = Daemons.create("belay-failure", () -> listener.accept(failure));
             try
             {
                 teller.start();

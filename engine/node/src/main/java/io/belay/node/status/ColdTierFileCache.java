@@ -7,6 +7,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
+import io.belay.support.thread.Daemons;
 import org.agrona.concurrent.NanoClock;
 
 /**
@@ -21,13 +22,7 @@ public final class ColdTierFileCache implements AutoCloseable
 
     /** Its thread exists only while reports are requested. */
     private final ThreadPoolExecutor executor = new ThreadPoolExecutor(0, 1, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(),
-        (task) ->
-        {
-            final Thread thread = new Thread(task, "belay-cold-status");
-            thread.setDaemon(true);
-
-            return thread;
-        });
+        Daemons.factory("belay-cold-status"));
     private final Supplier<ColdTierFile> source;
     private final NanoClock clock;
     private CompletableFuture<ColdTierFile> reading;

@@ -1,5 +1,7 @@
 package io.belay.support.process;
 
+import io.belay.support.thread.Daemons;
+
 import java.io.FileDescriptor;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -29,12 +31,10 @@ public final class OutputReader
      */
     public static void endProcessWithIt()
     {
-        final Thread watch = new Thread(OutputReader::watch, "belay-output-reader");
-        watch.setDaemon(true);
-        watch.start();
+        Daemons.create("belay-output-reader", OutputReader::watch).start();
     }
 
-    private static void watch()
+    private static void watch() throws InterruptedException
     {
         try
         {
@@ -51,10 +51,6 @@ public final class OutputReader
         catch (final ReflectiveOperationException | RuntimeException ex)
         {
             return; // Another Java, or one that was not told to open the package.
-        }
-        catch (final InterruptedException ex)
-        {
-            Thread.currentThread().interrupt();
         }
 
         if (isGone)

@@ -2,7 +2,10 @@ package io.belay.support.thread;
 
 import java.io.IOException;
 
-/** Keeps an interrupt from failing short file operations. An interrupt closes a file channel, which looks like a disk error. */
+/**
+ * Handles interrupts without losing the thread's interrupt flag. Short file operations must not be interrupted: an interrupt
+ * closes a file channel, which looks like a disk error.
+ */
 public final class Interrupts
 {
     /**
@@ -14,6 +17,20 @@ public final class Interrupts
     public interface Operation<T>
     {
         T run() throws IOException;
+    }
+
+    /** A task that an interrupt can end. */
+    @FunctionalInterface
+    public interface Task
+    {
+        void run() throws InterruptedException;
+    }
+
+    /** A wait with a timeout, which returns whether the awaited event has happened. */
+    @FunctionalInterface
+    public interface Wait
+    {
+        boolean await() throws InterruptedException;
     }
 
     private Interrupts()
@@ -33,6 +50,44 @@ public final class Interrupts
         {
             Thread.currentThread().interrupt();
         }
+    }
+
+    /** Returns the result of a wait, or false with the interrupt flag set if an interrupt has ended it. */
+    public static boolean await(final Wait wait)
+    {
+        try
+        {
+            return wait.await();
+        }
+        catch (final InterruptedException ex)
+        {
+            Thread.currentThread().interrupt();
+
+            return false;
+        }
+    }
+
+    /** Runs a task. Returns false, with the interrupt flag set, if an interrupt has ended it. */
+    public static boolean runUntilInterrupted(final Task task)
+    {
+        return await(() ->
+        {
+            task.run();
+
+            return true;
+        });
+    }
+
+    /** Repeats a task until no interrupt ends it, and then restores the interrupt flag. */
+    public static void runUninterruptibly(final Task task)
+    {
+        boolean wasInterrupted = false;
+        while (!runUntilInterrupted(task))
+        {
+            wasInterrupted |= Thread.interrupted();
+        }
+
+        restore(wasInterrupted);
     }
 
     /** Runs a task with the interrupt flag cleared, and then restores the flag. */

@@ -1,2 +1,2 @@
-/** Interrupts, detection of calls from a second thread, and threads that do not inherit a CPU affinity. */
+/** Interrupts, detection of calls from a second thread, daemon threads, and threads that do not inherit a CPU affinity. */
 package io.belay.support.thread;

@@ -13,6 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 import io.belay.support.lock.LifeLocks;
+import io.belay.support.thread.Daemons;
 
 /** The threads of {@code belay kv serve}: one for each store, and others for what waits for a disk or a node. */
 public final class StoreProcess implements AutoCloseable
@@ -21,7 +22,7 @@ public final class StoreProcess implements AutoCloseable
 
     private final List<Shard> shards = new ArrayList<>();
     private final LifeLocks.Held lock;
-    private final ExecutorService executor = Executors.newCachedThreadPool((task) -> daemon(task, "belay-kv helper"));
+    private final ExecutorService executor = Executors.newCachedThreadPool(Daemons.factory("belay-kv helper"));
 
     /**
      * Returns when all copies are open. A node or a driver that is not there is waited for.
@@ -43,7 +44,7 @@ public final class StoreProcess implements AutoCloseable
             {
                 final Shard shard = new Shard(config, store, executor, words);
                 shards.add(shard);
-                daemon(shard::run, "belay-kv " + store.name()).start();
+                Daemons.create("belay-kv " + store.name(), shard::run).start();
                 join(shard.begun);
             }
         }
@@ -52,14 +53,6 @@ public final class StoreProcess implements AutoCloseable
             close();
             throw ex;
         }
-    }
-
-    private static Thread daemon(final Runnable task, final String name)
-    {
-        final Thread thread = new Thread(task, name);
-        thread.setDaemon(true);
-
-        return thread;
     }
 
     private static void join(final CompletableFuture<Void> future) throws IOException
