@@ -1,5 +1,6 @@
 package io.belay.driver;
 
+import io.belay.support.process.ShutdownHook;
 import io.belay.support.thread.Daemons;
 
 import java.io.IOException;
@@ -21,7 +22,7 @@ final class DirectoryWatch implements AutoCloseable
 {
     private static final long LOOK_INTERVAL_MS = 1_000;
 
-    private final Thread atEnd;
+    private final ShutdownHook atEnd;
     private final Path cnc;
     private final Object fileKey;
     private final CountDownLatch closed = new CountDownLatch(1);
@@ -29,7 +30,7 @@ final class DirectoryWatch implements AutoCloseable
     /** @param directory of a driver that has just been started. */
     DirectoryWatch(final Path directory)
     {
-        atEnd = new Thread(() -> deleteAtLast(directory), "belay-driver-end");
+        atEnd = new ShutdownHook("belay-driver-end", () -> deleteAtLast(directory));
         cnc = directory.resolve("cnc.dat");
         fileKey = fileKey();
     }
@@ -56,14 +57,7 @@ final class DirectoryWatch implements AutoCloseable
     /** Have what a program forgets to close deleted. */
     void deleteWhenProcessEnds()
     {
-        try
-        {
-            Runtime.getRuntime().addShutdownHook(atEnd);
-        }
-        catch (final IllegalStateException ignore)
-        {
-            // It ends already.
-        }
+        atEnd.tryRegister();
     }
 
     /** The program's own hooks may need the driver, and end before files go that are to be deleted on exit. */
@@ -106,13 +100,6 @@ final class DirectoryWatch implements AutoCloseable
     public void close()
     {
         closed.countDown();
-        try
-        {
-            Runtime.getRuntime().removeShutdownHook(atEnd);
-        }
-        catch (final IllegalStateException ignore)
-        {
-            // It runs.
-        }
+        atEnd.close();
     }
 }

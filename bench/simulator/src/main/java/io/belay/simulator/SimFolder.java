@@ -5,6 +5,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
+import io.belay.support.process.ShutdownHook;
 import org.agrona.IoUtil;
 
 /**
@@ -18,7 +19,7 @@ final class SimFolder implements AutoCloseable
 
     private Path root;
     /** Who interrupts a long run is not to be left with less memory. */
-    private Thread onExit;
+    private ShutdownHook onExit;
     private int count;
 
     /** One that did not exist before. */
@@ -31,8 +32,8 @@ final class SimFolder implements AutoCloseable
                 root = Files.isWritable(IN_MEMORY) ?
                     Files.createTempDirectory(IN_MEMORY, "belay-sim-") : Files.createTempDirectory("belay-sim-");
                 final Path made = root;
-                onExit = new Thread(() -> deleteAtLast(made), "belay-sim-exit");
-                Runtime.getRuntime().addShutdownHook(onExit);
+                onExit = new ShutdownHook("belay-sim-exit", () -> deleteAtLast(made));
+                onExit.register();
             }
 
             return Files.createDirectory(root.resolve("disk-" + ++count));
@@ -64,14 +65,7 @@ final class SimFolder implements AutoCloseable
         {
             delete(root);
             root = null;
-            try
-            {
-                Runtime.getRuntime().removeShutdownHook(onExit);
-            }
-            catch (final IllegalStateException ignore)
-            {
-                // It runs already, and finds nothing.
-            }
+            onExit.close();
         }
     }
 }

@@ -13,6 +13,8 @@ import io.belay.client.Market;
 import io.belay.client.Outcome;
 import io.belay.client.OutcomeKind;
 import io.belay.node.cli.ExitCodes;
+import io.belay.support.process.ShutdownHook;
+import io.belay.support.thread.Interrupts;
 import io.belay.transport.AeronStreams;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -55,15 +57,15 @@ final class LineAppender
     /** Appends lines. Answers the exit code. */
     int run(final String marketName, final ByteLines lines)
     {
-        final Thread farewell = new Thread(this::endEarly, "belay-append-end");
-        Runtime.getRuntime().addShutdownHook(farewell);
+        final ShutdownHook farewell = new ShutdownHook("belay-append-end", this::endEarly);
+        farewell.register();
         try
         {
             return appendAll(marketName, lines);
         }
         finally
         {
-            forget(farewell);
+            farewell.close();
             turn.lock();
             try
             {
@@ -79,28 +81,9 @@ final class LineAppender
     /** The process is told to end, maybe while it waits for a line. From here on none is sent. */
     private void endEarly()
     {
-        try
+        if (Interrupts.await(() -> turn.tryLock(FAREWELL_S, TimeUnit.SECONDS))) // What it prints to may be blocked for good.
         {
-            if (turn.tryLock(FAREWELL_S, TimeUnit.SECONDS)) // What it prints to may be blocked for good.
-            {
-                tellCounts();
-            }
-        }
-        catch (final InterruptedException ex)
-        {
-            Thread.currentThread().interrupt();
-        }
-    }
-
-    private static void forget(final Thread hook)
-    {
-        try
-        {
-            Runtime.getRuntime().removeShutdownHook(hook);
-        }
-        catch (final IllegalStateException ignore)
-        {
-            // It runs already.
+            tellCounts();
         }
     }
 

@@ -1,5 +1,8 @@
 package io.belay.cli.readers;
 
+import io.belay.support.process.ShutdownHook;
+import io.belay.support.thread.Interrupts;
+
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -15,17 +18,13 @@ final class FedCommand implements AutoCloseable
 
     private final Process process;
     private final PrintWriter input;
-    private final Thread hook = new Thread(this::endEarly, "belay-exec-end");
+    private final ShutdownHook hook = new ShutdownHook("belay-exec-end", this::endEarly);
 
     private FedCommand(final Process process)
     {
         this.process = process;
         input = new PrintWriter(process.outputWriter(StandardCharsets.UTF_8));
-        try
-        {
-            Runtime.getRuntime().addShutdownHook(hook);
-        }
-        catch (final IllegalStateException ex)
+        if (!hook.tryRegister())
         {
             terminate(); // This process was told to end a moment ago.
         }
@@ -66,16 +65,9 @@ final class FedCommand implements AutoCloseable
     /** This process is told to end. Whoever writes to a command that reads no more would wait for good. */
     private void endEarly()
     {
-        try
+        if (!Interrupts.await(() -> process.waitFor(FAREWELL_MS, TimeUnit.MILLISECONDS)))
         {
-            if (!process.waitFor(FAREWELL_MS, TimeUnit.MILLISECONDS))
-            {
-                terminate();
-            }
-        }
-        catch (final InterruptedException ex)
-        {
-            Thread.currentThread().interrupt();
+            terminate();
         }
     }
 
@@ -90,13 +82,6 @@ final class FedCommand implements AutoCloseable
     {
         input.close();
         process.onExit().join();
-        try
-        {
-            Runtime.getRuntime().removeShutdownHook(hook);
-        }
-        catch (final IllegalStateException ignore)
-        {
-            // It runs already.
-        }
+        hook.close();
     }
 }

@@ -1,5 +1,7 @@
 package io.belay.support.process;
 
+import io.belay.support.thread.Interrupts;
+
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -20,17 +22,13 @@ public final class StopSignal implements AutoCloseable
 
     private final Semaphore words = new Semaphore(0);
     private final CountDownLatch closed = new CountDownLatch(1);
-    private final Thread hook = new Thread(this::onProcessEnds, "belay-stop");
+    private final ShutdownHook hook = new ShutdownHook("belay-stop", this::onProcessEnds);
     private volatile boolean isProcessEnding;
 
     /** From now on a signal does not end the process at once. */
     public StopSignal()
     {
-        try
-        {
-            Runtime.getRuntime().addShutdownHook(hook);
-        }
-        catch (final IllegalStateException ex)
+        if (!hook.tryRegister())
         {
             isProcessEnding = true; // A moment earlier.
         }
@@ -69,16 +67,7 @@ public final class StopSignal implements AutoCloseable
 
     private boolean isClosedWithin(final long timeoutMs)
     {
-        try
-        {
-            return closed.await(timeoutMs, TimeUnit.MILLISECONDS);
-        }
-        catch (final InterruptedException ex)
-        {
-            Thread.currentThread().interrupt();
-
-            return false;
-        }
+        return Interrupts.await(() -> closed.await(timeoutMs, TimeUnit.MILLISECONDS));
     }
 
     /**
@@ -103,13 +92,6 @@ public final class StopSignal implements AutoCloseable
     public void close()
     {
         closed.countDown();
-        try
-        {
-            Runtime.getRuntime().removeShutdownHook(hook);
-        }
-        catch (final IllegalStateException ignore)
-        {
-            // The process ends already.
-        }
+        hook.close();
     }
 }

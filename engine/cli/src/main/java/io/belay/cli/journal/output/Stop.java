@@ -1,5 +1,8 @@
 package io.belay.cli.journal.output;
 
+import io.belay.support.process.ShutdownHook;
+import io.belay.support.thread.Interrupts;
+
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -12,30 +15,20 @@ public final class Stop implements AutoCloseable
     private static final long FAREWELL_MS = 1_500;
 
     private final Thread worker = Thread.currentThread();
-    private final Thread hook = new Thread(this::onSignal, "belay-stop");
+    private final ShutdownHook hook = new ShutdownHook("belay-stop", this::onSignal);
     private final CountDownLatch done = new CountDownLatch(1);
     private volatile boolean isSignalled;
 
     public Stop()
     {
-        Runtime.getRuntime().addShutdownHook(hook);
+        hook.register();
     }
 
     private void onSignal()
     {
         isSignalled = true;
         LockSupport.unpark(worker);
-        try
-        {
-            if (!done.await(FAREWELL_MS, TimeUnit.MILLISECONDS))
-            {
-                return; // Its output may be blocked for good.
-            }
-        }
-        catch (final InterruptedException ex)
-        {
-            Thread.currentThread().interrupt();
-        }
+        Interrupts.await(() -> done.await(FAREWELL_MS, TimeUnit.MILLISECONDS)); // Its output may be blocked for good.
     }
 
     /** Whether the work is to end, by a signal or an interrupt of its thread. */
@@ -48,13 +41,6 @@ public final class Stop implements AutoCloseable
     public void close()
     {
         done.countDown();
-        try
-        {
-            Runtime.getRuntime().removeShutdownHook(hook);
-        }
-        catch (final IllegalStateException ignore)
-        {
-            // The process ends already.
-        }
+        hook.close();
     }
 }

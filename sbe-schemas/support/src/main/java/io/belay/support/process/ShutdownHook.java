@@ -1,0 +1,47 @@
+package io.belay.support.process;
+
+/** A task that runs when the process exits, between {@link #register} and {@link #close}. */
+public final class ShutdownHook implements AutoCloseable
+{
+    private final Thread thread;
+
+    /** @param name of the thread that runs the task. */
+    public ShutdownHook(final String name, final Runnable task)
+    {
+        thread = new Thread(task, name);
+    }
+
+    /** Throws {@link IllegalStateException} if the process is already exiting. */
+    public void register()
+    {
+        Runtime.getRuntime().addShutdownHook(thread);
+    }
+
+    /** Returns false if the process is already exiting. The task then does not run. */
+    public boolean tryRegister()
+    {
+        try
+        {
+            register();
+
+            return true;
+        }
+        catch (final IllegalStateException ex)
+        {
+            return false;
+        }
+    }
+
+    @Override
+    public void close()
+    {
+        try
+        {
+            Runtime.getRuntime().removeShutdownHook(thread);
+        }
+        catch (final IllegalStateException ignore)
+        {
+            // The process is already exiting, and runs the task.
+        }
+    }
+}
