@@ -76,12 +76,7 @@ public final class FileSnapshotStore implements SnapshotStore
     private void load() throws IOException
     {
         final Path directory = config.directory().toAbsolutePath();
-        if (!Files.isDirectory(directory))
-        {
-            Files.createDirectories(directory);
-            disk.forceDirectory(directory.getParent());
-        }
-
+        disk.createDirectory(directory);
         try (Stream<Path> paths = Files.list(directory))
         {
             for (final Path path : paths.toList())

@@ -1,5 +1,7 @@
 package io.belay.journal;
 
+import io.belay.support.file.DurableFiles;
+
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -290,10 +292,7 @@ public final class OutputFile
             part.toFile().delete(); // Where it was finished, there is none.
         }
 
-        try (FileChannel folder = FileChannel.open(file.getParent(), StandardOpenOption.READ))
-        {
-            folder.force(true); // The name, too.
-        }
+        DurableFiles.force(file.getParent()); // The name, too.
     }
 
     /** Never into what somebody else has put there. */

@@ -81,7 +81,7 @@ public final class JournalOpening
         final JournalOpening opening = new JournalOpening(config, clock, disk, newId);
         try
         {
-            opening.makeDirectory();
+            opening.disk.createDirectory(opening.paths.directory());
             opening.lock = JournalLock.acquire(config.directory());
             opening.run();
             opening.tell(listener);
@@ -134,15 +134,6 @@ public final class JournalOpening
 
         return new JournalFailedException(
             text + "read; the kernel's log says more. Nothing was lost by trying. " + Advice.SAVE, cause);
-    }
-
-    private void makeDirectory() throws IOException
-    {
-        if (!Files.isDirectory(paths.directory()))
-        {
-            Files.createDirectories(paths.directory());
-            disk.forceDirectory(paths.directory().toAbsolutePath().getParent());
-        }
     }
 
     private void run() throws IOException

@@ -9,8 +9,6 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 
 import io.belay.journal.ClientWindows;
@@ -38,7 +36,6 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 public final class ClientsFile
 {
-    private static final String TEMPORARY_SUFFIX = ".tmp";
     private static final int WRITE_BYTES = 1 << 20;
     private static final int CLIENTS_BYTES_MAX = 16 << 20;
     private static final int HEAD_LENGTH = MessageHeaderEncoder.ENCODED_LENGTH + ClientWindowsEncoder.BLOCK_LENGTH;
@@ -140,17 +137,7 @@ public final class ClientsFile
     public void write(final Path cycleFile, final CycleSummary summary, final Markets markets, final Disk disk)
         throws IOException
     {
-        final Path path = CycleName.clients(cycleFile);
-        final Path temporary = path.resolveSibling(path.getFileName() + TEMPORARY_SUFFIX);
-        try (FileChannel channel = FileChannel.open(
-            temporary, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING))
-        {
-            write(temporary, channel, summary, markets, disk);
-            disk.forceFile(temporary, channel);
-        }
-
-        Files.move(temporary, path, StandardCopyOption.ATOMIC_MOVE);
-        disk.forceDirectory(path.getParent());
+        disk.replace(CycleName.clients(cycleFile), (temporary, channel) -> write(temporary, channel, summary, markets, disk));
     }
 
     private void write(

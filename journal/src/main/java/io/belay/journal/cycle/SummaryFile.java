@@ -3,12 +3,8 @@ package io.belay.journal.cycle;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -33,7 +29,6 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 public final class SummaryFile
 {
-    private static final String TEMPORARY_SUFFIX = ".tmp";
     private static final int GROUP_COUNT_MAX = 65_534;
     private static final int BYTES_MAX = 16 << 20;
     private static final int CRC_OFFSET =
@@ -149,18 +144,8 @@ public final class SummaryFile
 
     public static void write(final Path cycleFile, final CycleSummary summary, final Disk disk) throws IOException
     {
-        final Path path = CycleName.summary(cycleFile);
-        final Path temporary = path.resolveSibling(path.getFileName() + TEMPORARY_SUFFIX);
         final ByteBuffer bytes = encode(summary);
-        try (FileChannel channel = FileChannel.open(
-            temporary, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING))
-        {
-            disk.write(temporary, channel, bytes, 0);
-            disk.forceFile(temporary, channel);
-        }
-
-        Files.move(temporary, path, StandardCopyOption.ATOMIC_MOVE);
-        disk.forceDirectory(path.getParent());
+        disk.replace(CycleName.summary(cycleFile), (temporary, channel) -> disk.write(temporary, channel, bytes, 0));
     }
 
     private static ByteBuffer encode(final CycleSummary summary)

@@ -4,13 +4,23 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.MappedByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 
 /**
  * What a journal asks of the kernel for durability, in one place, so that a test can see and refuse it.
  */
 public interface Disk
 {
+    /** Writes the content of a new file with {@link Disk#write}. */
+    @FunctionalInterface
+    interface Content
+    {
+        void writeTo(Path file, FileChannel channel) throws IOException;
+    }
+
     /**
      * Returns when a range of a mapped file is on the disk.
      *
@@ -49,4 +59,29 @@ public interface Disk
 
     /** How many bytes may still be allocated in a directory's file system. */
     long usableBytes(Path directory) throws IOException;
+
+    /** Creates or replaces a file atomically, and returns when it is on the disk under its name. */
+    default void replace(final Path file, final Content content) throws IOException
+    {
+        final Path temporary = file.resolveSibling(file.getFileName() + ".tmp");
+        try (FileChannel channel = FileChannel.open(
+            temporary, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING))
+        {
+            content.writeTo(temporary, channel);
+            forceFile(temporary, channel);
+        }
+
+        Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
+        forceDirectory(file.toAbsolutePath().getParent());
+    }
+
+    /** Creates a directory unless it exists, and returns when its name is on the disk. */
+    default void createDirectory(final Path directory) throws IOException
+    {
+        if (!Files.isDirectory(directory))
+        {
+            Files.createDirectories(directory);
+            forceDirectory(directory.toAbsolutePath().getParent());
+        }
+    }
 }

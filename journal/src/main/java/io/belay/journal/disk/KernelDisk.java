@@ -7,8 +7,8 @@ import java.nio.ByteBuffer;
 import java.nio.MappedByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 
+import io.belay.support.file.DurableFiles;
 import io.belay.support.thread.Interrupts;
 
 /**
@@ -47,12 +47,9 @@ public final class KernelDisk implements Disk
     {
         Interrupts.deferDuring(() ->
         {
-            try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ))
-            {
-                channel.force(true);
+            DurableFiles.force(directory);
 
-                return directory;
-            }
+            return directory;
         });
     }
 

@@ -3,12 +3,8 @@ package io.belay.journal.disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 
 import io.belay.wire.Crc32c;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -26,7 +22,6 @@ import org.agrona.concurrent.UnsafeBuffer;
 public final class NumberFile
 {
     private static final long MAGIC = 0x4B524D59414C4542L;
-    private static final String TEMPORARY_SUFFIX = ".tmp";
 
     private NumberFile()
     {
@@ -68,16 +63,7 @@ public final class NumberFile
         file.putLong(MAGIC).asLongBuffer().put(numbers);
         file.putInt(bytes.length - Integer.BYTES, crc(bytes)).rewind();
 
-        final Path temporary = path.resolveSibling(path.getFileName() + TEMPORARY_SUFFIX);
-        try (FileChannel channel = FileChannel.open(
-            temporary, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING))
-        {
-            disk.write(temporary, channel, file, 0);
-            disk.forceFile(temporary, channel);
-        }
-
-        Files.move(temporary, path, StandardCopyOption.ATOMIC_MOVE);
-        disk.forceDirectory(path.toAbsolutePath().getParent());
+        disk.replace(path, (temporary, channel) -> disk.write(temporary, channel, file, 0));
     }
 
     private static int crc(final byte[] bytes)

@@ -261,7 +261,7 @@ public final class SnapshotFolder
 
     public synchronized Path temporary() throws IOException
     {
-        make();
+        disk.createDirectory(path);
 
         return path.resolve(SnapshotName.temporary(nextTemporary++));
     }
@@ -269,7 +269,7 @@ public final class SnapshotFolder
     /** Where a copy goes; an earlier one is deleted. */
     public synchronized Path part(final SnapshotName.Part part) throws IOException
     {
-        make();
+        disk.createDirectory(path);
         for (final Path file : files(SnapshotName.PART_SUFFIX))
         {
             Files.delete(file);
@@ -294,15 +294,6 @@ public final class SnapshotFolder
         }
 
         return last;
-    }
-
-    private void make() throws IOException
-    {
-        if (!Files.isDirectory(path))
-        {
-            Files.createDirectories(path);
-            disk.forceDirectory(path.getParent());
-        }
     }
 
     private void insert(final StoredSnapshot snapshot)

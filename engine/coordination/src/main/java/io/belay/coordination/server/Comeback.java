@@ -19,6 +19,7 @@ import io.aeron.cluster.ConsensusModule;
 import io.aeron.cluster.RecordingLog;
 import io.aeron.exceptions.AeronException;
 import io.belay.coordination.cluster.GroupMembers;
+import io.belay.support.file.DurableFiles;
 
 /**
  * Makes what a member has on its disk fit to take part again, before it does.
@@ -188,7 +189,7 @@ final class Comeback
         {
             if (Files.deleteIfExists(directory.cluster().resolve(RecordingLog.RECORDING_LOG_FILE_NAME)))
             {
-                CoordinatorDirectory.force(directory.cluster());
+                DurableFiles.force(directory.cluster());
             }
         }
         catch (final IOException ex)

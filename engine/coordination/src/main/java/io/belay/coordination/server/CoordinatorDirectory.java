@@ -3,14 +3,15 @@ package io.belay.coordination.server;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.concurrent.TimeUnit;
 
 import io.aeron.cluster.NodeStateFile;
 import io.belay.coordination.cluster.GroupMembers;
+import io.belay.support.file.DurableFiles;
 import io.belay.support.lock.LifeLocks;
 
 /**
@@ -93,11 +94,7 @@ final class CoordinatorDirectory implements AutoCloseable
         final Path file = path.resolve(NAME);
         if (!Files.exists(file) || 0 == Files.size(file)) // A power cut may have emptied one that an earlier version wrote.
         {
-            final Path unfinished = path.resolve(NAME + ".tmp");
-            Files.writeString(unfinished, name);
-            force(unfinished);
-            Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE);
-            force(path);
+            DurableFiles.replace(file, ".tmp", name.getBytes(StandardCharsets.UTF_8));
         }
 
         final String known = Files.readString(file).strip();
@@ -123,14 +120,6 @@ final class CoordinatorDirectory implements AutoCloseable
             {
                 Files.delete(file);
             }
-        }
-    }
-
-    static void force(final Path path) throws IOException
-    {
-        try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ))
-        {
-            channel.force(true);
         }
     }
 

@@ -12,6 +12,7 @@ import io.belay.files.store.Folders;
 import io.belay.journal.JournalFiles;
 import io.belay.journal.KeptNames;
 import io.belay.journal.SnapshotFiles;
+import io.belay.support.file.DurableFiles;
 import org.agrona.IoUtil;
 
 /** The directory of a rebuilt node. A rebuild works in a hidden subdirectory, and moves the journal out of it last. */
@@ -102,7 +103,7 @@ public final class RebuildDirectory
             for (final Path file : files.sorted(Comparator.comparing((each) -> each.endsWith(Rebuild.JOURNAL))).toList())
             {
                 Files.move(file, directory.resolve(file.getFileName()), StandardCopyOption.ATOMIC_MOVE);
-                Folders.force(directory);
+                DurableFiles.force(directory);
             }
         }
 

@@ -26,6 +26,7 @@ import io.belay.files.peer.Wanted;
 import io.belay.files.store.Folders;
 import io.belay.files.store.Pace;
 import io.belay.journal.Sha256;
+import io.belay.support.file.DurableFiles;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.IoUtil;
@@ -369,7 +370,7 @@ public final class FolderShelf implements Shelf
                     final Path place = placeOf(file.name());
                     Folders.make(place.getParent());
                     Files.move(path, place, StandardCopyOption.ATOMIC_MOVE);
-                    Folders.force(place.getParent());
+                    DurableFiles.force(place.getParent());
                 }
 
                 return true;

@@ -23,6 +23,7 @@ import java.util.stream.Stream;
 import io.belay.files.store.Folders;
 import io.belay.files.store.Pace;
 import io.belay.journal.Sha256;
+import io.belay.support.file.DurableFiles;
 
 /**
  * The directory {@code .belay/parts}, which holds files until the puller has verified them and moved them into place. A part is
@@ -52,10 +53,7 @@ final class PartFolder
     {
         void sync() throws IOException
         {
-            try (FileChannel channel = FileChannel.open(temporary))
-            {
-                channel.force(true);
-            }
+            DurableFiles.force(temporary);
         }
 
         /** Only after {@link #sync}: it may replace the part of a file that is already announced. */
@@ -234,7 +232,7 @@ final class PartFolder
     /** Makes the names of all parts durable. */
     void force() throws IOException
     {
-        Folders.force(path);
+        DurableFiles.force(path);
     }
 
     /** Deletes the parts that were not written for a day, except those of missing files. */

@@ -1,5 +1,7 @@
 package io.belay.files.store;
 
+import io.belay.support.file.DurableFiles;
+
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.Channels;
@@ -194,7 +196,7 @@ public final class FolderStore implements SegmentStore
             }
 
             final boolean isWritten = publish(temporary, file);
-            Folders.force(file.getParent());
+            DurableFiles.force(file.getParent());
 
             return isWritten;
         }

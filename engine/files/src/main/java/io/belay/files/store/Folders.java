@@ -1,11 +1,11 @@
 package io.belay.files.store;
 
+import io.belay.support.file.DurableFiles;
+
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 
 /** Steps on folders that survive a power cut, and stay below their root. */
 public final class Folders
@@ -43,16 +43,7 @@ public final class Folders
             final Path parent = folder.toAbsolutePath().getParent();
             make(parent);
             Files.createDirectories(folder);
-            force(parent);
-        }
-    }
-
-    /** Makes the names in a folder durable. */
-    public static void force(final Path folder) throws IOException
-    {
-        try (FileChannel channel = FileChannel.open(folder, StandardOpenOption.READ))
-        {
-            channel.force(true);
+            DurableFiles.force(parent);
         }
     }
 

@@ -1,5 +1,7 @@
 package io.belay.node.history;
 
+import io.belay.support.file.DurableFiles;
+
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.BufferedReader;
@@ -7,7 +9,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.RandomAccessFile;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -76,7 +77,7 @@ public final class EventFile
                 if (events.stream().anyMatch((event) -> null != event.caller()))
                 {
                     file.getFD().sync();
-                    syncDirectory();
+                    DurableFiles.force(directory); // The file may be new, or have been renamed.
                 }
             }
             catch (final IOException ex)
@@ -84,15 +85,6 @@ public final class EventFile
                 file.setLength(length);
                 throw ex;
             }
-        }
-    }
-
-    /** The file may be new, or have been renamed. */
-    private void syncDirectory() throws IOException
-    {
-        try (FileChannel channel = FileChannel.open(directory))
-        {
-            channel.force(true);
         }
     }
 

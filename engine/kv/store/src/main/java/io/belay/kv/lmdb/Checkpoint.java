@@ -6,11 +6,10 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.zip.CRC32C;
 
 import io.belay.kv.state.DamagedStoreException;
+import io.belay.support.file.DurableFiles;
 
 /**
  * The last commit that is known to be on the disk, in a file beside the data: its meta page, the length of the data, a CRC32C.
@@ -60,19 +59,7 @@ final class Checkpoint
     /** Once the data is synced. */
     static void store(final Path folder, final byte[] checkpoint) throws IOException
     {
-        final Path next = folder.resolve(FILE + ".next");
-        Files.write(next, checkpoint);
-        force(next);
-        Files.move(next, folder.resolve(FILE), StandardCopyOption.ATOMIC_MOVE);
-        force(folder);
-    }
-
-    static void force(final Path path) throws IOException
-    {
-        try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ))
-        {
-            channel.force(true);
-        }
+        DurableFiles.replace(folder.resolve(FILE), ".next", checkpoint);
     }
 
     /** For good: the data is nothing without it. */
@@ -80,7 +67,7 @@ final class Checkpoint
     {
         if (Files.deleteIfExists(folder.resolve(FILE)))
         {
-            force(folder);
+            DurableFiles.force(folder);
         }
     }
 

@@ -19,6 +19,7 @@ import io.belay.kv.state.DamagedStoreException;
 import io.belay.kv.state.OrderedStore;
 import io.belay.kv.state.Table;
 import io.belay.kv.state.Tables;
+import io.belay.support.file.DurableFiles;
 import org.agrona.BitUtil;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
@@ -127,7 +128,7 @@ public final class LmdbStore implements OrderedStore, AutoCloseable
                 Files.deleteIfExists(file);
                 requireRoom(folder, sizeBytes);
                 Env.create(DirectBufferProxy.PROXY_DB).open(folder.toFile(), EnvFlags.MDB_NOSYNC).close();
-                Checkpoint.force(folder.toAbsolutePath().getParent());
+                DurableFiles.force(folder.toAbsolutePath().getParent());
             }
             else
             {

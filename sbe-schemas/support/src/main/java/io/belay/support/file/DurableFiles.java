@@ -1,0 +1,33 @@
+package io.belay.support.file;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+
+/** File operations that survive a power failure once they have returned. */
+public final class DurableFiles
+{
+    private DurableFiles()
+    {
+    }
+
+    /** Fsyncs a file, or the names in a directory. */
+    public static void force(final Path path) throws IOException
+    {
+        try (FileChannel channel = FileChannel.open(path))
+        {
+            channel.force(true);
+        }
+    }
+
+    /** Creates or replaces a small file atomically, by way of a temporary file whose name has the suffix. */
+    public static void replace(final Path file, final String temporarySuffix, final byte[] content) throws IOException
+    {
+        final Path temporary = Files.write(file.resolveSibling(file.getFileName() + temporarySuffix), content);
+        force(temporary);
+        Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
+        force(file.toAbsolutePath().getParent());
+    }
+}

@@ -1,0 +1,2 @@
+/** File operations that survive a power failure. */
+package io.belay.support.file;
