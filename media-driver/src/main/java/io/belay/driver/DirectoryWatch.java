@@ -1,14 +1,13 @@
 package io.belay.driver;
 
+import io.belay.support.lock.LifeLocks;
 import io.belay.support.process.ShutdownHook;
 import io.belay.support.thread.Daemons;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -84,11 +83,7 @@ final class DirectoryWatch implements AutoCloseable
     {
         try
         {
-            return Files.readAttributes(cnc, BasicFileAttributes.class).fileKey();
-        }
-        catch (final NoSuchFileException ex)
-        {
-            return null;
+            return LifeLocks.fileAt(cnc);
         }
         catch (final IOException ex)
         {

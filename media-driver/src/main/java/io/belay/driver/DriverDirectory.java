@@ -21,6 +21,7 @@ import io.aeron.CommonContext;
 import io.aeron.exceptions.AeronException;
 import io.belay.transport.CncFile;
 import io.belay.transport.DriverLife;
+import io.belay.transport.SharedFile;
 import org.agrona.IoUtil;
 import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.SystemEpochClock;
@@ -213,23 +214,11 @@ final class DriverDirectory
         catch (final AccessDeniedException ex)
         {
             throw new DriverRefusedException("no permission to look for a media driver in " + path + ", which belongs to " +
-                owner() + ": run this as that user, or name another directory", ex);
+                SharedFile.ownerOf(path) + ": run this as that user, or name another directory", ex);
         }
         catch (final IOException ignore)
         {
             // No driver is there.
-        }
-    }
-
-    private String owner()
-    {
-        try
-        {
-            return Files.getOwner(path).getName();
-        }
-        catch (final IOException ex)
-        {
-            return "somebody else";
         }
     }
 

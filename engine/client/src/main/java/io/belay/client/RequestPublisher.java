@@ -192,28 +192,13 @@ final class RequestPublisher
         final int length)
     {
         final int messageLength = APPEND_BYTES_OFFSET + length;
-        if (messageLength <= stream.claimLengthMax())
+        final boolean isClaimed = messageLength <= stream.claimLengthMax();
+        if (isClaimed && !claim(messageLength))
         {
-            if (!claim(messageLength))
-            {
-                return false;
-            }
-
-            append.wrapAndApplyHeader(stream.buffer(), stream.offset(), header)
-                .clientSession(sessionId)
-                .marketId(marketId)
-                .clientSequence(sequence)
-                .sendTimeNs(nowNs)
-                .incarnation(incarnation)
-                .refusalsSeen(refusalsSeen)
-                .again(isAgain ? BooleanType.T : BooleanType.F)
-                .putBytes(buffer, offset, length);
-            stream.commit();
-
-            return true;
+            return false;
         }
 
-        append.wrapAndApplyHeader(staging, 0, header)
+        append.wrapAndApplyHeader(isClaimed ? stream.buffer() : staging, isClaimed ? stream.offset() : 0, header)
             .clientSession(sessionId)
             .marketId(marketId)
             .clientSequence(sequence)
@@ -222,8 +207,12 @@ final class RequestPublisher
             .refusalsSeen(refusalsSeen)
             .again(isAgain ? BooleanType.T : BooleanType.F)
             .putBytes(buffer, offset, length);
+        if (isClaimed)
+        {
+            stream.commit();
+        }
 
-        return offer(messageLength);
+        return isClaimed || offer(messageLength);
     }
 
     /**

@@ -1,9 +1,7 @@
 package io.belay.transport;
 
-import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.AccessDeniedException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -135,19 +133,7 @@ final class DriverTime implements EpochClock
         catch (final AccessDeniedException ex)
         {
             throw new UncheckedIOException("no permission to use a media driver in " + directory + ", which belongs to " +
-                ownerOf(directory) + ": run this as that user, or name the directory of another driver", ex);
-        }
-    }
-
-    private static String ownerOf(final Path path)
-    {
-        try
-        {
-            return Files.getOwner(path).getName();
-        }
-        catch (final IOException ex)
-        {
-            return "somebody else";
+                SharedFile.ownerOf(directory) + ": run this as that user, or name the directory of another driver", ex);
         }
     }
 }

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.IntFunction;
 
 import io.aeron.Aeron;
 import io.aeron.Counter;
@@ -104,7 +105,13 @@ public record NodeCounter(int nodeId, int appendStreamId, String nodeName, long 
      */
     public static List<NodeCounter> find(final CountersReader counters)
     {
-        final List<NodeCounter> found = new ArrayList<>();
+        return readAll(counters, TYPE_ID, (counterId) -> read(counters, counterId));
+    }
+
+    /** Reads each counter of a type by its id, and leaves out those for which the reader returns null. */
+    static <T> List<T> readAll(final CountersReader counters, final int typeId, final IntFunction<T> reader)
+    {
+        final List<T> found = new ArrayList<>();
         for (int i = 0; i <= counters.maxCounterId(); i++)
         {
             final int state = counters.getCounterState(i);
@@ -113,9 +120,8 @@ public record NodeCounter(int nodeId, int appendStreamId, String nodeName, long 
                 break; // None was ever used behind it.
             }
 
-            final NodeCounter node =
-                CountersReader.RECORD_ALLOCATED == state && TYPE_ID == counters.getCounterTypeId(i) ?
-                    read(counters, i) : null;
+            final T node =
+                CountersReader.RECORD_ALLOCATED == state && typeId == counters.getCounterTypeId(i) ? reader.apply(i) : null;
             if (null != node)
             {
                 found.add(node);

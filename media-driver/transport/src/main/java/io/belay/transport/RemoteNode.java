@@ -2,7 +2,6 @@ package io.belay.transport;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.util.ArrayList;
 import java.util.List;
 
 import io.aeron.Aeron;
@@ -59,26 +58,11 @@ public record RemoteNode(String name, String endpoint)
      */
     static List<RemoteNode> find(final CountersReader counters)
     {
-        final List<RemoteNode> found = new ArrayList<>();
-        for (int i = 0; i <= counters.maxCounterId(); i++)
-        {
-            final int state = counters.getCounterState(i);
-            if (CountersReader.RECORD_UNUSED == state)
-            {
-                break; // None was ever used behind it.
-            }
-
-            if (CountersReader.RECORD_ALLOCATED == state && TYPE_ID == counters.getCounterTypeId(i))
-            {
-                read(counters, i, found);
-            }
-        }
-
-        return found;
+        return NodeCounter.readAll(counters, TYPE_ID, (counterId) -> read(counters, counterId));
     }
 
-    /** Its owner may free the counter meanwhile: what is no node then is left out. */
-    private static void read(final CountersReader counters, final int counterId, final List<RemoteNode> found)
+    /** Its owner may free the counter meanwhile: returns null if it then describes no node. */
+    private static RemoteNode read(final CountersReader counters, final int counterId)
     {
         final int keyOffset = CountersReader.metaDataOffset(counterId) + CountersReader.KEY_OFFSET;
         final int length = counters.metaDataBuffer().getInt(keyOffset);
@@ -86,8 +70,10 @@ public record RemoteNode(String name, String endpoint)
         final String endpoint = label.substring(label.lastIndexOf(' ') + 1);
         if (length > 0 && length <= CountersReader.MAX_KEY_LENGTH - NAME_OFFSET && HostAddress.isEndpoint(endpoint))
         {
-            found.add(new RemoteNode(
-                counters.metaDataBuffer().getStringWithoutLengthUtf8(keyOffset + NAME_OFFSET, length), endpoint));
+            return new RemoteNode(
+                counters.metaDataBuffer().getStringWithoutLengthUtf8(keyOffset + NAME_OFFSET, length), endpoint);
         }
+
+        return null;
     }
 }

@@ -113,4 +113,17 @@ public final class SharedFile
             return null; // Something else lies there, or on the way.
         }
     }
+
+    /** Returns the name of a file's owner, for a message. */
+    public static String ownerOf(final Path path)
+    {
+        try
+        {
+            return Files.getOwner(path).getName();
+        }
+        catch (final IOException ex)
+        {
+            return "somebody else";
+        }
+    }
 }

@@ -58,7 +58,8 @@ public final class UdpPorts
         {
             final int offset = (next + i) % BLOCK_LENGTH;
             final int first = holder.getLocalPort() + offset;
-            if (offset + count <= BLOCK_LENGTH && IntStream.range(first, first + count).allMatch(UdpPorts::isFree))
+            if (offset + count <= BLOCK_LENGTH &&
+                IntStream.range(first, first + count).allMatch((port) -> isFree(loopback(port))))
             {
                 next = offset + count;
                 return first;
@@ -97,9 +98,10 @@ public final class UdpPorts
             " demos, benchmarks and tests can run at once: " + refusal.getMessage(), refusal);
     }
 
-    private static boolean isFree(final int port)
+    /** Returns whether a UDP socket can be bound to an address now. */
+    public static boolean isFree(final InetSocketAddress address)
     {
-        try (DatagramSocket socket = new DatagramSocket(loopback(port)))
+        try (DatagramSocket socket = new DatagramSocket(address))
         {
             return socket.isBound();
         }

@@ -1,6 +1,7 @@
 package io.belay.cli.doctor;
 
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.util.List;
 import java.util.Map;
@@ -8,6 +9,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 import io.belay.driver.Check;
+import io.belay.transport.UdpPorts;
 
 /** The hosts that a configuration names. Each is looked up once, for that may take long. */
 final class Hosts
@@ -27,7 +29,7 @@ final class Hosts
 
     boolean isOfThisMachine(final String host)
     {
-        return addressOf(host).filter((address) -> PortChecks.isFree(address, 0)).isPresent();
+        return addressOf(host).filter((address) -> UdpPorts.isFree(new InetSocketAddress(address, 0))).isPresent();
     }
 
     Check check(final List<String> hosts)

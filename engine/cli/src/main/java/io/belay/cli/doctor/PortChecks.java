@@ -1,8 +1,7 @@
 package io.belay.cli.doctor;
 
-import java.net.DatagramSocket;
 import java.net.InetAddress;
-import java.net.SocketException;
+import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -12,6 +11,7 @@ import io.belay.driver.Check;
 import io.belay.node.CoordinatorConfig;
 import io.belay.node.config.Endpoint;
 import io.belay.node.runtime.ConfiguredNode;
+import io.belay.transport.UdpPorts;
 
 /** The ports of a node of this machine. Each is bound for a moment, and nothing is sent. */
 final class PortChecks
@@ -27,18 +27,6 @@ final class PortChecks
         this.hosts = hosts;
         this.node = node;
         this.isRunning = isRunning;
-    }
-
-    static boolean isFree(final InetAddress address, final int port)
-    {
-        try (DatagramSocket socket = new DatagramSocket(port, address))
-        {
-            return socket.isBound();
-        }
-        catch (final SocketException ex)
-        {
-            return false;
-        }
     }
 
     List<Check> all()
@@ -74,14 +62,14 @@ final class PortChecks
             return Check.unknown(name, WANTED, "the host of " + endpoint + " is not known");
         }
 
-        if (!isFree(address, 0))
+        if (!UdpPorts.isFree(new InetSocketAddress(address, 0)))
         {
             return Check.of(name, "not of this machine", WANTED).failure(
                 endpoint + ": this machine has no such address now", "write one that 'ip address' shows, or set belay.node");
         }
 
         final int port = IntStream.range(endpoint.port(), endpoint.port() + count)
-            .filter((each) -> !isFree(address, each)).findFirst().orElse(0);
+            .filter((each) -> !UdpPorts.isFree(new InetSocketAddress(address, each))).findFirst().orElse(0);
         if (0 == port || (isRunning && holder.isEmpty()))
         {
             return Check.of(name, endpoint.port() + (0 == port ? " free" : " of the node"), WANTED);

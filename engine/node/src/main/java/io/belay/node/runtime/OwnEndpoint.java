@@ -1,15 +1,14 @@
 package io.belay.node.runtime;
 
 import java.net.BindException;
-import java.net.DatagramSocket;
 import java.net.InetSocketAddress;
-import java.net.SocketException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 import io.aeron.exceptions.RegistrationException;
 import io.belay.node.config.Endpoint;
 import io.belay.transport.AeronStreams;
+import io.belay.transport.UdpPorts;
 import org.agrona.ErrorHandler;
 
 /**
@@ -88,13 +87,6 @@ final class OwnEndpoint
 
     private boolean isFree(final int port)
     {
-        try (DatagramSocket socket = new DatagramSocket(new InetSocketAddress(self.host(), port)))
-        {
-            return socket.isBound();
-        }
-        catch (final SocketException ex)
-        {
-            return false;
-        }
+        return UdpPorts.isFree(new InetSocketAddress(self.host(), port));
     }
 }

@@ -117,11 +117,6 @@ public final class ShardState
         return new ReadPosition(epoch, position, txid, hlc);
     }
 
-    public long marketId()
-    {
-        return marketId;
-    }
-
     public long txid()
     {
         return txid;
