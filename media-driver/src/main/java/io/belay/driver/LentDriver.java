@@ -2,6 +2,7 @@ package io.belay.driver;
 
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
+import io.belay.wake.Backoffs;
 import io.belay.wake.Sleeper;
 import org.agrona.concurrent.AgentInvoker;
 import org.agrona.concurrent.IdleStrategy;
@@ -87,7 +88,7 @@ public final class LentDriver extends WatchedSockets implements AutoCloseable
 
     private void standIn()
     {
-        final IdleStrategy parks = new ParkAtOnce();
+        final IdleStrategy parks = Backoffs.parkAtOnce();
         long seenTurns = 0;
         while (!isClosed)
         {

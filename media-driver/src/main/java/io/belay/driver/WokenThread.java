@@ -6,6 +6,7 @@ import java.nio.channels.DatagramChannel;
 import java.nio.file.Path;
 
 import io.aeron.driver.MediaDriver;
+import io.belay.wake.Backoffs;
 import io.belay.wake.Sleeper;
 import org.agrona.concurrent.IdleStrategy;
 
@@ -19,7 +20,7 @@ import org.agrona.concurrent.IdleStrategy;
 public final class WokenThread extends WatchedSockets implements IdleStrategy, AutoCloseable
 {
     private final Path directory;
-    private final IdleStrategy parks = new ParkAtOnce();
+    private final IdleStrategy parks = Backoffs.parkAtOnce();
     private final ReceivedRoutes received = new ReceivedRoutes();
     private volatile Sleeper sleeper;
 

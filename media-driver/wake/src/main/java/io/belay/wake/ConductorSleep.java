@@ -2,18 +2,15 @@ package io.belay.wake;
 
 import java.util.concurrent.locks.LockSupport;
 
-import org.agrona.concurrent.IdleStrategy;
-
 /**
  * How the thread waits by which an Aeron client hears its driver: long as a rule, since it hardly ever hears anything, briefly
  * while a stream is being opened, which others wait for.
  */
-public final class ConductorSleep implements IdleStrategy
+public final class ConductorSleep extends TwoRateIdleStrategy
 {
     private static final long OPENING_NS = 100_000_000L;
     private static final long BRIEF_NS = 1_000_000L;
 
-    private final long longNs;
     private volatile long openedNs = System.nanoTime() - OPENING_NS;
     private volatile Thread sleeper;
 
@@ -22,7 +19,7 @@ public final class ConductorSleep implements IdleStrategy
      */
     public ConductorSleep(final long longNs)
     {
-        this.longNs = longNs;
+        super(Math.min(BRIEF_NS, longNs), longNs);
     }
 
     /** From any thread: a stream is being opened. */
@@ -33,23 +30,10 @@ public final class ConductorSleep implements IdleStrategy
     }
 
     @Override
-    public void idle(final int workCount)
-    {
-        if (0 == workCount)
-        {
-            idle();
-        }
-    }
-
-    @Override
-    public void idle()
+    protected boolean isWorkExpected(final long parkNumber)
     {
         sleeper = Thread.currentThread();
-        LockSupport.parkNanos(System.nanoTime() - openedNs < OPENING_NS ? Math.min(BRIEF_NS, longNs) : longNs);
-    }
 
-    @Override
-    public void reset()
-    {
+        return System.nanoTime() - openedNs < OPENING_NS;
     }
 }

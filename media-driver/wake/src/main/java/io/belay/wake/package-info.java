@@ -1,6 +1,6 @@
 /**
  * How threads wait: idle strategies, and the policies that decide when a yield pays off. Their constants were tuned by
- * measurement. Strategies that driver settings name by class stay in {@code io.belay.driver}.
+ * measurement. The classes that driver settings name stay in {@code io.belay.driver}, and take their policy from here.
  * <p>
  * Where CPU time is capped, polling uses up the cap and then all threads stall. There, threads block when they find nothing, and
  * are woken by the thread that writes for them, in whichever process that is.

@@ -7,6 +7,7 @@ import java.util.concurrent.locks.LockSupport;
 
 import io.belay.driver.CpuAffinity;
 import io.belay.support.thread.Interrupts;
+import io.belay.wake.ForwardingAgent;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.AgentRunner;
@@ -30,7 +31,7 @@ final class AgentThreads implements AutoCloseable
     }
 
     /** Runs an agent until it is to end, or one of them has failed. */
-    private final class UntilFailure implements Agent
+    private final class UntilFailure extends ForwardingAgent
     {
         private final Agent agent;
         private final AtomicBoolean isAtWork = new AtomicBoolean();
@@ -38,13 +39,8 @@ final class AgentThreads implements AutoCloseable
 
         UntilFailure(final Agent agent)
         {
+            super(agent);
             this.agent = agent;
-        }
-
-        @Override
-        public void onStart()
-        {
-            agent.onStart();
         }
 
         @Override
@@ -88,12 +84,6 @@ final class AgentThreads implements AutoCloseable
             }
 
             agent.onClose();
-        }
-
-        @Override
-        public String roleName()
-        {
-            return agent.roleName();
         }
     }
 

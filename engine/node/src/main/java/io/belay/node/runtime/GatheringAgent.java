@@ -1,6 +1,7 @@
 package io.belay.node.runtime;
 
 import io.belay.replication.OwnerAgent;
+import io.belay.wake.ForwardingAgent;
 import io.belay.wake.WaitBackoff;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.NanoClock;
@@ -13,7 +14,7 @@ import org.agrona.concurrent.NanoClock;
  * after each append, and lets those run who are to send it: else one batch would part into two that take turns. Where that
  * brings nothing, since appends come by themselves, the next batches go at once. So does a single append.
  */
-final class GatheringAgent implements Agent
+final class GatheringAgent extends ForwardingAgent
 {
     /** For that long a batch waits for the next append when the last batch had more. */
     static final long REFILL_NS = 100_000;
@@ -54,17 +55,12 @@ final class GatheringAgent implements Agent
      */
     GatheringAgent(final Agent owner, final Intake intake, final Runnable yielding, final NanoClock clock, final long gatherNs)
     {
+        super(owner);
         this.owner = owner;
         this.intake = intake;
         this.yielding = yielding;
         this.clock = clock;
         this.gatherNs = gatherNs;
-    }
-
-    @Override
-    public void onStart()
-    {
-        owner.onStart();
     }
 
     @Override
@@ -151,17 +147,5 @@ final class GatheringAgent implements Agent
         seenCount = intake.takenCount();
 
         return seenCount - before;
-    }
-
-    @Override
-    public void onClose()
-    {
-        owner.onClose();
-    }
-
-    @Override
-    public String roleName()
-    {
-        return owner.roleName();
     }
 }

@@ -3,6 +3,7 @@ package io.belay.node.runtime;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
+import io.belay.wake.ForwardingAgent;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.NanoClock;
 
@@ -10,7 +11,7 @@ import org.agrona.concurrent.NanoClock;
  * Runs an agent and, ten times a second on the same thread, shows what it has come to: of many markets a quarter each
  * time, since their states lie in memory that is cold by then.
  */
-final class GaugedAgent implements Agent
+final class GaugedAgent extends ForwardingAgent
 {
     static final long INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final int AT_ONCE_MIN = 256;
@@ -24,16 +25,11 @@ final class GaugedAgent implements Agent
 
     GaugedAgent(final Agent agent, final NanoClock clock, final List<Runnable> gauges)
     {
+        super(agent);
         this.agent = agent;
         this.clock = clock;
         this.gauges = gauges;
         nextNs = clock.nanoTime();
-    }
-
-    @Override
-    public void onStart()
-    {
-        agent.onStart();
     }
 
     @Override
@@ -54,17 +50,5 @@ final class GaugedAgent implements Agent
         }
 
         return work;
-    }
-
-    @Override
-    public void onClose()
-    {
-        agent.onClose();
-    }
-
-    @Override
-    public String roleName()
-    {
-        return agent.roleName();
     }
 }

@@ -18,8 +18,6 @@ import io.belay.coordination.FileReports;
 import io.belay.coordination.server.CoordinatorLog;
 import io.belay.coordination.server.CoordinatorReserve;
 import io.belay.driver.LinkConfig;
-import io.belay.driver.ParkAtOnce;
-import io.belay.driver.YieldThenPark;
 import io.belay.fanout.LiveLogWriter;
 import io.belay.journal.ChronicleJournal;
 import io.belay.journal.FileSnapshotStore;
@@ -55,7 +53,10 @@ import io.belay.transport.AeronStreams;
 import io.belay.transport.InboundStream;
 import io.belay.transport.NodeCounter;
 import io.belay.transport.RemoteNode;
+import io.belay.wake.AdaptiveIdleStrategy;
+import io.belay.wake.Backoffs;
 import io.belay.wake.CoordinatorIdleStrategy;
+import io.belay.wake.HeldWait;
 import io.belay.wake.Sleeper;
 import io.belay.wake.WakeIdleStrategy;
 import io.belay.wake.YieldAfterWork;
@@ -518,8 +519,8 @@ public final class NodeWiring implements AutoCloseable
     {
         final IdleStrategy polling = switch (config.idle())
         {
-            case ADAPTIVE, WAKE -> new YieldThenPark();
-            case PARK -> new ParkAtOnce();
+            case ADAPTIVE, WAKE -> new AdaptiveIdleStrategy();
+            case PARK -> Backoffs.parkAtOnce();
             case YIELD -> new YieldingIdleStrategy();
             case SPIN -> new BusySpinIdleStrategy();
         };

@@ -1,7 +1,6 @@
 package io.belay.node.runtime;
 
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 
@@ -10,6 +9,7 @@ import io.belay.transport.AcceptedSecrets;
 import io.belay.transport.Channels;
 import io.belay.transport.InboundStream;
 import io.belay.transport.Streams;
+import io.belay.wake.TwoRateIdleStrategy;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.IdleStrategy;
@@ -60,23 +60,12 @@ final class ReportDesk implements Agent
     /** It is not woken: a client can wait for a tenth of a second. */
     IdleStrategy idleStrategy()
     {
-        return new IdleStrategy()
+        return new TwoRateIdleStrategy(BUSY_PARK_NS, GaugedAgent.INTERVAL_NS)
         {
             @Override
-            public void idle(final int workCount)
+            protected boolean isWorkExpected(final long parkNumber)
             {
-                idle();
-            }
-
-            @Override
-            public void idle()
-            {
-                LockSupport.parkNanos(server.owesAnswer(HURRY_NS) ? BUSY_PARK_NS : GaugedAgent.INTERVAL_NS);
-            }
-
-            @Override
-            public void reset()
-            {
+                return server.owesAnswer(HURRY_NS);
             }
         };
     }

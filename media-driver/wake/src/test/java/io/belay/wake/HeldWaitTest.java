@@ -1,4 +1,4 @@
-package io.belay.node.runtime;
+package io.belay.wake;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 

@@ -1,4 +1,4 @@
-package io.belay.driver;
+package io.belay.wake;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -8,14 +8,14 @@ import java.util.List;
 
 import org.junit.jupiter.api.Test;
 
-class YieldThenParkTest
+class AdaptiveIdleStrategyTest
 {
     private static final long STEP_NS = 10_000;
 
     private long nowNs = Long.MAX_VALUE - 50_000; // Monotonic time wraps.
     private int yields;
     private final List<Long> parks = new ArrayList<>();
-    private final YieldThenPark idle = new YieldThenPark(() -> nowNs, () -> yields++, parks::add);
+    private final AdaptiveIdleStrategy idle = new AdaptiveIdleStrategy(() -> nowNs, () -> yields++, parks::add);
 
     private void idle(final int times)
     {
@@ -46,8 +46,8 @@ class YieldThenParkTest
 
         assertEquals(30, parks.size());
         assertEquals(List.of(1_000L, 2_000L, 4_000L, 8_000L), parks.subList(0, 4));
-        assertEquals(YieldThenPark.PARK_NS_MAX, parks.get(29));
-        assertTrue(parks.stream().allMatch((each) -> each <= YieldThenPark.PARK_NS_MAX));
+        assertEquals(AdaptiveIdleStrategy.PARK_NS_MAX, parks.get(29));
+        assertTrue(parks.stream().allMatch((each) -> each <= AdaptiveIdleStrategy.PARK_NS_MAX));
     }
 
     @Test
@@ -116,7 +116,7 @@ class YieldThenParkTest
     {
         idle(1);
         idle.idle(1);
-        nowNs += 10 * YieldThenPark.YIELD_NS;
+        nowNs += 10 * AdaptiveIdleStrategy.YIELD_NS;
         idle(50);
 
         assertEquals(List.of(), parks);

@@ -1,8 +1,7 @@
-package io.belay.node.runtime;
+package io.belay.wake;
 
 import java.util.function.LongSupplier;
 
-import io.belay.wake.WaitBackoff;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.NanoClock;
 
@@ -10,7 +9,7 @@ import org.agrona.concurrent.NanoClock;
  * Puts off the sync of an owner's journal until the standby has said what it holds, where a client wants that word. A thread that
  * is in its sync cannot pass the word on, and it would come no sooner than DURABLE.
  */
-final class HeldWait implements Agent
+public final class HeldWait extends ForwardingAgent
 {
     /** A standby that takes longer is far away or busy, and the own disk would be the last one. */
     static final long WAIT_NS = 100_000;
@@ -32,24 +31,19 @@ final class HeldWait implements Agent
      * @param standbyWords how often a standby has.
      * @param yielding     lets others run for a moment.
      */
-    HeldWait(
+    public HeldWait(
         final Agent journal,
         final LongSupplier ownWords,
         final LongSupplier standbyWords,
         final Runnable yielding,
         final NanoClock clock)
     {
+        super(journal);
         this.journal = journal;
         this.ownWords = ownWords;
         this.standbyWords = standbyWords;
         this.yielding = yielding;
         this.clock = clock;
-    }
-
-    @Override
-    public void onStart()
-    {
-        journal.onStart();
     }
 
     @Override
@@ -80,17 +74,5 @@ final class HeldWait implements Agent
         }
 
         return work;
-    }
-
-    @Override
-    public void onClose()
-    {
-        journal.onClose();
-    }
-
-    @Override
-    public String roleName()
-    {
-        return journal.roleName();
     }
 }

@@ -1,0 +1,51 @@
+package io.belay.wake;
+
+import org.agrona.concurrent.IdleStrategy;
+
+import java.util.concurrent.locks.LockSupport;
+
+/** For a thread that has little to do: parks briefly while work is expected, and for longer otherwise. Not thread-safe. */
+public abstract class TwoRateIdleStrategy implements IdleStrategy
+{
+    private final long briefNs;
+    private final long longNs;
+    private long parkCount;
+
+    protected TwoRateIdleStrategy(final long briefNs, final long longNs)
+    {
+        this.briefNs = briefNs;
+        this.longNs = longNs;
+    }
+
+    /**
+     * Called before each park, on the thread that parks.
+     *
+     * @param parkNumber 1 for the first park after work.
+     */
+    protected abstract boolean isWorkExpected(long parkNumber);
+
+    @Override
+    public final void idle(final int workCount)
+    {
+        if (workCount > 0)
+        {
+            reset();
+        }
+        else
+        {
+            idle();
+        }
+    }
+
+    @Override
+    public final void idle()
+    {
+        LockSupport.parkNanos(isWorkExpected(++parkCount) ? briefNs : longNs);
+    }
+
+    @Override
+    public final void reset()
+    {
+        parkCount = 0;
+    }
+}
