@@ -1,14 +1,12 @@
 package io.belay.simulator;
 
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
 
 import io.belay.transport.InboundStream;
 import io.belay.transport.MessageHandler;
+import io.belay.transport.MessageQueue;
 import io.belay.transport.SourceListener;
-import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * One receiver of a simulated channel. Each source has a lane: in order, but late, cut off or robbed of its tail.
@@ -24,14 +22,12 @@ final class SimEar implements InboundStream
     private final SourceListener listener;
     private final int onlySourceId;
     private final List<Lane> lanes = new ArrayList<>();
-    private final UnsafeBuffer buffer = new UnsafeBuffer();
 
     /** What one source has sent and this ear has not polled yet. */
-    static final class Lane
+    static final class Lane extends MessageQueue
     {
         final int sourceId;
         final int fromNodeId;
-        final Deque<byte[]> messages = new ArrayDeque<>();
         boolean isHeld;
         boolean isEnded;
         boolean isOrphan;
@@ -39,21 +35,10 @@ final class SimEar implements InboundStream
 
         Lane(final SimStream source)
         {
+            super(source.sourceId());
             sourceId = source.sourceId();
             fromNodeId = source.nodeId;
             name = source.toString();
-        }
-
-        /** The last messages are lost without a sign; the source lives on. */
-        int loseTail(final int count)
-        {
-            int lost = 0;
-            while (lost < count && null != messages.pollLast())
-            {
-                lost++;
-            }
-
-            return lost;
         }
 
         /** The receiver gives the source up: it is told so when it has drained what had arrived. */
@@ -166,21 +151,7 @@ final class SimEar implements InboundStream
         }
 
         // Sometimes little has arrived, so that a batch can end anywhere.
-        final int limit = dice.oneIn(4) ? Math.min(countLimit, 1 + dice.nextInt(3)) : countLimit;
-        int count = 0;
-        while (count < limit && !lane.messages.isEmpty())
-        {
-            buffer.wrap(lane.messages.peekFirst());
-            if (!handler.onMessage(buffer, 0, buffer.capacity(), lane.sourceId))
-            {
-                return count;
-            }
-
-            lane.messages.pollFirst();
-            count++;
-        }
-
-        return count;
+        return lane.poll(handler, dice.oneIn(4) ? Math.min(countLimit, 1 + dice.nextInt(3)) : countLimit);
     }
 
     @Override

@@ -2,8 +2,8 @@ package io.belay.replication;
 
 import io.belay.journal.MemoryJournal;
 import io.belay.replication.log.MarketShelf;
-import io.belay.transport.InboundStream;
 import io.belay.transport.MessageHandler;
+import io.belay.transport.MessageQueue;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
 
@@ -31,7 +31,7 @@ class JournalAgentTest
         final Iterator<Integer> counts = List.of(countsOfPolls).iterator();
         final JournalAgent agent =
             new JournalAgent(1, 1, new JournalFrameSink(new MemoryJournal(1)), new MarketShelf(), Assertions::fail);
-        agent.addInbound((listener) -> new InboundStream()
+        agent.addInbound((listener) -> new MessageQueue(1)
         {
             @Override
             public int poll(final MessageHandler handler, final int countLimit)
@@ -43,17 +43,6 @@ class JournalAgentTest
             public boolean stopsAtEndOfTerm()
             {
                 return true;
-            }
-
-            @Override
-            public int sourceCount()
-            {
-                return 1;
-            }
-
-            @Override
-            public void close()
-            {
             }
         });
 

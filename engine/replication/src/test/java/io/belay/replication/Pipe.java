@@ -1,73 +1,67 @@
 package io.belay.replication;
 
 import io.belay.sbe.wal.FeatureHeartbeatDecoder;
-import io.belay.transport.InboundStream;
 import io.belay.transport.MessageHandler;
-import io.belay.transport.OutboundStream;
+import io.belay.transport.MessageQueue;
+import io.belay.transport.QueuedOutboundStream;
 import io.belay.transport.SourceListener;
 import io.belay.transport.TransportException;
 import io.belay.wire.Entry;
 import org.agrona.DirectBuffer;
-import org.agrona.ExpandableArrayBuffer;
-import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
+import java.util.IdentityHashMap;
 import java.util.List;
 
 /**
  * One stream in memory: ordered, with a source that can die and listeners that come and go.
  */
-public final class Pipe implements OutboundStream
+public final class Pipe extends QueuedOutboundStream
 {
+    private static final int CLAIM_LENGTH_MAX = 1024;
+
     private static int nextSourceId = 1;
 
     private final List<Ear> ears = new ArrayList<>();
-    private final ExpandableArrayBuffer claim = new ExpandableArrayBuffer();
     private int sourceId = nextSourceId++;
-    private int claimLength;
     private boolean blocked;
     private boolean closed;
     private int messageLengthMax = 1 << 20;
 
-    @SuppressWarnings("ArrayRecordComponent") // Never compared.
-    private record Message(int sourceId, byte[] bytes)
-    {
-    }
-
     /** One listener's end. */
-    public static final class Ear implements InboundStream
+    public static final class Ear extends MessageQueue
     {
-        private final Deque<Message> messages = new ArrayDeque<>();
+        /** The sources of the messages that were waiting when the sender restarted. */
+        private final IdentityHashMap<byte[], Integer> earlierSourceIds = new IdentityHashMap<>();
         private final SourceListener listener;
-        private final UnsafeBuffer buffer = new UnsafeBuffer();
-        private int sourceId;
+        private int presentSourceId;
         private Integer lostSourceId;
 
-        Ear(final SourceListener listener)
+        Ear(final int sourceId, final SourceListener listener)
         {
+            super(sourceId);
             this.listener = listener;
+            presentSourceId = sourceId;
+        }
+
+        @Override
+        protected int sourceIdOf(final byte[] message)
+        {
+            return earlierSourceIds.getOrDefault(message, presentSourceId);
+        }
+
+        private void onRestart(final int newSourceId)
+        {
+            messages.forEach((message) -> earlierSourceIds.putIfAbsent(message, presentSourceId));
+            lostSourceId = presentSourceId;
+            presentSourceId = newSourceId;
         }
 
         @Override
         public int poll(final MessageHandler handler, final int countLimit)
         {
-            int count = 0;
-            while (count < countLimit && !messages.isEmpty())
-            {
-                final Message message = messages.peekFirst();
-                buffer.wrap(message.bytes);
-                if (!handler.onMessage(buffer, 0, buffer.capacity(), message.sourceId))
-                {
-                    return count;
-                }
-
-                messages.pollFirst();
-                count++;
-            }
-
+            final int count = super.poll(handler, countLimit);
             if (messages.isEmpty() && null != lostSourceId)
             {
                 final int lost = lostSourceId;
@@ -93,8 +87,7 @@ public final class Pipe implements OutboundStream
         /** Takes away all that waits to be polled. */
         public List<byte[]> takeAll()
         {
-            final List<byte[]> taken = new ArrayList<>();
-            messages.forEach((message) -> taken.add(message.bytes));
+            final List<byte[]> taken = new ArrayList<>(messages);
             messages.clear();
 
             return taken;
@@ -103,19 +96,19 @@ public final class Pipe implements OutboundStream
         void dropHeartbeats()
         {
             messages.removeIf((message) ->
-                FeatureHeartbeatDecoder.TEMPLATE_ID == Entry.templateId(new UnsafeBuffer(message.bytes), 0));
+                FeatureHeartbeatDecoder.TEMPLATE_ID == Entry.templateId(new UnsafeBuffer(message), 0));
         }
 
         void dropAllButHeartbeats()
         {
             messages.removeIf((message) ->
-                FeatureHeartbeatDecoder.TEMPLATE_ID != Entry.templateId(new UnsafeBuffer(message.bytes), 0));
+                FeatureHeartbeatDecoder.TEMPLATE_ID != Entry.templateId(new UnsafeBuffer(message), 0));
         }
 
         /** Flips one bit of the last message that waits to be polled. */
         void flipLast(final int index)
         {
-            final byte[] bytes = messages.peekLast().bytes;
+            final byte[] bytes = messages.peekLast();
             bytes[index % bytes.length] ^= 1;
         }
 
@@ -127,7 +120,7 @@ public final class Pipe implements OutboundStream
 
         public void inject(final byte[] message)
         {
-            messages.addLast(new Message(sourceId, message));
+            messages.addLast(message.clone());
         }
 
         public int waiting()
@@ -139,26 +132,18 @@ public final class Pipe implements OutboundStream
         public int waiting(final int templateId)
         {
             return (int)messages.stream()
-                .filter((message) -> templateId == Entry.templateId(new UnsafeBuffer(message.bytes), 0)).count();
+                .filter((message) -> templateId == Entry.templateId(new UnsafeBuffer(message), 0)).count();
         }
+    }
 
-        @Override
-        public int sourceCount()
-        {
-            return 1;
-        }
-
-        @Override
-        public void close()
-        {
-            messages.clear();
-        }
+    public Pipe()
+    {
+        super(CLAIM_LENGTH_MAX);
     }
 
     public Ear listen(final SourceListener listener)
     {
-        final Ear ear = new Ear(listener);
-        ear.sourceId = sourceId;
+        final Ear ear = new Ear(sourceId, listener);
         ears.add(ear);
 
         return ear;
@@ -172,18 +157,12 @@ public final class Pipe implements OutboundStream
     /** The sender died: what the listeners did not poll of its last messages is lost. */
     public void restart(final int lostSuffix)
     {
+        sourceId = nextSourceId++;
         for (final Ear ear : ears)
         {
-            for (int i = 0; i < lostSuffix; i++)
-            {
-                ear.messages.pollLast();
-            }
-
-            ear.lostSourceId = sourceId;
+            ear.loseTail(lostSuffix);
+            ear.onRestart(sourceId);
         }
-
-        sourceId = nextSourceId++;
-        ears.forEach((ear) -> ear.sourceId = sourceId);
     }
 
     public Pipe reopen()
@@ -205,38 +184,6 @@ public final class Pipe implements OutboundStream
     }
 
     @Override
-    public boolean claim(final int length)
-    {
-        claimLength = length;
-
-        return !blocked;
-    }
-
-    @Override
-    public MutableDirectBuffer buffer()
-    {
-        return claim;
-    }
-
-    @Override
-    public int offset()
-    {
-        return 0;
-    }
-
-    @Override
-    public void commit()
-    {
-        send(claim, 0, claimLength);
-    }
-
-    @Override
-    public void abort()
-    {
-        claimLength = 0;
-    }
-
-    @Override
     public boolean offer(final DirectBuffer buffer, final int offset, final int length)
     {
         if (length > messageLengthMax)
@@ -249,30 +196,19 @@ public final class Pipe implements OutboundStream
             throw new TransportException("the pipe is closed");
         }
 
-        if (blocked)
-        {
-            return false;
-        }
-
-        send(buffer, offset, length);
-
-        return true;
-    }
-
-    private void send(final DirectBuffer buffer, final int offset, final int length)
-    {
-        for (final Ear ear : ears)
-        {
-            final byte[] message = new byte[length];
-            buffer.getBytes(offset, message);
-            ear.messages.addLast(new Message(sourceId, message));
-        }
+        return super.offer(buffer, offset, length);
     }
 
     @Override
-    public int claimLengthMax()
+    protected boolean canSend(final int length)
     {
-        return 1024;
+        return !blocked;
+    }
+
+    @Override
+    protected void send(final byte[] message)
+    {
+        ears.forEach((ear) -> ear.inject(message));
     }
 
     @Override

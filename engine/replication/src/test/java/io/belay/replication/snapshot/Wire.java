@@ -2,15 +2,13 @@ package io.belay.replication.snapshot;
 
 import java.util.ArrayDeque;
 
-import io.belay.transport.OutboundStream;
-import org.agrona.DirectBuffer;
-import org.agrona.MutableDirectBuffer;
+import io.belay.transport.QueuedOutboundStream;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * One way between two nodes: messages in order, as bytes, until something happens to them.
  */
-public final class Wire implements OutboundStream
+public final class Wire extends QueuedOutboundStream
 {
     public static final int MESSAGE_LENGTH_MAX = 8192;
 
@@ -20,23 +18,21 @@ public final class Wire implements OutboundStream
 
     public Wire(final int capacity)
     {
+        super(0); // Snapshots are only offered.
         this.capacity = capacity;
     }
 
     @Override
-    public boolean offer(final DirectBuffer buffer, final int offset, final int length)
+    protected boolean canSend(final int length)
     {
-        if (messages.size() == capacity || length > MESSAGE_LENGTH_MAX)
-        {
-            return false;
-        }
+        return messages.size() != capacity && length <= MESSAGE_LENGTH_MAX;
+    }
 
-        final byte[] bytes = new byte[length];
-        buffer.getBytes(offset, bytes);
-        messages.addLast(bytes);
-        offeredBytes += length;
-
-        return true;
+    @Override
+    protected void send(final byte[] message)
+    {
+        messages.addLast(message);
+        offeredBytes += message.length;
     }
 
     /** Hands over the first message; false when there is none. */
@@ -49,42 +45,6 @@ public final class Wire implements OutboundStream
         }
 
         return null != message;
-    }
-
-    @Override
-    public boolean claim(final int length)
-    {
-        throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public MutableDirectBuffer buffer()
-    {
-        throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public int offset()
-    {
-        throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public void commit()
-    {
-        throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public void abort()
-    {
-        throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public int claimLengthMax()
-    {
-        return 0;
     }
 
     @Override
