@@ -175,4 +175,9 @@
     <data name="leaderName" id="10" type="textEncoding" description="Member that leads, as far as this one knows"/>
     <data name="bytes" id="11" type="namesEncoding"/>
   </sbe:message>
+  <!-- 0xA08C -->
+  <sbe:message name="StateSecrets" id="41100" description="Before the answer to a StateRequest: the secrets that the sender accepts">
+    <data name="name" id="10" type="textEncoding" description="Of the node or coordinator that sends it"/>
+    <data name="lines" id="11" type="namesEncoding" description="UTF-8: the id that it sends with, a problem, and each accepted secret"/>
+  </sbe:message>
 </sbe:messageSchema>

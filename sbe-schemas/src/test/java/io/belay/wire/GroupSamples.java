@@ -16,8 +16,11 @@ import io.belay.sbe.group.RightAnswerEncoder;
 import io.belay.sbe.group.RightRequestEncoder;
 import io.belay.sbe.group.StatePartEncoder;
 import io.belay.sbe.group.StateRequestEncoder;
+import io.belay.sbe.group.StateSecretsEncoder;
 import io.belay.sbe.group.Wish;
 import org.agrona.MutableDirectBuffer;
+
+import java.nio.charset.StandardCharsets;
 
 /** Samples of the group's schema. */
 final class GroupSamples
@@ -45,6 +48,7 @@ final class GroupSamples
         samples.add("group/NodeRemoved", this::nodeRemoved);
         samples.add("group/StateRequest", this::stateRequest);
         samples.add("group/StatePart", this::statePart);
+        samples.add("group/StateSecrets", this::stateSecrets);
         samples.add("group/GroupFiles", this::groupFiles);
     }
 
@@ -160,6 +164,14 @@ final class GroupSamples
         encoder.leaderName("c1").putBytes(SampleMessages.bytes(5), 0, 5);
 
         return HEADER_LENGTH + encoder.encodedLength();
+    }
+
+    private int stateSecrets(final MutableDirectBuffer buffer)
+    {
+        final byte[] lines = "a1b2c3\n\na1b2c3 node \n".getBytes(StandardCharsets.UTF_8);
+
+        return new StateSecretsEncoder().wrapAndApplyHeader(buffer, 0, header)
+            .name("c1").putLines(lines, 0, lines.length).limit();
     }
 
     private int groupFiles(final MutableDirectBuffer buffer)

@@ -91,6 +91,7 @@ class LayoutTest
         Map.entry("group/NodeRemoval", 0xA089),
         Map.entry("group/NodeRemoved", 0xA08A),
         Map.entry("group/StatePart", 0xA08B),
+        Map.entry("group/StateSecrets", 0xA08C),
         Map.entry("kv/KvCommand", 0xA090),
         Map.entry("kv/KvUpkeep", 0xA091),
         Map.entry("kv/KvAnswer", 0xA092),

@@ -175,7 +175,16 @@ public final class NodeInquiry implements AutoCloseable
 
     private void poll()
     {
-        answers.values().forEach((stream) -> StatusRequest.poll(stream, this::onPart));
+        answers.values().forEach((stream) -> StatusRequest.poll(stream, this::onPart, this::onSecrets));
+    }
+
+    private void onSecrets(final String node, final AcceptedSecrets secrets)
+    {
+        final Question question = questions.get(node);
+        if (null != question && null != question.request)
+        {
+            question.request.onSecrets(secrets);
+        }
     }
 
     private void onPart(final String node, final StatePartDecoder part)

@@ -140,7 +140,7 @@ final class StateQuestion implements AutoCloseable
                 isAnswered = true;
                 retry.dueAt(System.nanoTime() + REFRESH_NS);
             }
-        });
+        }, (name, secrets) -> place.request.onSecrets(secrets));
     }
 
     GroupMembers.Member member()

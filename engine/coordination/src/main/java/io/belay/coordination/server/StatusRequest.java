@@ -8,6 +8,7 @@ import io.belay.sbe.group.MessageHeaderDecoder;
 import io.belay.sbe.group.MessageHeaderEncoder;
 import io.belay.sbe.group.StatePartDecoder;
 import io.belay.sbe.group.StateRequestEncoder;
+import io.belay.sbe.group.StateSecretsDecoder;
 import io.belay.transport.AcceptedSecrets;
 import io.belay.transport.InboundStream;
 import io.belay.transport.OutboundStream;
@@ -40,17 +41,34 @@ public final class StatusRequest
             new StateRequestEncoder().wrapAndApplyHeader(request, 0, new MessageHeaderEncoder()).endpoint(replyEndpoint).limit();
     }
 
-    /** Hands over each part that has arrived, with the name that it carries: of the node, or of the coordinators' leader. */
-    public static void poll(final InboundStream replies, final BiConsumer<String, StatePartDecoder> handler)
+    /**
+     * Hands over what has arrived.
+     *
+     * @param onPart    gets each part, with the name that it carries: of the node, or of the coordinators' leader.
+     * @param onSecrets gets the name of a server and the secrets that it accepts, which are null if they cannot be parsed.
+     */
+    public static void poll(
+        final InboundStream replies,
+        final BiConsumer<String, StatePartDecoder> onPart,
+        final BiConsumer<String, AcceptedSecrets> onSecrets)
     {
         replies.poll((buffer, offset, length, sourceId) ->
         {
-            if (Defect.NONE == MessageGuard.check(buffer, offset, length) &&
-                StatePartDecoder.TEMPLATE_ID == Entry.templateId(buffer, offset))
+            final boolean isValid = Defect.NONE == MessageGuard.check(buffer, offset, length);
+            if (isValid && StatePartDecoder.TEMPLATE_ID == Entry.templateId(buffer, offset))
             {
                 final StatePartDecoder part =
                     new StatePartDecoder().wrapAndApplyHeader(buffer, offset, new MessageHeaderDecoder());
-                handler.accept(part.leaderName(), part);
+                onPart.accept(part.leaderName(), part);
+            }
+            else if (isValid && StateSecretsDecoder.TEMPLATE_ID == Entry.templateId(buffer, offset))
+            {
+                final StateSecretsDecoder message =
+                    new StateSecretsDecoder().wrapAndApplyHeader(buffer, offset, new MessageHeaderDecoder());
+                final String name = message.name();
+                final byte[] lines = new byte[message.linesLength()];
+                message.getLines(lines, 0, lines.length);
+                onSecrets.accept(name, AcceptedSecrets.parse(new String(lines, UTF_8)));
             }
 
             return true;
@@ -66,15 +84,6 @@ public final class StatusRequest
     /** Takes a part from {@link #poll}. Returns true if it completes the status. A status with a gap is discarded. */
     public boolean onPart(final StatePartDecoder part)
     {
-        if (StatusServer.SECRETS_OFFSET == part.partOffset())
-        {
-            final byte[] text = new byte[part.bytesLength()];
-            part.getBytes(text, 0, text.length);
-            secrets = AcceptedSecrets.parse(new String(text, UTF_8));
-
-            return false;
-        }
-
         final long offset = part.partOffset();
         final long end = offset + part.bytesLength();
         if ((0 != offset && statusLength != offset) || end > Math.min(part.wholeLength(), STATUS_BYTES_MAX))
@@ -87,6 +96,12 @@ public final class StatusRequest
         part.getBytes(status, (int)offset, part.bytesLength());
 
         return statusLength == part.wholeLength();
+    }
+
+    /** Takes the server's secrets from {@link #poll}. */
+    public void onSecrets(final AcceptedSecrets accepted)
+    {
+        secrets = accepted;
     }
 
     /** Returns the buffer whose first {@link #statusLength} bytes are the status. The next part overwrites it. */

@@ -10,6 +10,7 @@ import io.belay.sbe.group.MessageHeaderDecoder;
 import io.belay.sbe.group.MessageHeaderEncoder;
 import io.belay.sbe.group.StatePartEncoder;
 import io.belay.sbe.group.StateRequestDecoder;
+import io.belay.sbe.group.StateSecretsEncoder;
 import io.belay.transport.AcceptedSecrets;
 import io.belay.transport.InboundStream;
 import io.belay.transport.MessageHandler;
@@ -28,9 +29,6 @@ import org.agrona.concurrent.NanoClock;
 /** Answers each {@link StatusRequest} to a node or coordinator: its secrets, then its status in parts. Not thread-safe. */
 public final class StatusServer implements AutoCloseable
 {
-    /** Marks the part that tells the accepted secrets. No status reaches this offset, so earlier versions ignore the part. */
-    static final long SECRETS_OFFSET = Integer.MAX_VALUE;
-
     private static final int REQUESTS_MAX = 64;
 
     private final String name;
@@ -180,10 +178,10 @@ public final class StatusServer implements AutoCloseable
         }
 
         final byte[] text = accepted.text().getBytes(UTF_8);
-        part.wrapAndApplyHeader(message, 0, headerEncoder).partOffset(SECRETS_OFFSET).wholeLength(0).current(BooleanType.F)
-            .leaderName(name).putBytes(text, 0, text.length);
+        final int length = new StateSecretsEncoder().wrapAndApplyHeader(message, 0, headerEncoder)
+            .name(name).putLines(text, 0, text.length).limit();
 
-        return session.replies().offer(message, 0, part.limit());
+        return session.replies().offer(message, 0, length);
     }
 
     private boolean sendPart(final Session session)

@@ -74,7 +74,7 @@ class StatusServerTest
                 {
                     answers.add(name + ": " + request.status().getStringWithoutLengthAscii(0, request.statusLength()));
                 }
-            });
+            }, (name, accepted) -> request.onSecrets(accepted));
         }
     }
 
