@@ -72,6 +72,25 @@ class BatchingTest
     }
 
     @Test
+    void shouldIgnoreFeaturesThatArriveAfterTheSessionWasClosed()
+    {
+        final List<Throwable> errors = new ArrayList<>();
+        rig.context.errorHandler(errors::add);
+        node.features = null;
+        node.marketCodes.add(UNKNOWN_MARKET);
+        burst(0);
+
+        node.announce(Features.APPEND_BATCH);
+        rig.client.close(); // It sends CloseSession, and then polls once more.
+        node.doWork();
+
+        assertTrue(node.clientHasLeft);
+        assertEquals(List.of(), node.clientFeatures);
+        assertEquals(0, rig.client.invalidMessages());
+        assertEquals(List.of(), errors);
+    }
+
+    @Test
     void shouldSendALoneAppendImmediatelyAndTheOthersAtThePoll()
     {
         burst(4);

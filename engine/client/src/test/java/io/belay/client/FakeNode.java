@@ -104,6 +104,7 @@ final class FakeNode implements MessageHandler, SourceListener
     long appendedIncarnation;
     long refusalsSeen;
 
+    private long askingSessionId;
     private final Streams streams;
     private final InboundStream requests;
     private final MessageHeaderEncoder headerEncoder = new MessageHeaderEncoder();
@@ -291,14 +292,21 @@ final class FakeNode implements MessageHandler, SourceListener
         answer(opened.limit());
     }
 
+    /** Sends features to the session that has last opened a market. */
+    void announce(final long bits)
+    {
+        answer(new SessionFeaturesEncoder().wrapAndApplyHeader(message, 0, headerEncoder)
+            .clientSession(askingSessionId).features(bits).limit());
+    }
+
     private void onOpenMarket(final OpenMarketDecoder open)
     {
         final long correlationId = open.correlationId();
         final long marketId = open.marketId();
+        askingSessionId = open.clientSession();
         if (MarketId.NONE == marketId && null != features)
         {
-            answer(new SessionFeaturesEncoder().wrapAndApplyHeader(message, 0, headerEncoder)
-                .clientSession(open.clientSession()).features(features).limit());
+            announce(features);
             return;
         }
         openedMarkets.add(open.name());

@@ -40,6 +40,17 @@ class BatchTest
     }
 
     @Test
+    void shouldIgnoreFeaturesThatArriveAfterTheSessionWasClosed()
+    {
+        cluster.closeSession();
+        cluster.step();
+        cluster.askForBatches();
+
+        assertEquals(0, cluster.owner.defectCount());
+        assertEquals(List.of(), cluster.errors);
+    }
+
+    @Test
     void shouldSurviveCorruptBatchesOfAClient()
     {
         final Random random = new Random(49);

@@ -225,9 +225,10 @@ public final class ClientRequests
             market.admission.whyFull(nowNs) : market.admission.append(append, nowNs);
     }
 
+    /** The message answers the node's own, so it can cross the end of its session. That is no defect of the client. */
     public void onFeatures(final long sessionId, final long features)
     {
-        final ClientSession session = session(sessionId);
+        final ClientSession session = sessions.get(sessionId);
         if (null != session)
         {
             session.usesBatches = Features.has(features, Features.APPEND_BATCH);
