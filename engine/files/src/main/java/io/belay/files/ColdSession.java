@@ -247,7 +247,7 @@ final class ColdSession implements Duty.Session
     private void onEntry(final CommittedFrame frame)
     {
         readBytes += frame.entry().capacity();
-        if (Entry.WAL_FRAME == Entry.templateId(frame.entry(), 0)) // Other entries repeat an older time.
+        if (Entry.WAL_FRAME == Entry.templateId(frame.entry(), 0)) // Other entries may repeat an older time.
         {
             readHlc = Entry.hlc(frame.entry(), 0);
         }

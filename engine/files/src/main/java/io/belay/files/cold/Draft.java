@@ -24,6 +24,10 @@ import org.agrona.concurrent.UnsafeBuffer;
 /** The entries of one segment as they come, and when they came. */
 final class Draft implements AutoCloseable
 {
+    /** An owner sets a ceiling between 1 s and this far ahead of its clock. */
+    private static final long CEILING_AHEAD_MS_MAX = 3_000;
+    private static final long UNDATED = -1;
+
     final long first;
     long last;
     long length;
@@ -32,8 +36,8 @@ final class Draft implements AutoCloseable
     /** By position, a few: from there on entries came at that time, and stand at that offset. */
     private final NavigableMap<Long, Mark> marks = new TreeMap<>();
     private boolean isMarkDue = true;
-    /** The position of the last frame. */
-    private long lastFrame;
+    /** The position of the last entry whose time the log gives. */
+    private long lastDated;
 
     /** @param timeMs Unix time at which the entry was made, as far as that is known. */
     private record Mark(long offset, long ns, long timeMs, ReadPosition before)
@@ -55,16 +59,17 @@ final class Draft implements AutoCloseable
     {
         spool.append(entry);
         last = Entry.position(entry, 0);
-        final boolean isFrame = Entry.WAL_FRAME == Entry.templateId(entry, 0);
-        // Other entries repeat the previous frame's time. They were made before they are read, and before the next frame.
-        final long timeMs = isFrame ? Hlc.millis(Entry.hlc(entry, 0)) : System.currentTimeMillis();
-        if (isFrame && lastFrame < last - 1)
+        final long datedMs = timeMsOf(entry, previous);
+        final boolean isDated = UNDATED != datedMs;
+        // An undated entry was made before it is read, and before the next dated one.
+        final long timeMs = isDated ? datedMs : System.currentTimeMillis();
+        if (isDated && lastDated < last - 1)
         {
-            marks.tailMap(lastFrame, false).replaceAll(
+            marks.tailMap(lastDated, false).replaceAll(
                 (position, mark) -> new Mark(mark.offset, mark.ns, Math.min(mark.timeMs, timeMs), mark.before));
         }
 
-        lastFrame = isFrame ? last : lastFrame;
+        lastDated = isDated ? last : lastDated;
         if (isMarkDue || nowNs - marks.lastEntry().getValue().ns >= precisionNs)
         {
             final ReadPosition before = previous.get();
@@ -74,6 +79,25 @@ final class Draft implements AutoCloseable
         }
 
         length += Integer.BYTES + entry.capacity();
+    }
+
+    /**
+     * Returns the Unix time at which an entry was made, or a little before; {@link #UNDATED} if the entry does not tell.
+     * <p>
+     * Once the ceiling of an idle market has expired, a control entry repeats the millisecond of the previous entry, however old
+     * that is. A later millisecond was read from the clock, and so was a new ceiling.
+     */
+    private static long timeMsOf(final DirectBuffer entry, final Supplier<ReadPosition> previous)
+    {
+        final int templateId = Entry.templateId(entry, 0);
+        final long stampedMs = Hlc.millis(Entry.hlc(entry, 0));
+        if (Entry.WAL_FRAME == templateId || stampedMs > Hlc.millis(previous.get().hlc()))
+        {
+            return stampedMs;
+        }
+
+        return Entry.CEILING_LEASE == templateId ?
+            Math.max(stampedMs, Entry.firstWord(entry, 0) - CEILING_AHEAD_MS_MAX) : UNDATED;
     }
 
     /** When an entry came, or a little before. */

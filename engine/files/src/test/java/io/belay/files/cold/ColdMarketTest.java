@@ -357,6 +357,27 @@ class ColdMarketTest extends ColdRig
     }
 
     @Test
+    void shouldKeepTheAgeOfAPendingControlEntryAcrossRestarts() throws IOException
+    {
+        final Story node = Story.of(10);
+        write(node);
+        node.pause(TimeUnit.MINUTES.toMillis(1)).handOver(2);
+
+        assertEquals(Hlc.millis(Entry.hlc(node.entry(11), 0)), feed(resume(node), node).progress().pendingSinceMs());
+    }
+
+    @Test
+    void shouldDateControlEntriesOfAnIdleMarketByTheNextCeiling() throws IOException
+    {
+        final Story node = Story.of(10);
+        write(node);
+        final long madeMs = Hlc.millis(Entry.hlc(node.entry(10), 0)) + TimeUnit.HOURS.toMillis(1);
+        node.mark().raiseCeiling(madeMs);
+
+        assertEquals(madeMs, feed(resume(node), node).progress().pendingSinceMs());
+    }
+
+    @Test
     void shouldLetNoNodeOfALostSiteDeleteWhatTheRebuiltOneStandsOn() throws IOException
     {
         final Story lost = Story.of(20);

@@ -109,6 +109,12 @@ public final class Story
         return store(last()).mark();
     }
 
+    /** A new ceiling for a clock that shows a time. The entry keeps the present timestamp, as after an expired ceiling. */
+    Story raiseCeiling(final long nowMs)
+    {
+        return add(maker.ceilingLease(nowMs + 3_000));
+    }
+
     Story mark()
     {
         return add(maker.snapshotMark(1));
