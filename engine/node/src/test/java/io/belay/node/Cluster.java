@@ -1,16 +1,12 @@
 package io.belay.node;
 
 import java.io.IOException;
-import java.io.StringWriter;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.Properties;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 import io.belay.client.BelayClient;
 import io.belay.client.OutcomeHandler;
@@ -20,7 +16,7 @@ import io.belay.coordination.server.CoordinatorLog;
 import io.belay.driver.BelayDriver;
 import io.belay.driver.DriverConfig;
 import io.belay.driver.DriverLaunch;
-import io.belay.transport.UdpPorts;
+import io.belay.node.config.ClusterConfig;
 import org.agrona.CloseHelper;
 
 /**
@@ -28,27 +24,19 @@ import org.agrona.CloseHelper;
  */
 public final class Cluster implements AutoCloseable
 {
-    public static final String ALPHA = "alpha";
-    public static final String BETA = "beta";
+    public static final String ALPHA = ClusterConfig.ALPHA;
+    public static final String BETA = ClusterConfig.BETA;
     public static final String GAMMA = "gamma";
     public static final int FRAME_LENGTH_MAX = 1 << 20;
 
     private final Path directory;
-    private final Properties common = new Properties();
+    private final ClusterConfig common = ClusterConfig.pair().withMarkets(List.of("BTC-USD"));
     private final Deque<AutoCloseable> closeables = new ArrayDeque<>();
     private BelayDriver driver;
 
     public Cluster(final Path directory)
     {
         this.directory = directory;
-        final int[] ports = {UdpPorts.free(), UdpPorts.free()};
-        with("belay.node.alpha.id", "1");
-        with("belay.node.alpha.endpoint", "127.0.0.1:" + ports[0]);
-        with("belay.node.beta.id", "2");
-        with("belay.node.beta.endpoint", "127.0.0.1:" + ports[1]);
-        with("belay.markets", "BTC-USD");
-        with("belay.market.owner", ALPHA);
-        with("belay.market.standby", BETA);
         with("belay.journal.cycle.length", "4m");
         with("belay.heartbeat.interval", "20ms");
         with("belay.replica.timeout", "1s");
@@ -67,20 +55,22 @@ public final class Cluster implements AutoCloseable
     /** A third node that may keep markets, too. */
     public Cluster withGamma()
     {
-        return with("belay.node.gamma.id", "3").with("belay.node.gamma.endpoint", "127.0.0.1:" + UdpPorts.free());
+        common.withNode(GAMMA, 3, ClusterConfig.freeEndpoint());
+
+        return this;
     }
 
     /** Coordinators c1 and so on, to be started. */
     public Cluster withCoordinators(final int count)
     {
-        return with("belay.coordination.members", IntStream.rangeClosed(1, count)
-            .mapToObj((i) -> "c" + i + "@127.0.0.1:" + UdpPorts.free(GroupMembers.PORT_COUNT))
-            .collect(Collectors.joining(",")));
+        common.withCoordinators(count);
+
+        return this;
     }
 
     public Cluster with(final String key, final String value)
     {
-        common.setProperty(key, value);
+        common.with(key, value);
 
         return this;
     }
@@ -88,12 +78,12 @@ public final class Cluster implements AutoCloseable
     /** As they are, without those that make it a node's. */
     public Properties common()
     {
-        return common;
+        return common.properties();
     }
 
     public String get(final String key)
     {
-        return common.getProperty(key);
+        return common().getProperty(key);
     }
 
     /** Dead clients are noticed soon, and positions move on under a loaded machine. */
@@ -136,29 +126,22 @@ public final class Cluster implements AutoCloseable
 
     public Properties properties(final String node)
     {
-        final Properties properties = new Properties();
-        properties.putAll(common);
-        properties.setProperty("belay.node", node);
-        properties.setProperty("belay.dir", directoryOf(node).toString());
-        if (null != driver)
-        {
-            properties.setProperty("aeron.dir", aeronDirectory());
-        }
+        return configOf(node).properties();
+    }
 
-        return properties;
+    private ClusterConfig configOf(final String node)
+    {
+        final ClusterConfig config = common.forNode(node, directoryOf(node));
+
+        return null == driver ? config : config.with("aeron.dir", aeronDirectory());
     }
 
     /** The properties of a node in a file, for its command. */
     public Path file(final String node)
     {
-        final Path file = directory.resolve(node + ".properties");
-        final StringWriter text = new StringWriter();
         try
         {
-            properties(node).store(text, null);
-            final Path next = Files.writeString(directory.resolve(node + ".next"), text.toString());
-
-            return Files.move(next, file, StandardCopyOption.ATOMIC_MOVE); // A node that is starting may read it just now.
+            return configOf(node).write(directory.resolve(node + ".properties"), List.of());
         }
         catch (final IOException ex)
         {
