@@ -39,7 +39,7 @@ final class ClassArchive
     ClassArchive(final Path folder, final JavaCommand java, final List<String> flags) throws IOException
     {
         this.folder = folder;
-        this.java = java.with(flags, java.classPath());
+        this.java = java.withFlags(flags);
         final Path jar = Path.of(java.classPath().split(File.pathSeparator, -1)[0]).toAbsolutePath();
         isTried = java.classPath().contains(File.pathSeparator); // A build's tests have one by themselves.
         archive = Files.isWritable(jar.getParent()) ?
@@ -53,7 +53,7 @@ final class ClassArchive
     {
         if (isThere)
         {
-            return java.with(List.of("-XX:SharedArchiveFile=" + archive), java.classPath());
+            return java.withFlags(List.of("-XX:SharedArchiveFile=" + archive));
         }
 
         if (isTried)
@@ -63,7 +63,7 @@ final class ClassArchive
 
         lists.add(folder.resolve("loaded-" + lists.size() + ".txt"));
 
-        return java.with(List.of("-XX:DumpLoadedClassList=" + lists.get(lists.size() - 1)), java.classPath());
+        return java.withFlags(List.of("-XX:DumpLoadedClassList=" + lists.get(lists.size() - 1)));
     }
 
     /** Makes it of all that was loaded by now, the first time that it is called. */

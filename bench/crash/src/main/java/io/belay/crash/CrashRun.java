@@ -10,6 +10,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 import io.belay.bench.process.RunException;
+import io.belay.bench.process.ShutdownHook;
 import io.belay.node.cli.ExitCodes;
 
 /**
@@ -32,7 +33,7 @@ final class CrashRun implements AutoCloseable
     private final Deck deck;
     private final Tally tally;
     private final CountDownLatch isDown = new CountDownLatch(1);
-    private final Thread onExit = new Thread(this::closeOnExit, "crash-cleanup");
+    private final ShutdownHook onExit;
     private Pair pair;
     private Layout before;
     private int pairs;
@@ -60,7 +61,7 @@ final class CrashRun implements AutoCloseable
             throw new RunException(ExitCodes.PRECONDITION, "none of the faults asked for can be done here: " + deck.skipped());
         }
 
-        Runtime.getRuntime().addShutdownHook(onExit);
+        onExit = new ShutdownHook("crash-cleanup", this::closeOnExit);
     }
 
     /** Mounts and namespaces would outlive this process. The thread that uses them takes them down, when it is told to. */
@@ -199,24 +200,12 @@ final class CrashRun implements AutoCloseable
         {
             bench.close();
             isDown.countDown();
-            forget(onExit);
+            onExit.remove();
         }
 
         if (wasInterrupted)
         {
             Thread.currentThread().interrupt();
-        }
-    }
-
-    static void forget(final Thread hook)
-    {
-        try
-        {
-            Runtime.getRuntime().removeShutdownHook(hook);
-        }
-        catch (final IllegalStateException ignore)
-        {
-            // It is what brought us here.
         }
     }
 }

@@ -150,11 +150,10 @@ final class KvCuts implements AutoCloseable
     {
         final List<String> flags = new ArrayList<>(Workbench.JVM_FLAGS);
         flags.add("-XX:ErrorFile=" + folder.resolve("hs_err.log")); // Damage may crash LMDB.
-        final JavaCommand java = JavaCommand.ofThisProcess();
         // By chance few cuts would fall between a commit and the writing of its pages, where the danger is.
         isToStall = random.nextBoolean();
         isStalled = false;
-        final List<String> command = java.with(flags, java.classPath()).running(KvWriter.class, List.of(
+        final List<String> command = JavaCommand.ofThisProcess().withFlags(flags).running(KvWriter.class, List.of(
             storeFolder().toString(), Long.toString(scriptSeed), Long.toString(knownTxid),
             Integer.toString(isToStall ? random.nextInt(STALL_FRAMES_MAX) : Integer.MAX_VALUE)));
         synchronized (this)

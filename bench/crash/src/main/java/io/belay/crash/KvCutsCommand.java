@@ -9,6 +9,7 @@ import java.util.concurrent.Callable;
 
 import io.belay.bench.process.RunDirectories;
 import io.belay.bench.process.RunException;
+import io.belay.bench.process.ShutdownHook;
 import io.belay.node.cli.ExitCodes;
 import org.agrona.CloseHelper;
 import org.agrona.IoUtil;
@@ -112,8 +113,8 @@ final class KvCutsCommand implements Callable<Integer>
     private void cutStore(final Path folder, final SplittableRandom random) throws RunException, IOException, InterruptedException
     {
         final KvCuts store = new KvCuts(folder, random, this::say);
-        final Thread onExit = new Thread(() -> CloseHelper.quietClose(store), "crash-cleanup"); // A mount outlives a process.
-        Runtime.getRuntime().addShutdownHook(onExit);
+        // A mount outlives a process.
+        final ShutdownHook onExit = new ShutdownHook("crash-cleanup", () -> CloseHelper.quietClose(store));
         boolean isSound = true;
         try (store)
         {
@@ -125,7 +126,7 @@ final class KvCutsCommand implements Callable<Integer>
         }
         finally
         {
-            CrashRun.forget(onExit);
+            onExit.remove();
         }
 
         if (isSound)

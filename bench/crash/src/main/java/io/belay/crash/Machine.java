@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 import io.belay.bench.audit.Span;
+import io.belay.bench.process.ChildMain;
 import io.belay.bench.process.RunProcesses;
 import io.belay.journal.CycleDefect;
 import io.belay.journal.CycleFile;
@@ -146,7 +147,7 @@ final class Machine implements AutoCloseable
         {
             final List<String> command = new ArrayList<>(List.of("driver", "--dir", aeronDirectory.toString()));
             Pair.DRIVER_SETTINGS.forEach((setting) -> command.add("-D" + setting));
-            driver = start("driver", command, false, "READY driver");
+            driver = start("driver", command, false);
         }
     }
 
@@ -156,9 +157,7 @@ final class Machine implements AutoCloseable
         if (0 == index && Layout.Survivor.ARBITER == pair.layout().survivor() &&
             (null == coordinator || !coordinator.isAlive()))
         {
-            final List<String> command = new ArrayList<>(List.of("coordinator"));
-            command.addAll(pair.files().coordinator());
-            coordinator = start("coordinator", command, false, "READY coordinator");
+            coordinator = start("coordinator", pair.files().coordinatorCommand(), false);
         }
     }
 
@@ -207,13 +206,12 @@ final class Machine implements AutoCloseable
 
         downSinceNs = 0;
         isEndExcused = false;
-        node = start("node", List.of("node", file.toString()), true, "READY node=" + name);
+        node = start("node", List.of("node", file.toString()), true);
     }
 
-    ChildProcess start(final String role, final List<String> belay, final boolean hasDisk, final String ready)
-        throws IOException
+    ChildProcess start(final String role, final List<String> belay, final boolean hasDisk) throws IOException
     {
-        return start(role, belay, hasDisk, ready, RunProcesses.IGNORE);
+        return start(role, belay, hasDisk, ChildMain.READY, RunProcesses.IGNORE);
     }
 
     ChildProcess start(
@@ -235,12 +233,8 @@ final class Machine implements AutoCloseable
             command.addAll(pair.bench().namespaces().enter(index));
         }
 
-        final List<String> child = new ArrayList<>(List.of("child", "--"));
-        child.addAll(belay);
-        final List<String> java = pair.bench().classes().java().with(child);
-        command.add(java.get(0));
-        command.add("-XX:ErrorFile=" + pair.folder().resolve("log").resolve("crash-of-jvm-%p.log"));
-        command.addAll(java.subList(1, java.size()));
+        final String errorFile = "-XX:ErrorFile=" + pair.folder().resolve("log").resolve("crash-of-jvm-%p.log");
+        command.addAll(pair.bench().classes().java().withFlags(List.of(errorFile)).asChild(belay));
         final Path log = pair.folder().resolve("log").resolve(name + "-" + ++starts + "-" + role + ".log");
         pair.note("start " + log.getFileName());
 

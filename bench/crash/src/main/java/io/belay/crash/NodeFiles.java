@@ -1,13 +1,13 @@
 package io.belay.crash;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 
+import io.belay.bench.process.LocalCluster;
+import io.belay.node.CoordinatorConfig;
+import io.belay.node.config.ClusterConfig;
 import io.belay.transport.UdpPorts;
 
 /**
@@ -17,7 +17,6 @@ final class NodeFiles
 {
     private static final int WIRED_PORT = 21000;
     private static final int WIRED_COORDINATOR_PORT = 21100;
-    private static final int COORDINATOR_PORTS = 5;
     private static final String ALONE_AFTER = "300ms";
     private static final List<String> COMMON = List.of(
         "belay.market.w=2",
@@ -31,64 +30,80 @@ final class NodeFiles
         "belay.journal.cycle.length=4m");
 
     private final Pair pair;
-    private final String[] endpoints = new String[2];
-    private final String members;
+    private final ClusterConfig common;
 
-    NodeFiles(final Pair pair) throws IOException
+    NodeFiles(final Pair pair)
     {
         this.pair = pair;
-        if (pair.layout().isWired())
+        final Layout layout = pair.layout();
+        common = ClusterConfig.pair(endpoint(0, WIRED_PORT), endpoint(1, WIRED_PORT))
+            .with("belay.markets", String.join(",", Layout.MARKETS))
+            .with("belay.journal.write.mode", layout.writeMode());
+        switch (layout.survivor())
         {
-            for (int i = 0; i < endpoints.length; i++)
+            case STOP ->
             {
-                endpoints[i] = pair.bench().namespaces().address(i) + ":" + WIRED_PORT;
+                // As nodes do that are not told otherwise.
             }
-
-            members = "c1@" + pair.bench().namespaces().address(0) + ":" + WIRED_COORDINATOR_PORT;
+            case DEGRADE -> common.with("belay.market.standby.lost", "DEGRADE").with("belay.market.degrade.after", ALONE_AFTER);
+            case HEIR -> common.with("belay.market.failover.after", ALONE_AFTER);
+            case ARBITER -> withCoordinator()
+                .with("belay.market.standby.lost", "ARBITER")
+                .with("belay.market.degrade.after", ALONE_AFTER)
+                .with("belay.market.failover.after", ALONE_AFTER);
         }
-        else
+
+        switch (layout.driver())
         {
-            for (int i = 0; i < endpoints.length; i++)
+            case EMBEDDED -> common.with("belay.threading", "DEDICATED"); // As on many cores, on whichever machine this runs.
+            case LENT -> common.with("belay.threading", "SHARED").with("belay.driver.profile", "frugal");
+            case LINKS -> common.with("belay.driver.private", "false");
+            case OWN, SHARED ->
             {
-                endpoints[i] = "127.0.0.1:" + UdpPorts.free();
+                // The node's default layout.
             }
-
-            members = "c1@127.0.0.1:" + UdpPorts.free(COORDINATOR_PORTS);
         }
+    }
+
+    /** A network namespace has its ports to itself; on loopback a free one is taken. */
+    private String endpoint(final int machine, final int wiredPort)
+    {
+        return pair.layout().isWired() ?
+            pair.bench().namespaces().address(machine) + ":" + wiredPort : ClusterConfig.freeEndpoint();
+    }
+
+    private ClusterConfig withCoordinator()
+    {
+        return pair.layout().isWired() ?
+            common.with(CoordinatorConfig.MEMBERS, "c1@" + endpoint(0, WIRED_COORDINATOR_PORT)) : common.withCoordinators(1);
     }
 
     /** As the pair is meant to be. */
     Path write(final Machine machine) throws IOException
     {
-        return store(machine.name() + ".properties", lines(machine, false));
+        return store(machine.name(), config(machine, false), pair.layout().driver().isInNode());
     }
 
     /** With owner and standby of all markets exchanged. */
     Path writeExchanged(final Machine machine) throws IOException
     {
-        return store(machine.name() + "-exchanged.properties", lines(machine, true));
+        return store(machine.name() + "-exchanged", config(machine, true), pair.layout().driver().isInNode());
     }
 
     /** On another driver and port, and in the same directory. */
     Path writeTwin(final Machine machine) throws IOException
     {
-        final String endpoint = endpoints[machine.index()];
-        final Map<String, String> lines = lines(machine, false);
-        embedDriver(lines);
-        lines.put("aeron.dir", machine.aeronDirectory() + "-twin");
-        lines.put("belay.node." + machine.name() + ".endpoint",
-            endpoint.substring(0, endpoint.lastIndexOf(':') + 1) + UdpPorts.free());
+        final ClusterConfig twin = config(machine, false)
+            .with("aeron.dir", machine.aeronDirectory() + "-twin")
+            .withNode(machine.name(), machine.index() + 1, endpoint(machine.index(), UdpPorts.free()));
 
-        return store(machine.name() + "-twin.properties", lines);
+        return store(machine.name() + "-twin", twin, true);
     }
 
-    /** What a coordinator is told. */
-    List<String> coordinator()
+    /** The arguments of {@code belay} that run the coordinator. */
+    List<String> coordinatorCommand()
     {
-        return List.of(
-            "-Dbelay.coordination.members=" + members,
-            "-Dbelay.coordination.member=c1",
-            "-Dbelay.coordination.directory=" + coordinatorDirectory());
+        return common.coordinatorCommand("c1", coordinatorDirectory());
     }
 
     Path coordinatorDirectory()
@@ -96,92 +111,29 @@ final class NodeFiles
         return pair.folder().resolve("coordinator");
     }
 
-    private Map<String, String> lines(final Machine machine, final boolean isExchanged)
+    private ClusterConfig config(final Machine machine, final boolean isExchanged)
     {
-        final Map<String, String> lines = new TreeMap<>();
-        COMMON.forEach((setting) -> put(lines, setting));
-        lines.put("belay.node", machine.name());
-        lines.put("belay.dir", machine.directory().toString());
-        lines.put("belay.journal.write.mode", pair.layout().writeMode());
-        switch (pair.layout().survivor())
-        {
-            case STOP ->
-            {
-                // As nodes do that are not told otherwise.
-            }
-            case DEGRADE ->
-            {
-                lines.put("belay.market.standby.lost", "DEGRADE");
-                lines.put("belay.market.degrade.after", ALONE_AFTER);
-            }
-            case HEIR -> lines.put("belay.market.failover.after", ALONE_AFTER);
-            case ARBITER ->
-            {
-                lines.put("belay.market.standby.lost", "ARBITER");
-                lines.put("belay.market.degrade.after", ALONE_AFTER);
-                lines.put("belay.market.failover.after", ALONE_AFTER);
-                lines.put("belay.coordination.members", members);
-            }
-        }
-
-        lines.put("belay.markets", String.join(",", Layout.MARKETS));
+        final ClusterConfig config =
+            common.forNode(machine.name(), machine.directory()).with("aeron.dir", machine.aeronDirectory().toString());
         for (int market = 0; market < Layout.MARKETS.size(); market++)
         {
             final int owner = pair.layout().firstOwner(market) ^ (isExchanged ? 1 : 0);
             final String prefix = "belay.market." + Layout.MARKETS.get(market);
-            lines.put(prefix + ".owner", pair.machine(owner).name());
-            lines.put(prefix + ".standby", pair.machine(1 - owner).name());
+            config.with(prefix + ".owner", pair.machine(owner).name()).with(prefix + ".standby", pair.machine(1 - owner).name());
         }
 
-        for (int i = 0; i < endpoints.length; i++)
-        {
-            lines.put("belay.node." + pair.machine(i).name() + ".id", String.valueOf(i + 1));
-            lines.put("belay.node." + pair.machine(i).name() + ".endpoint", endpoints[i]);
-        }
-
-        lines.put("aeron.dir", machine.aeronDirectory().toString());
-        if (pair.layout().driver().isInNode())
-        {
-            embedDriver(lines);
-        }
-
-        if (Layout.Driver.EMBEDDED == pair.layout().driver())
-        {
-            lines.put("belay.threading", "DEDICATED"); // As on many cores, on whichever machine this runs.
-        }
-
-        if (Layout.Driver.LINKS == pair.layout().driver())
-        {
-            lines.put("belay.driver.private", "false");
-        }
-
-        if (Layout.Driver.LENT == pair.layout().driver())
-        {
-            lines.put("belay.threading", "SHARED");
-            lines.put("belay.driver.profile", "frugal");
-        }
-
-        return lines;
+        return config;
     }
 
-    private static void embedDriver(final Map<String, String> lines)
+    private Path store(final String name, final ClusterConfig config, final boolean embedsDriver) throws IOException
     {
-        lines.put("belay.driver.embedded", "true");
-        Pair.DRIVER_SETTINGS.forEach((setting) -> put(lines, setting));
-    }
+        final List<String> lines = new ArrayList<>(COMMON);
+        if (embedsDriver)
+        {
+            lines.add(LocalCluster.EMBEDDED);
+            lines.addAll(Pair.DRIVER_SETTINGS);
+        }
 
-    private static void put(final Map<String, String> lines, final String setting)
-    {
-        final int equals = setting.indexOf('=');
-        lines.put(setting.substring(0, equals), setting.substring(equals + 1));
-    }
-
-    private Path store(final String name, final Map<String, String> lines) throws IOException
-    {
-        final Path file = pair.folder().resolve(name);
-        final Path next = file.resolveSibling(name + ".next"); // A node that is starting may read the old one just now.
-        Files.write(next, lines.entrySet().stream().map((line) -> line.getKey() + "=" + line.getValue()).toList());
-
-        return Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
+        return config.write(pair.folder().resolve(name + ".properties"), lines);
     }
 }

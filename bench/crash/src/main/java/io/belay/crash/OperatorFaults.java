@@ -137,7 +137,7 @@ final class OperatorFaults
         }
 
         try (ChildProcess second = machine.start("second", List.of("node", (isTwin ?
-            pair.files().writeTwin(machine) : pair.files().write(machine)).toString()), false, "READY node"))
+            pair.files().writeTwin(machine) : pair.files().write(machine)).toString()), false))
         {
             final boolean hasEnded = second.awaitEnd(Machine.END_TIMEOUT_MS);
             if (machine.isNodeAlive() && (!hasEnded || EXIT_PRECONDITION != second.exitCode()))

@@ -23,6 +23,7 @@ import io.belay.bench.audit.Violations.Kind;
 import io.belay.bench.process.Until;
 import io.belay.coordination.server.Coordinator;
 import io.belay.node.NodeStatus;
+import io.belay.node.config.ClusterConfig;
 import io.belay.support.child.ChildProcess;
 import org.agrona.CloseHelper;
 import org.agrona.IoUtil;
@@ -89,8 +90,8 @@ final class Pair implements AutoCloseable
         final Pair pair = new Pair(bench, layout, number);
         try
         {
-            pair.machines.add(new Machine(pair, 0, "alpha"));
-            pair.machines.add(new Machine(pair, 1, "beta"));
+            pair.machines.add(new Machine(pair, 0, ClusterConfig.ALPHA));
+            pair.machines.add(new Machine(pair, 1, ClusterConfig.BETA));
             pair.addTraders(random);
             pair.follower = new Follower(pair, pair.machines.get(random.nextInt(2)));
             pair.checked = pair.nothingChecked();

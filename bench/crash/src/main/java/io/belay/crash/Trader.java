@@ -2,7 +2,6 @@ package io.belay.crash;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 
 import io.belay.bench.audit.History;
@@ -63,22 +62,15 @@ final class Trader implements AutoCloseable
             return;
         }
 
-        final List<String> command = new ArrayList<>(List.of(
-            "trader", "--place", place(machine) + "," + place(pair.machine(1 - machine.index())),
-            "--market", market, "--history", file.toString(),
-            "--rate", String.valueOf(pair.layout().rate()), "--burst-ms", "20",
-            "--seed", String.valueOf(seed + lives), "--first-number", String.valueOf(++lives * NUMBERS_A_LIFE)));
+        final List<String> command = TraderCommand.arguments(place(machine) + "," + place(pair.machine(1 - machine.index())),
+            List.of(market), file, seed + lives, pair.layout().rate(), pair.bench().settings().orders());
+        command.addAll(List.of("--burst-ms", "20", "--first-number", String.valueOf(++lives * NUMBERS_A_LIFE)));
         if (isBatching)
         {
             command.add("--batch");
         }
 
-        if (null != pair.bench().settings().orders())
-        {
-            command.addAll(List.of("--orders", pair.bench().settings().orders().toString()));
-        }
-
-        process = machine.start("trader", command, false, TraderCommand.READY);
+        process = machine.start("trader", command, false);
     }
 
     private static String place(final Machine machine)

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.fail;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.List;
@@ -54,7 +53,7 @@ final class Site implements AutoCloseable
         classes = new ClassArchive(folder, JavaCommand.ofThisProcess(), Workbench.JVM_FLAGS);
         final FaultLibrary library = FaultLibrary.compile(folder);
         history = History.create(folder.resolve("history"), ROOM, 7, List.of(SitePart.MARKET));
-        Files.write(folder.resolve("belay.properties"), SitePart.configuration());
+        SitePart.writeConfiguration(folder.resolve("belay.properties"));
         for (final SitePart part : ON_VOLUMES)
         {
             volumes.put(part, Volume.create(Volume.Kind.EXT4, this.folder, part.folder()));
@@ -90,10 +89,7 @@ final class Site implements AutoCloseable
 
     private List<String> command(final SitePart part, final int lives)
     {
-        final List<String> child = new ArrayList<>(List.of("child", "--"));
-        child.addAll(part.arguments(folder, lives));
-
-        return classes.java().with(child);
+        return classes.java().asChild(part.arguments(folder, lives));
     }
 
     Service service(final SitePart part)

@@ -1,7 +1,10 @@
 package io.belay.crash;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+
+import io.belay.node.config.ClusterConfig;
 
 /** One process of a {@link Site}, with what it is told. */
 enum SitePart
@@ -43,17 +46,14 @@ enum SitePart
         return name().toLowerCase(java.util.Locale.ROOT);
     }
 
-    /** The file that nodes and coordinators read. */
-    static List<String> configuration()
+    /** Writes the file that nodes and coordinators read. */
+    static void writeConfiguration(final Path file) throws IOException
     {
-        return List.of(
-            "belay.node.alpha.id=1", "belay.node.alpha.endpoint=alpha.site:21000",
-            "belay.node.beta.id=2", "belay.node.beta.endpoint=beta.site:21001",
+        ClusterConfig.pair("alpha.site:21000", "beta.site:21001").withMarkets(List.of(MARKET)).write(file, List.of(
             "belay.coordination.members=c1@c1.site:21100,c2@c2.site:21110,c3@c3.site:21120",
-            "belay.markets=" + MARKET, "belay.market.owner=alpha", "belay.market.standby=beta",
             "belay.market.standby.lost=ARBITER", "belay.market.degrade.after=500ms",
             "belay.journal.cycle.length=4m", "belay.frame.length.max=64k", "belay.wal.term.length=1m",
-            "aeron.dir=" + AERON);
+            "aeron.dir=" + AERON));
     }
 
     /** @param life how often it was started. */

@@ -1,6 +1,10 @@
 package io.belay.crash;
 
-import static org.junit.jupiter.api.Assertions.fail;
+import io.belay.bench.process.JavaCommand;
+import io.belay.node.config.ClusterConfig;
+import io.belay.support.child.ChildProcess;
+import org.agrona.CloseHelper;
+import org.agrona.IoUtil;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,10 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-import io.belay.bench.process.JavaCommand;
-import io.belay.support.child.ChildProcess;
-import org.agrona.CloseHelper;
-import org.agrona.IoUtil;
+import static org.junit.jupiter.api.Assertions.fail;
 
 /**
  * What the manual sets up on three machines: a node with a coordinator inside on two of them, each beside a driver, and a third
@@ -108,10 +109,8 @@ final class ThreeMachines implements AutoCloseable
     static ThreeMachines start(final Path folder) throws IOException, InterruptedException
     {
         final ThreeMachines site = new ThreeMachines(Files.createDirectories(folder));
-        Files.write(folder.resolve("belay.properties"), List.of(
-            "belay.node.alpha.id=1", "belay.node.alpha.endpoint=m1:20121", "belay.node.alpha.clients=m1:20125",
-            "belay.node.beta.id=2", "belay.node.beta.endpoint=m2:20121", "belay.node.beta.clients=m2:20125",
-            "belay.markets=" + MARKET, "belay.market.owner=alpha", "belay.market.standby=beta",
+        ClusterConfig.pair("m1:20121", "m2:20121").withMarkets(List.of(MARKET)).write(folder.resolve("belay.properties"), List.of(
+            "belay.node.alpha.clients=m1:20125", "belay.node.beta.clients=m2:20125",
             "belay.coordination.members=c1@m1:9100,c2@m2:9100,c3@m3:9100",
             "belay.market.standby.lost=ARBITER", "belay.market.degrade.after=500ms", "aeron.dir=" + AERON));
         for (int i = 1; i <= 3; i++)
@@ -156,10 +155,8 @@ final class ThreeMachines implements AutoCloseable
 
     private void add(final String name, final int machine, final String ready, final String... belay) throws IOException
     {
-        final List<String> child = new ArrayList<>(List.of("child", "--"));
-        child.addAll(List.of(belay));
-        services.put(name, new Service(
-            name, ready, machines.get(machine - 1), library, folder.resolve(name), (lives) -> classes.java().with(child), null));
+        services.put(name, new Service(name, ready, machines.get(machine - 1), library, folder.resolve(name),
+            (lives) -> classes.java().asChild(List.of(belay)), null));
     }
 
     private void startTrader() throws IOException, InterruptedException

@@ -1,14 +1,13 @@
 package io.belay.bench.change;
 
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
-import io.belay.bench.process.NodeFile;
+import io.belay.bench.process.LocalCluster;
 import io.belay.bench.process.RunException;
 import io.belay.bench.process.Until;
 import io.belay.bench.result.ChangeGoals;
@@ -17,15 +16,17 @@ import io.belay.bench.run.Duration;
 import io.belay.bench.run.Findings;
 import io.belay.bench.run.QuickDefault;
 import io.belay.bench.run.SystemOptions;
-import io.belay.bench.system.Site;
 import io.belay.client.BelayClient;
 import io.belay.client.Change;
 import io.belay.node.cli.ExitCodes;
-import io.belay.transport.UdpPorts;
+import io.belay.node.config.ClusterConfig;
 import org.HdrHistogram.Histogram;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+
+import static io.belay.bench.process.LocalCluster.OWNER;
+import static io.belay.bench.process.LocalCluster.STANDBY;
 
 /**
  * Measures how long appends pause at a planned hand-over, how soon a promoted standby acknowledges after its owner was
@@ -102,11 +103,11 @@ public final class ChangesCommand extends Benchmark
         found.announce(START_SECONDS + (handovers > 0 ? warmup.seconds() : 0) +
             (warmUpHandovers() + handovers) * HANDOVER_SECONDS + promotions * PROMOTIONS_SECONDS + failovers.seconds(warmup));
         figures = new ChangeFigures(found);
-        try (Site site = new Site(found.directory(), keep))
+        try (LocalCluster cluster = new LocalCluster(found.directory(), keep))
         {
             if (handovers > 0 || promotions > 0)
             {
-                measureCommands(site);
+                measureCommands(cluster);
             }
         }
 
@@ -122,26 +123,24 @@ public final class ChangesCommand extends Benchmark
         return isSound && 0 == errors ? ExitCodes.OK : ExitCodes.NEGATIVE;
     }
 
-    private void measureCommands(final Site site) throws RunException, IOException, InterruptedException
+    private void measureCommands(final LocalCluster cluster) throws RunException, IOException, InterruptedException
     {
-        final List<String> lines = new ArrayList<>(system.nodeOptions());
-        lines.add("belay.node." + THIRD + ".id=3");
-        lines.add("belay.node." + THIRD + ".endpoint=127.0.0.1:" + UdpPorts.free());
-        site.prepare(system.profile(), List.of(PacedTrader.MARKET), lines, NodeFile.OWNER, NodeFile.STANDBY, THIRD);
-        final NodeRing ring = new NodeRing(site);
-        ring.add(NodeFile.OWNER);
-        ring.add(NodeFile.STANDBY);
+        cluster.config().withNode(THIRD, 3, ClusterConfig.freeEndpoint());
+        cluster.prepare(system.profile(), List.of(PacedTrader.MARKET), system.nodeOptions());
+        final NodeRing ring = new NodeRing(cluster);
+        ring.add(OWNER);
+        ring.add(STANDBY);
         ring.awaitPair();
         if (handovers > 0)
         {
-            handOver(site, ring.owner(), ring.standby());
+            handOver(cluster, ring.owner(), ring.standby());
         }
 
-        promote(site, ring, 1);
+        promote(cluster, ring, 1);
         if (promotions > 0)
         {
             ring.add(THIRD);
-            promote(site, ring, 2);
+            promote(cluster, ring, 2);
         }
 
         figures.line(String.format(Locale.ROOT,
@@ -149,15 +148,16 @@ public final class ChangesCommand extends Benchmark
             durable, repeated, errors, endings.isEmpty() ? "" : endings));
     }
 
-    private void handOver(final Site site, final String owner, final String standby) throws RunException, InterruptedException
+    private void handOver(final LocalCluster cluster, final String owner, final String standby)
+        throws RunException, InterruptedException
     {
-        final PacedTrader trader = new PacedTrader(PacedTrader.context(site, owner), rate, bytes);
+        final PacedTrader trader = new PacedTrader(PacedTrader.context(cluster, owner), rate, bytes);
         trader.start();
         final Histogram pauses = ChangeFigures.newTimes();
         final Histogram calm = ChangeFigures.newTimes();
         final Histogram commands = ChangeFigures.newTimes();
-        try (BelayClient first = BelayClient.connect(PacedTrader.context(site, owner));
-            BelayClient second = BelayClient.connect(PacedTrader.context(site, standby)))
+        try (BelayClient first = BelayClient.connect(PacedTrader.context(cluster, owner));
+            BelayClient second = BelayClient.connect(PacedTrader.context(cluster, standby)))
         {
             Thread.sleep(TimeUnit.NANOSECONDS.toMillis(warmup.ns())); // The JVMs compile: they take a third of a core until then.
             System.gc(); // The trading process is here, and its pauses are not the nodes'.
@@ -202,7 +202,7 @@ public final class ChangesCommand extends Benchmark
     }
 
     /** With two nodes the promoted one is alone, with a third one it soon has two disks again. */
-    private void promote(final Site site, final NodeRing ring, final int w) throws RunException, InterruptedException
+    private void promote(final LocalCluster cluster, final NodeRing ring, final int w) throws RunException, InterruptedException
     {
         final Histogram firsts = ChangeFigures.newTimes();
         for (int i = 0; i < promotions; i++)
@@ -210,7 +210,7 @@ public final class ChangesCommand extends Benchmark
             ring.awaitPair();
             Thread.sleep(SETTLE_MS * 4); // All nodes have heard each other.
             ring.killOwner();
-            firsts.recordValue(promote(site, ring.standby(), w));
+            firsts.recordValue(promote(cluster, ring.standby(), w));
             ring.restartKilled();
         }
 
@@ -221,10 +221,10 @@ public final class ChangesCommand extends Benchmark
         }
     }
 
-    private long promote(final Site site, final String node, final int w) throws RunException, InterruptedException
+    private long promote(final LocalCluster cluster, final String node, final int w) throws RunException, InterruptedException
     {
-        final PacedTrader trader = new PacedTrader(PacedTrader.context(site, node), rate, bytes);
-        try (BelayClient client = BelayClient.connect(PacedTrader.context(site, node)))
+        final PacedTrader trader = new PacedTrader(PacedTrader.context(cluster, node), rate, bytes);
+        try (BelayClient client = BelayClient.connect(PacedTrader.context(cluster, node)))
         {
             final long commandNs = System.nanoTime();
             final Change change = client.operator().promote(PacedTrader.MARKET, false, TIMEOUT_NS);

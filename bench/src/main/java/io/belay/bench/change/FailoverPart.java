@@ -15,6 +15,7 @@ import io.belay.bench.load.ChildResult;
 import io.belay.bench.load.ChildSpec;
 import io.belay.bench.load.LoadException;
 import io.belay.bench.process.JavaCommand;
+import io.belay.bench.process.LocalCluster;
 import io.belay.bench.process.RunException;
 import io.belay.bench.process.RunProcesses;
 import io.belay.bench.result.ChangeGoals;
@@ -22,7 +23,6 @@ import io.belay.bench.run.Duration;
 import io.belay.bench.run.Findings;
 import io.belay.bench.run.QuickDefault;
 import io.belay.bench.run.SystemOptions;
-import io.belay.bench.system.Site;
 import org.HdrHistogram.Histogram;
 import picocli.CommandLine.Option;
 
@@ -99,8 +99,8 @@ final class FailoverPart
 
         final ChangeFigures figures = new ChangeFigures(found);
         // The journals are evidence until they are found sound.
-        try (Site site = new Site(found.directory().resolve("failovers"), true);
-            FailoverRun run = new FailoverRun(site, appendsMax()))
+        try (LocalCluster cluster = new LocalCluster(found.directory().resolve("failovers"), true);
+            FailoverRun run = new FailoverRun(cluster, appendsMax()))
         {
             run.start(system.profile(), system.nodeOptions(), RATE);
             run.warmUp(warmup.ns());
@@ -112,7 +112,7 @@ final class FailoverPart
             figures.count(ChangeGoals.DOUBLED, "on a disk twice", violations.count(Kind.DOUBLED));
             figures.line(String.format(Locale.ROOT, "%,d appends acknowledged, both journals compared with them: %s",
                 run.durable(), violations.isEmpty() ? "all well" : System.lineSeparator() + violations));
-            site.keep(isKept || !violations.isEmpty());
+            cluster.keep(isKept || !violations.isEmpty());
 
             return violations.isEmpty();
         }
@@ -198,9 +198,9 @@ final class FailoverPart
         }
 
         final ChangeFigures figures = new ChangeFigures(found);
-        try (Site site = new Site(found.directory().resolve("aeron-cluster"), false))
+        try (LocalCluster cluster = new LocalCluster(found.directory().resolve("aeron-cluster"), false))
         {
-            final ChildResult result = failClusterOver(site.processes());
+            final ChildResult result = failClusterOver(cluster.processes());
             final Histogram gaps = ChangeFigures.newTimes();
             result.figures().forEach((each) -> gaps.recordValue((long)(each.value() * NS_PER_MS)));
             figures.times(ChangeGoals.CLUSTER,

@@ -16,15 +16,15 @@ import io.belay.bench.audit.JournalFrames;
 import io.belay.bench.audit.Violations;
 import io.belay.bench.flow.OrderEvent;
 import io.belay.bench.load.LoadException;
-import io.belay.bench.process.NodeFile;
+import io.belay.bench.process.LocalCluster;
 import io.belay.bench.process.RunDirectories;
 import io.belay.bench.process.RunException;
-import io.belay.bench.process.RunProcesses;
-import io.belay.bench.process.Until;
-import io.belay.bench.system.Site;
 import io.belay.bench.trade.TraderCommand;
 import io.belay.node.cli.ExitCodes;
 import io.belay.support.child.ChildProcess;
+
+import static io.belay.bench.process.LocalCluster.OWNER;
+import static io.belay.bench.process.LocalCluster.STANDBY;
 
 /**
  * One market on two nodes whose standby goes on by itself, and a trading process that appends at a fixed rate and writes down
@@ -45,8 +45,7 @@ final class FailoverRun implements AutoCloseable
     private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(60);
     private static final int WINDOW = 1024;
 
-    private final Site site;
-    private final RunProcesses processes;
+    private final LocalCluster cluster;
     private final RunDirectories directories;
     private final NodeRing ring;
     private final History history;
@@ -78,37 +77,33 @@ final class FailoverRun implements AutoCloseable
     }
 
     /**
-     * @param site       that is empty.
+     * @param cluster    that is empty.
      * @param appendsMax that there is room for in what the trading process writes down.
      */
-    FailoverRun(final Site site, final int appendsMax)
+    FailoverRun(final LocalCluster cluster, final int appendsMax)
     {
-        this.site = site;
-        processes = site.processes();
-        directories = site.directories();
-        ring = new NodeRing(site);
+        this.cluster = cluster;
+        directories = cluster.directories();
+        ring = new NodeRing(cluster);
         history = History.create(directories.shared().resolve("history"),
             new History.Room(appendsMax, WINDOW, OrderEvent.LENGTH, false), 1 + (new SecureRandom().nextLong() >>> 2),
             List.of(PacedTrader.MARKET));
     }
 
-    void start(final String profile, final List<String> nodeOptions, final int rate)
-        throws RunException, IOException, InterruptedException
+    void start(final String profile, final List<String> nodeOptions, final int rate) throws RunException, InterruptedException
     {
         final List<String> lines = new ArrayList<>(nodeOptions);
         lines.add("belay.market.failover.after=" + LIMIT_MS + "ms");
-        site.prepare(profile, List.of(PacedTrader.MARKET), lines, NodeFile.OWNER, NodeFile.STANDBY);
-        ring.add(NodeFile.OWNER);
-        ring.add(NodeFile.STANDBY);
+        cluster.prepare(profile, List.of(PacedTrader.MARKET), lines);
+        ring.add(OWNER);
+        ring.add(STANDBY);
         ring.awaitPair();
         final String driver = "=" + directories.aeron();
-        trader = processes.start("trader", List.of("trader", "--resend",
-            "--place", NodeFile.OWNER + driver + "," + NodeFile.STANDBY + driver,
-            "--market", PacedTrader.MARKET,
-            "--history", directories.shared().resolve("history").toString(),
-            "--seed", "1",
-            "--rate", Integer.toString(rate)), TraderCommand.READY, RunProcesses.IGNORE);
-        processes.awaitReady(trader);
+        final List<String> command = TraderCommand.arguments(OWNER + driver + "," + STANDBY + driver,
+            List.of(PacedTrader.MARKET), directories.shared().resolve("history"), 1, rate, null);
+        command.add("--resend");
+        trader = cluster.launch("trader", command);
+        cluster.processes().awaitReady(trader);
     }
 
     /** Appends go on, so that the JVMs compile. */
@@ -175,7 +170,7 @@ final class FailoverRun implements AutoCloseable
         {
             while (System.nanoTime() - startNs < ns)
             {
-                final long pauseNs = pressure.pause(site.node(ring.owner()).pid(), PAUSE_MS);
+                final long pauseNs = pressure.pause(cluster.process(ring.owner()).pid(), PAUSE_MS);
                 final boolean isTooLong = pauseNs > TimeUnit.MILLISECONDS.toNanos(LIMIT_MS - HEARTBEAT_MS);
                 Thread.sleep(REST_MS);
                 requireTrader();
@@ -206,7 +201,7 @@ final class FailoverRun implements AutoCloseable
         history.wish(History.Wish.REST);
         await("appends are not answered", history::isAtRest);
         history.wish(History.Wish.END);
-        processes.awaitDone(trader, TimeUnit.NANOSECONDS.toMillis(TIMEOUT_NS));
+        cluster.processes().awaitDone(trader, TimeUnit.NANOSECONDS.toMillis(TIMEOUT_NS));
         ring.stop();
         final Violations violations = audit(ring.owner());
         violations.addAll(audit(ring.standby()));
@@ -235,27 +230,22 @@ final class FailoverRun implements AutoCloseable
 
     private void requireTrader() throws RunException, InterruptedException
     {
-        processes.requireAlive(trader);
+        cluster.requireAlive();
         if (history.isFull())
         {
             throw new RunException(ExitCodes.NOT_DURABLE, "this takes so long that there is no room for more appends");
         }
     }
 
-    /** Gives up when the trading process has ended, or can append no more. */
+    /** Gives up when a process has ended, or the trader can append no more. */
     private void await(final String trouble, final BooleanSupplier condition) throws RunException, InterruptedException
     {
-        final boolean isInTime = Until.holds(LOOK_MS, TIMEOUT_NS, () ->
+        cluster.await(trouble, LOOK_MS, TIMEOUT_NS, () ->
         {
             requireTrader();
 
             return condition.getAsBoolean();
         });
-        if (!isInTime)
-        {
-            throw new RunException(
-                ExitCodes.NOT_DURABLE, trouble + ", for " + TimeUnit.NANOSECONDS.toSeconds(TIMEOUT_NS) + " s");
-        }
     }
 
     @Override

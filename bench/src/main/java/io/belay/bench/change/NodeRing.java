@@ -4,9 +4,8 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
+import io.belay.bench.process.LocalCluster;
 import io.belay.bench.process.RunException;
-import io.belay.bench.process.Until;
-import io.belay.bench.system.Site;
 import io.belay.node.NodeStatus;
 import io.belay.node.cli.ExitCodes;
 
@@ -19,18 +18,18 @@ final class NodeRing
     private static final long LOOK_MS = 20;
     private static final long END_MS = 10_000;
 
-    private final Site site;
+    private final LocalCluster cluster;
     private final List<String> names = new ArrayList<>();
 
-    NodeRing(final Site site)
+    NodeRing(final LocalCluster cluster)
     {
-        this.site = site;
+        this.cluster = cluster;
     }
 
     /** Starts a node behind the others. */
     void add(final String name) throws RunException, InterruptedException
     {
-        site.start(name);
+        cluster.start(name);
         names.add(name);
     }
 
@@ -45,10 +44,9 @@ final class NodeRing
     }
 
     /** The owner dies at once; the standby is to follow it. */
-    void killOwner() throws InterruptedException
+    void killOwner() throws RunException, InterruptedException
     {
-        site.node(owner()).kill();
-        site.node(owner()).awaitEnd(END_MS);
+        cluster.kill(owner());
     }
 
     /** The node that was killed comes back, behind the others. */
@@ -61,14 +59,14 @@ final class NodeRing
     long restart(final String name) throws RunException, InterruptedException
     {
         final long startNs = System.nanoTime();
-        site.node(name).terminate();
-        if (!site.node(name).awaitEnd(END_MS))
+        cluster.process(name).terminate();
+        if (!cluster.process(name).awaitEnd(END_MS))
         {
             throw new RunException(ExitCodes.INTERNAL, "node " + name + " does not end");
         }
 
         final long endNs = System.nanoTime();
-        site.start(name); // It keeps its place: what it has owned comes back to it.
+        cluster.start(name); // It keeps its place: what it has owned comes back to it.
 
         return endNs - startNs;
     }
@@ -76,7 +74,7 @@ final class NodeRing
     /** Ends the nodes, the owner first: without its standby it would go on to write entries of its own. */
     void stop()
     {
-        names.forEach((name) -> site.node(name).close());
+        names.forEach(cluster::stop);
     }
 
     /** Whether the standby has come to own the market; it is the first node from then on. */
@@ -95,16 +93,13 @@ final class NodeRing
     /** The epoch in which a node owns the market, 0 when it does not. */
     private long ownedEpoch(final String name)
     {
-        return site.markets(name).stream()
+        return cluster.markets(name).stream()
             .filter(NodeStatus.Market::isOwner).mapToLong(NodeStatus.Market::epoch).findFirst().orElse(0);
     }
 
     /** Until the market is live on two disks, owned by the first node. */
     void awaitPair() throws RunException, InterruptedException
     {
-        if (!Until.holds(LOOK_MS, TIMEOUT_NS, () -> site.isLive(owner(), 2)))
-        {
-            throw new RunException(ExitCodes.NOT_DURABLE, "the market is not live on two disks: " + site.markets(owner()));
-        }
+        cluster.awaitLive(owner(), 2, LOOK_MS, TIMEOUT_NS);
     }
 }

@@ -5,8 +5,8 @@ import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
 
 import io.belay.bench.load.LoadException;
+import io.belay.bench.process.LocalCluster;
 import io.belay.bench.result.HistogramText;
-import io.belay.bench.system.Site;
 import io.belay.client.BelayClient;
 import io.belay.client.Market;
 import io.belay.client.Outcome;
@@ -71,10 +71,10 @@ final class PacedTrader
     }
 
     /** For a client of one node, which waits as long as a change may take. */
-    static BelayClient.Context context(final Site site, final String node)
+    static BelayClient.Context context(final LocalCluster cluster, final String node)
     {
         return new BelayClient.Context()
-            .aeronDirectoryName(site.directories().aeron().toString())
+            .aeronDirectoryName(cluster.directories().aeron().toString())
             .node(node)
             .connectTimeoutNs(CLIENT_TIMEOUT_NS)
             .outcomeTimeoutNs(CLIENT_TIMEOUT_NS);

@@ -6,6 +6,7 @@ import java.util.Locale;
 import java.util.Map;
 
 import io.belay.bench.floor.JournalReplay;
+import io.belay.bench.process.LocalCluster;
 import io.belay.bench.process.QuietDisk;
 import io.belay.bench.process.RunException;
 import io.belay.bench.result.Load;
@@ -15,7 +16,6 @@ import io.belay.bench.run.Benchmark;
 import io.belay.bench.run.Findings;
 import io.belay.bench.run.QuickDefault;
 import io.belay.bench.run.SystemOptions;
-import io.belay.bench.system.Site;
 import io.belay.node.cli.ExitCodes;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -74,10 +74,10 @@ public final class RecoveryCommand extends Benchmark
         PacedTrader.check(rate);
         found = findings;
         found.announce(START_SECONDS + calmMs() / 1e3 + frames / FRAMES_PER_SECOND + restarts * RESTART_SECONDS);
-        try (Site site = new Site(found.directory(), keep))
+        try (LocalCluster cluster = new LocalCluster(found.directory(), keep))
         {
             new QuietDisk().await(found.directory());
-            recover(site);
+            recover(cluster);
         }
 
         final Map<String, String> settings = system.settings(PacedTrader.IDLE, 1).describe();
@@ -93,15 +93,15 @@ public final class RecoveryCommand extends Benchmark
         return found.isQuick() ? QUICK_CALM_MS : CALM_MS;
     }
 
-    private void recover(final Site site) throws RunException, IOException, InterruptedException
+    private void recover(final LocalCluster cluster) throws RunException, IOException, InterruptedException
     {
-        final RecoveryRun run = new RecoveryRun(site, bytes);
+        final RecoveryRun run = new RecoveryRun(cluster, bytes);
         run.start(system.profile(), system.nodeOptions());
         run.loseStandby();
         figure("fill.rate", run.append(frames), "/s", "appended at W=1 while the standby was away");
         run.awaitSealed();
         traffic(RecoveryGoals.CALM, "no standby", run.trade(rate, () -> Thread.sleep(calmMs())));
-        run.trade(rate, () -> replay(site.replay()));
+        run.trade(rate, () -> replay(new JournalReplay(cluster)));
         final RecoveryRun.Return[] back = new RecoveryRun.Return[1];
         traffic(RecoveryGoals.BUSY, "catch-up", run.trade(rate, () -> back[0] = run.bringBack()));
         figure(RecoveryGoals.CATCH_UP, back[0].entries() * NS_PER_SECOND / back[0].caughtUpNs(), "/s",

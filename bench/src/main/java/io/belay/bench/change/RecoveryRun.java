@@ -4,15 +4,16 @@ import java.io.IOException;
 import java.util.List;
 import java.util.stream.Stream;
 
-import io.belay.bench.process.NodeFile;
+import io.belay.bench.process.LocalCluster;
 import io.belay.bench.process.RunException;
 import io.belay.bench.process.Until;
-import io.belay.bench.system.Site;
 import io.belay.journal.JournalFiles;
 import io.belay.node.NodeStatus;
 import io.belay.node.cli.ExitCodes;
-import io.belay.support.child.ChildProcess;
 import org.HdrHistogram.Histogram;
+
+import static io.belay.bench.process.LocalCluster.OWNER;
+import static io.belay.bench.process.LocalCluster.STANDBY;
 
 /**
  * One market on two nodes: its standby dies, the owner goes on alone for a long while, the standby comes back.
@@ -28,7 +29,7 @@ final class RecoveryRun
     /** While a standby is caught up: a look takes a millisecond of a processor that the nodes want. */
     private static final long RARE_LOOK_MS = 100;
 
-    private final Site site;
+    private final LocalCluster cluster;
     private final int bytes;
 
     /** What live appends took during a time, and how long that was. */
@@ -42,28 +43,27 @@ final class RecoveryRun
         void run() throws RunException, IOException, InterruptedException;
     }
 
-    RecoveryRun(final Site site, final int bytes)
+    RecoveryRun(final LocalCluster cluster, final int bytes)
     {
-        this.site = site;
+        this.cluster = cluster;
         this.bytes = bytes;
     }
 
-    void start(final String profile, final List<String> nodeOptions)
-        throws RunException, IOException, InterruptedException
+    void start(final String profile, final List<String> nodeOptions) throws RunException, InterruptedException
     {
         final List<String> lines = Stream.concat(
             Stream.of("belay.market.standby.lost=DEGRADE", "belay.market.degrade.after=100ms"),
             nodeOptions.stream()).toList();
-        site.prepare(profile, List.of(PacedTrader.MARKET), lines, NodeFile.OWNER, NodeFile.STANDBY);
-        site.start(NodeFile.OWNER);
-        site.start(NodeFile.STANDBY);
+        cluster.prepare(profile, List.of(PacedTrader.MARKET), lines);
+        cluster.start(OWNER);
+        cluster.start(STANDBY);
         awaitLive(2);
     }
 
     /** The standby dies, and the market goes on with the owner's disk alone. */
     void loseStandby() throws RunException, InterruptedException
     {
-        site.node(NodeFile.STANDBY).kill();
+        cluster.kill(STANDBY);
         awaitLive(1);
     }
 
@@ -104,10 +104,10 @@ final class RecoveryRun
     /** Starts the standby again. */
     Return bringBack() throws RunException, InterruptedException
     {
-        final long missed = position(NodeFile.OWNER);
-        site.start(NodeFile.STANDBY);
+        final long missed = position(OWNER);
+        cluster.start(STANDBY);
         final long startNs = System.nanoTime();
-        await(RARE_LOOK_MS, "the standby is not caught up", () -> position(NodeFile.STANDBY) >= missed);
+        cluster.await("the standby is not caught up", RARE_LOOK_MS, TIMEOUT_NS, () -> position(STANDBY) >= missed);
         final long caughtUpNs = System.nanoTime() - startNs;
         awaitLive(2);
 
@@ -116,15 +116,15 @@ final class RecoveryRun
 
     private long position(final String node)
     {
-        return site.markets(node).stream().mapToLong(NodeStatus.Market::position).findFirst().orElse(0);
+        return cluster.markets(node).stream().mapToLong(NodeStatus.Market::position).findFirst().orElse(0);
     }
 
     /** Kills the owner, starts it again, and answers how long it took from its start until the market is live again. */
     long restartOwner() throws RunException, InterruptedException
     {
-        site.node(NodeFile.OWNER).kill();
+        cluster.kill(OWNER);
         final long startNs = System.nanoTime();
-        site.start(NodeFile.OWNER);
+        cluster.start(OWNER);
         awaitLive(2);
 
         return System.nanoTime() - startNs;
@@ -133,18 +133,18 @@ final class RecoveryRun
     /** Every file but the last has its summary: what a node's housekeeping does behind the appends. */
     void awaitSealed() throws RunException, IOException, InterruptedException
     {
-        await(LOOK_MS, "files are not summed up", () -> unsealed(NodeFile.OWNER) <= 1 && unsealed(NodeFile.STANDBY) <= 1);
+        cluster.await("files are not summed up", LOOK_MS, TIMEOUT_NS, () -> unsealed(OWNER) <= 1 && unsealed(STANDBY) <= 1);
     }
 
     private long unsealed(final String node) throws IOException
     {
-        return JournalFiles.open(site.directories().journal(node)).cycles().stream()
+        return JournalFiles.open(cluster.directories().journal(node)).cycles().stream()
             .filter((cycle) -> null == cycle.summary()).count();
     }
 
     private PacedTrader startTrader(final int rate)
     {
-        final PacedTrader trader = new PacedTrader(PacedTrader.context(site, NodeFile.OWNER), rate, bytes);
+        final PacedTrader trader = new PacedTrader(PacedTrader.context(cluster, OWNER), rate, bytes);
         trader.start();
 
         return trader;
@@ -162,20 +162,6 @@ final class RecoveryRun
 
     private void awaitLive(final int w) throws RunException, InterruptedException
     {
-        await(LOOK_MS, "the market is not live with W=" + w, () -> site.isLive(NodeFile.OWNER, w));
-    }
-
-    /** Gives up when the owner has ended. */
-    private <X extends Exception> void await(final long lookMs, final String trouble, final Until.Condition<X> condition)
-        throws X, RunException, InterruptedException
-    {
-        final ChildProcess owner = site.node(NodeFile.OWNER);
-        if (!Until.holds(lookMs, TIMEOUT_NS, () -> condition.holds() || !owner.isAlive()))
-        {
-            throw new RunException(
-                ExitCodes.NOT_DURABLE, trouble + " after " + TIMEOUT_NS / 1_000_000_000L + " s: " + site.markets(NodeFile.OWNER));
-        }
-
-        site.processes().requireAlive(owner);
+        cluster.awaitLive(OWNER, w, LOOK_MS, TIMEOUT_NS);
     }
 }

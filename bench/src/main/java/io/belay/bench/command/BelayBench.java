@@ -11,6 +11,7 @@ import io.belay.bench.load.ChildResult;
 import io.belay.bench.load.LoadException;
 import io.belay.bench.load.LoadPlan;
 import io.belay.bench.process.LoadedSystem;
+import io.belay.bench.process.LocalCluster;
 import io.belay.bench.process.QuietDisk;
 import io.belay.bench.process.RunException;
 import io.belay.bench.result.Measurement;
@@ -22,7 +23,6 @@ import io.belay.bench.run.SystemOptions;
 import io.belay.bench.system.BelaySettings;
 import io.belay.bench.system.BelaySystem;
 import io.belay.bench.system.RemoteStandby;
-import io.belay.bench.system.Site;
 import io.belay.node.cli.ExitCodes;
 import io.belay.transport.UdpPorts;
 import picocli.CommandLine.Command;
@@ -115,7 +115,7 @@ abstract class BelayBench extends Benchmark
             new QuietDisk().await(Files.createDirectories(found.directory()));
             try (RemoteStandby remote = null == standby ? null :
                 new RemoteStandby(standby, null == ownerPort ? UdpPorts.free() : ownerPort, markets);
-                Site site = new Site(found.directory().resolve("round-" + round), keep))
+                LocalCluster site = new LocalCluster(found.directory().resolve("round-" + round), keep))
             {
                 final BelaySystem nodes = null == remote ? new BelaySystem(site, settings) : remote.startOwner(site, settings);
                 final LoadedSystem belay =

@@ -7,7 +7,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 
-import io.belay.bench.process.NodeFile;
 import io.belay.bench.process.RunException;
 import io.belay.bench.result.Environment;
 import io.belay.bench.run.BenchScreen;
@@ -15,6 +14,7 @@ import io.belay.bench.run.Environments;
 import io.belay.bench.run.SystemOptions;
 import io.belay.bench.system.StandbyServer;
 import io.belay.node.cli.ExitCodes;
+import io.belay.node.config.ClusterConfig;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -60,7 +60,7 @@ final class StandbyCommand implements Callable<Integer>
             final Environment here = Environments.here(directory, system.profile());
             final String host = String.join("; ", here.cores() + " cores", here.cpuModel(), here.kernel(), here.jvm(),
                 here.fileSystem(), "revision " + here.gitRevision(), String.join(", ", system.nodeOptions()));
-            screen.line("READY standby=" + NodeFile.endpoint(listen) + " dir=" + directory);
+            screen.line("READY standby=" + ClusterConfig.endpoint(listen) + " dir=" + directory);
             server.serve(directory, system.settings("wait", 1), host, screen::line);
 
             return ExitCodes.OK;

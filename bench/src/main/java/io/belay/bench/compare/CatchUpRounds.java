@@ -8,9 +8,11 @@ import java.util.Locale;
 import java.util.Map;
 
 import io.belay.bench.floor.DiskRoom;
+import io.belay.bench.floor.JournalReplay;
 import io.belay.bench.floor.LateArchive;
 import io.belay.bench.load.LoadPlan;
 import io.belay.bench.process.LoadedSystem;
+import io.belay.bench.process.LocalCluster;
 import io.belay.bench.process.QuietDisk;
 import io.belay.bench.process.RunException;
 import io.belay.bench.result.BenchFile.Figure;
@@ -19,7 +21,6 @@ import io.belay.bench.run.Findings;
 import io.belay.bench.system.BelaySettings;
 import io.belay.bench.system.BelaySystem;
 import io.belay.bench.system.BelayTarget;
-import io.belay.bench.system.Site;
 
 /**
  * Measures how fast a new process reads stored frames: a Belay reader, {@code belay replay} on the same files, and a reader of
@@ -51,8 +52,8 @@ record CatchUpRounds(Findings found, Comparison comparison, BelaySettings settin
 
     void run(final int rounds) throws RunException, IOException, InterruptedException
     {
-        try (Site site = new Site(comparison.directory("catch-up", 1), false);
-            Site peer = new Site(comparison.directory("catch-up-archive", 1), false))
+        try (LocalCluster site = new LocalCluster(comparison.directory("catch-up", 1), false);
+            LocalCluster peer = new LocalCluster(comparison.directory("catch-up-archive", 1), false))
         {
             DiskRoom.require(found.directory(), ROOM_BYTES);
             final BelaySystem belay = new BelaySystem(site, settings);
@@ -66,7 +67,7 @@ record CatchUpRounds(Findings found, Comparison comparison, BelaySettings settin
             // Nodes write with direct I/O, so the first reader waits for the disk and fills the page cache.
             measure(new Reading("belay-from-disk", belay::catchUp, List.of(FanoutGoals.FIRST_READ)), 1, frames);
             final List<Reading> readings = new ArrayList<>(List.of(
-                new Reading("replay", site.replay()::toNowhere, List.of(FanoutGoals.REPLAY)),
+                new Reading("replay", new JournalReplay(site)::toNowhere, List.of(FanoutGoals.REPLAY)),
                 new Reading("belay", belay::catchUp, List.of(FanoutGoals.CATCH_UP, FanoutGoals.LATE)),
                 new Reading(FanoutGoals.ARCHIVE, archive::read, List.of(FanoutGoals.ARCHIVE_LATE))));
             for (int round = 1; round <= rounds; round++)

@@ -4,13 +4,13 @@ import io.belay.bench.load.ChildResult;
 import io.belay.bench.load.LoadException;
 import io.belay.bench.load.LoadPlan;
 import io.belay.bench.process.LoadedSystem;
+import io.belay.bench.process.LocalCluster;
 import io.belay.bench.process.QuietDisk;
 import io.belay.bench.process.RunException;
 import io.belay.bench.result.Measurement;
 import io.belay.bench.run.Duration;
 import io.belay.bench.run.Findings;
 import io.belay.bench.system.BelayTarget;
-import io.belay.bench.system.Site;
 import org.agrona.CloseHelper;
 
 import java.io.IOException;
@@ -39,7 +39,7 @@ final class Comparison
     private final long warmUpLimitNs;
 
     /** A contender that is up. */
-    private record Entrant(Contender contender, Site site, LoadedSystem system, String warmUp)
+    private record Entrant(Contender contender, LocalCluster site, LoadedSystem system, String warmUp)
     {
     }
 
@@ -79,14 +79,15 @@ final class Comparison
     void run(final List<Contender> contenders, final int firstRound, final int lastRound)
         throws IOException, InterruptedException
     {
-        final List<Site> sites = new ArrayList<>();
+        final List<LocalCluster> sites = new ArrayList<>();
         final List<Entrant> entrants = new ArrayList<>();
         try
         {
             for (final Contender each : contenders)
             {
                 attempt(firstRound, () -> entrants.add(start(each, firstRound, sites)));
-                sites.stream().filter((site) -> entrants.stream().noneMatch((up) -> site == up.site)).forEach(Site::close);
+                sites.stream().filter((site) -> entrants.stream().noneMatch((up) -> site == up.site))
+                .forEach(LocalCluster::close);
             }
 
             new QuietDisk().await(Files.createDirectories(found.directory()));
@@ -113,10 +114,10 @@ final class Comparison
         }
     }
 
-    private Entrant start(final Contender contender, final int round, final List<Site> sites)
+    private Entrant start(final Contender contender, final int round, final List<LocalCluster> sites)
         throws RunException, IOException, InterruptedException
     {
-        final Site site = new Site(directory(contender.name(), round), false, contender.java().pausable());
+        final LocalCluster site = new LocalCluster(directory(contender.name(), round), false, contender.java().pausable());
         sites.add(site);
         final LoadedSystem system = contender.starter().start(site, round);
         final String warmUp = warmUp(contender, site, system);
@@ -126,7 +127,7 @@ final class Comparison
     }
 
     /** Returns a description for the report. */
-    private String warmUp(final Contender contender, final Site site, final LoadedSystem system)
+    private String warmUp(final Contender contender, final LocalCluster site, final LoadedSystem system)
         throws RunException, IOException, InterruptedException
     {
         if (0 == warmUpLimitNs)

@@ -6,8 +6,8 @@ import java.util.List;
 import io.belay.bench.load.LoadPlan;
 import io.belay.bench.process.JavaCommand;
 import io.belay.bench.process.LoadedSystem;
+import io.belay.bench.process.LocalCluster;
 import io.belay.bench.process.RunException;
-import io.belay.bench.system.Site;
 
 /**
  * A system that is compared with others.
@@ -29,6 +29,6 @@ record Contender(String name, List<LoadPlan> plans, Starter starter, JavaCommand
     @FunctionalInterface
     interface Starter
     {
-        LoadedSystem start(Site site, int round) throws RunException, IOException, InterruptedException;
+        LoadedSystem start(LocalCluster site, int round) throws RunException, IOException, InterruptedException;
     }
 }

@@ -12,12 +12,12 @@ import io.belay.bench.load.ChildSpec;
 import io.belay.bench.load.LoadPlan;
 import io.belay.bench.process.JavaCommand;
 import io.belay.bench.process.Loader;
+import io.belay.bench.process.LocalCluster;
 import io.belay.bench.process.RunException;
 import io.belay.bench.result.FanoutGoals;
 import io.belay.bench.result.Goals;
 import io.belay.bench.system.BelaySettings;
 import io.belay.bench.system.BelaySystem;
-import io.belay.bench.system.Site;
 import io.belay.driver.DriverProfile;
 
 /**
@@ -150,7 +150,7 @@ record Contenders(BelaySettings settings, Loads loads, boolean isCore)
     }
 
     /** A floor without a driver. The pair blocks while it waits. */
-    private Loader bare(final Site site, final String name, final int round, final String suffix) throws RunException
+    private Loader bare(final LocalCluster site, final String name, final int round, final String suffix) throws RunException
     {
         return new Loader(site.processes(), name + suffix, floorCommand(),
             site.processes().spec(name, round, FloorMain.DISK.equals(name) ? "yield" : "wait", loads.bytes(), Map.of()));

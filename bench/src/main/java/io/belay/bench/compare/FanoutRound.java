@@ -10,6 +10,7 @@ import io.belay.bench.fanout.Readers;
 import io.belay.bench.load.ChildResult;
 import io.belay.bench.load.LoadPlan;
 import io.belay.bench.process.LoadedSystem;
+import io.belay.bench.process.LocalCluster;
 import io.belay.bench.process.QuietDisk;
 import io.belay.bench.process.RunException;
 import io.belay.bench.result.BenchFile.Figure;
@@ -18,7 +19,6 @@ import io.belay.bench.result.Measurement;
 import io.belay.bench.run.Findings;
 import io.belay.bench.system.BelaySettings;
 import io.belay.bench.system.BelaySystem;
-import io.belay.bench.system.Site;
 
 /**
  * Belay under the same loads with and without readers. They come and go while its nodes run on: so what differs between two
@@ -109,7 +109,7 @@ record FanoutRound(Findings found, int round, long warmupNs, long windowNs)
         found.describe(FanoutGoals.CALM, settings.describe(), LoadPlan.warmUp(plans()));
         comparison.attempt(round, () ->
         {
-            try (Site site = new Site(comparison.directory(FanoutGoals.CALM, round), false))
+            try (LocalCluster site = new LocalCluster(comparison.directory(FanoutGoals.CALM, round), false))
             {
                 new QuietDisk().await(found.directory());
                 final BelaySystem system = new BelaySystem(site, settings);

@@ -3,7 +3,6 @@ package io.belay.bench.demo;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -12,10 +11,7 @@ import java.util.stream.Stream;
 import io.belay.bench.audit.Append;
 import io.belay.bench.audit.History;
 import io.belay.bench.flow.OrderEvent;
-import io.belay.bench.process.NodeFile;
-import io.belay.bench.process.RunDirectories;
 import io.belay.bench.process.RunException;
-import io.belay.bench.process.RunProcesses;
 import io.belay.bench.result.BenchJson;
 import io.belay.bench.trade.TraderCommand;
 import io.belay.files.ColdTier;
@@ -25,6 +21,10 @@ import io.belay.node.cli.ExitCodes;
 import io.belay.node.config.FilesKeys;
 import io.belay.support.child.ChildProcess;
 import org.agrona.IoUtil;
+
+import static io.belay.bench.process.LocalCluster.NODES;
+import static io.belay.bench.process.LocalCluster.OWNER;
+import static io.belay.bench.process.LocalCluster.STANDBY;
 
 /**
  * A site is lost while orders flow, and its markets come back from the cold tier.
@@ -48,9 +48,9 @@ final class ColdDemo extends FilesDemo
     private final String place;
     private long killNs;
 
-    ColdDemo(final DemoConfig config, final Screen screen, final RunDirectories directories, final String place)
+    ColdDemo(final DemoConfig config, final Screen screen, final String place) throws RunException
     {
-        super(config, screen, directories);
+        super(config, screen);
         this.place = place;
     }
 
@@ -117,7 +117,7 @@ final class ColdDemo extends FilesDemo
     }
 
     @Override
-    public int run() throws RunException, IOException, InterruptedException
+    int run() throws RunException, IOException, InterruptedException
     {
         screen.step("flow", text("%s, %d market%s, evenly at %,.0f/s", null == config.orders() ? config.flowText() :
             "events of " + config.orders(), config.markets().size(), 1 == config.markets().size() ? "" : "s", config.rate()));
@@ -128,7 +128,7 @@ final class ColdDemo extends FilesDemo
         final long boundNs = killNs - TimeUnit.SECONDS.toNanos(BOUND_S);
         final Predicate<Append> isOld = (append) -> append.isDurable() && append.endedNs() - boundNs <= 0;
         final long old = before.stream().filter(isOld).count();
-        final ColdLoss loss = read(NodeFile.OWNER, before, isOld);
+        final ColdLoss loss = read(OWNER, before, isOld);
         check("check", loss.isSound(), text(
             "%,d frames came back: each once, in order, without a gap, byte for byte as it was sent", loss.frames()));
         check("check", old > 0 && !loss.isShort(), text("of %,d orders acknowledged %d s or more before the kill, %,d are there",
@@ -161,15 +161,15 @@ final class ColdDemo extends FilesDemo
         return word.matches("[\\w/.:-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
     }
 
-    private List<Append> tradeUntilTheSiteIsLost() throws RunException, IOException, InterruptedException
+    private List<Append> tradeUntilTheSiteIsLost() throws RunException, InterruptedException
     {
-        startNodes(config.markets(), "");
+        startNodes(config.markets(), List.of());
         startFilesBesideNodes("cold=" + place);
         screen.step("interval", text("belay.files.cold.interval is %ds here, not 1m; with time to write, at most the last " +
             "%d s may be lost", INTERVAL_S, BOUND_S));
         try (History history = newHistory("trader", 1, (int)(config.rate() * ROOM_S)))
         {
-            watched(startTrader("trader", 0));
+            processes.awaitReady(cluster.launch("trader", traderCommand("trader", 0)));
             await("no order is acknowledged", () -> history.durableCount() > 0);
             final long firstNs = System.nanoTime();
             await("the orders do not flow", () ->
@@ -182,7 +182,7 @@ final class ColdDemo extends FilesDemo
             // Straight behind an acknowledgement: in a pause the cold tier would catch up, and nothing would be shown.
             final long seen = history.durableCount();
             await("the orders do not flow", () -> history.durableCount() > seen);
-            killNs = kill(allWatched());
+            killNs = cluster.killAll();
             final List<Append> appends = List.copyOf(history.appends(0));
             screen.step("orders", text("%,d acknowledged in %.1f s, and they still flow",
                 appends.stream().filter(Append::isDurable).count(), (killNs - firstNs) / 1e9));
@@ -198,27 +198,28 @@ final class ColdDemo extends FilesDemo
     private long rebuild() throws RunException, InterruptedException
     {
         final long startNs = System.nanoTime();
-        processes.awaitDone(startCommand("rebuild", filesCommand(NodeFile.OWNER, "rebuild",
-            directories.node(NodeFile.OWNER).toString(), "--from", place, "--accept-loss")), PATIENCE_MS);
+        processes.awaitDone(processes.start("rebuild", filesCommand(OWNER, "rebuild",
+            directories.node(OWNER).toString(), "--from", place, "--accept-loss")), PATIENCE_MS);
         final long ms = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs);
         screen.verdict("rebuild", true,
-            text("'belay rebuild --accept-loss' made a journal for %s in %.1f s", NodeFile.OWNER, ms / 1e3));
+            text("'belay rebuild --accept-loss' made a journal for %s in %.1f s", OWNER, ms / 1e3));
 
         return ms;
     }
 
     /** For a second, by a new client: the old one was lost with its site. */
-    private List<Append> tradeAgain(final int firstNumber) throws RunException, IOException, InterruptedException
+    private List<Append> tradeAgain(final int firstNumber) throws RunException, InterruptedException
     {
-        final List<ChildProcess> nodes = startNodes(config.markets(), "-again");
+        startNodes(config.markets(), List.of());
         try (History history = newHistory("trader-again", 2, (int)config.rate()))
         {
-            final ChildProcess trader = startTrader("trader-again", firstNumber);
+            final ChildProcess trader = processes.start("trader-again", traderCommand("trader-again", firstNumber));
+            processes.awaitReady(trader);
             await("the rebuilt markets do not take all orders",
                 () -> !trader.isAlive() || (history.isFull() && history.isAtRest()));
             history.wish(History.Wish.END);
             processes.awaitDone(trader, PATIENCE_MS);
-            nodes.forEach(ChildProcess::close);
+            cluster.stop(OWNER, STANDBY);
 
             return List.copyOf(history.appends(0));
         }
@@ -239,7 +240,7 @@ final class ColdDemo extends FilesDemo
             isKept &= !now.isShort();
         }
 
-        check("check", DemoRun.isSame(directories.journal(NodeFile.OWNER), directories.journal(NodeFile.STANDBY)),
+        check("check", DemoRun.isSame(directories.journal(OWNER), directories.journal(STANDBY)),
             "'belay diff' finds both journals equal");
 
         return isKept;
@@ -265,15 +266,12 @@ final class ColdDemo extends FilesDemo
             new History.Room(count, DemoRun.WINDOW, OrderEvent.LENGTH, true), clientId, config.markets());
     }
 
-    private ChildProcess startTrader(final String name, final int firstNumber) throws RunException, InterruptedException
+    private List<String> traderCommand(final String name, final int firstNumber)
     {
-        final List<String> command = new ArrayList<>(List.of("trader", "--resend", "--first-number=" + firstNumber,
-            "--place=" + NodeFile.OWNER + "=" + directories.aeron(), "--market=" + String.join(",", config.markets()),
-            "--history=" + directories.shared().resolve(name), "--seed=" + config.seed(), "--rate=" + config.rate()));
-        Stream.ofNullable(config.orders()).forEach((file) -> command.add("--orders=" + file.toAbsolutePath()));
-        final ChildProcess trader = processes.start(name, command, TraderCommand.READY, RunProcesses.IGNORE);
-        processes.awaitReady(trader);
+        final List<String> command = TraderCommand.arguments(OWNER + "=" + directories.aeron(), config.markets(),
+            directories.shared().resolve(name), config.seed(), config.rate(), config.orders());
+        command.addAll(List.of("--resend", "--first-number=" + firstNumber));
 
-        return trader;
+        return command;
     }
 }

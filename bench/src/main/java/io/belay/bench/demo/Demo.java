@@ -1,23 +1,168 @@
 package io.belay.bench.demo;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
 
+import io.belay.bench.process.LocalCluster;
+import io.belay.bench.process.RunDirectories;
 import io.belay.bench.process.RunException;
+import io.belay.bench.process.RunProcesses;
+import io.belay.bench.process.Until;
+import io.belay.bench.result.BenchJson;
+import io.belay.driver.DriverProfile;
+import io.belay.journal.OutputFile;
+import io.belay.support.process.OutputReader;
+
+import static io.belay.bench.process.LocalCluster.OWNER;
+import static io.belay.bench.process.LocalCluster.STANDBY;
 
 /**
- * One demo. It may be closed from another thread at any time, which ends its processes and deletes what it shares in memory.
+ * What all demos have in common: a cluster, checks that are counted, and a summary. A demo may be closed from another thread at
+ * any time, which closes its cluster.
  */
-interface Demo extends AutoCloseable
+abstract class Demo implements AutoCloseable
 {
+    static final String PROFILE = DriverProfile.ofMachine().profileName();
+    static final long PATIENCE_MS = 60_000;
+    private static final long PATIENCE_NS = TimeUnit.MILLISECONDS.toNanos(PATIENCE_MS);
+    private static final long LOOK_INTERVAL_MS = 50;
+
+    final DemoConfig config;
+    final Screen screen;
+    final LocalCluster cluster;
+    final RunDirectories directories;
+    final RunProcesses processes;
+
+    private final long startNs = System.nanoTime();
+    private boolean isPassed = true;
+    private volatile boolean isEvidence;
+    private String summary = "";
+
+    Demo(final DemoConfig config, final Screen screen) throws RunException
+    {
+        this.config = config;
+        this.screen = screen;
+        cluster = new LocalCluster(config.out(), config.keep());
+        directories = cluster.directories();
+        processes = cluster.processes();
+    }
+
     /** Runs it all, checks it, and answers the exit code. */
-    int run() throws RunException, IOException, InterruptedException;
+    abstract int run() throws RunException, IOException, InterruptedException;
+
+    static String text(final String format, final Object... values)
+    {
+        return String.format(Locale.ROOT, format, values);
+    }
+
+    /** Starts the driver and both nodes, and waits until all markets are on two disks. */
+    final void startNodes(final List<String> markets, final List<String> nodeLines) throws RunException, InterruptedException
+    {
+        cluster.prepare(PROFILE, markets, nodeLines);
+        cluster.start(OWNER, STANDBY);
+        cluster.awaitLive(OWNER, 2, LOOK_INTERVAL_MS, PATIENCE_NS);
+        screen.verdict("nodes", true, text("owner %s pid %d, standby %s pid %d, media driver pid %d  W=2",
+            OWNER, cluster.process(OWNER).pid(), STANDBY, cluster.process(STANDBY).pid(), cluster.driver(OWNER).pid()));
+    }
+
+    final void launchCoordinator() throws RunException
+    {
+        screen.step("group",
+            "3 coordinators decide who goes on alone: one inside each node, and pid " + cluster.launchCoordinator().pid());
+    }
+
+    /** Answers false when the time is up, and throws when a process ends that must run. */
+    final boolean comes(final Until.Condition<RunException> condition) throws RunException, InterruptedException
+    {
+        return cluster.holds(LOOK_INTERVAL_MS, PATIENCE_NS, condition);
+    }
+
+    final void await(final String failure, final Until.Condition<RunException> condition)
+        throws RunException, InterruptedException
+    {
+        cluster.await(failure, LOOK_INTERVAL_MS, PATIENCE_NS, condition);
+    }
+
+    /** A claim: one that does not hold fails the demo, and keeps its directories. */
+    final void check(final String subject, final boolean holds, final String claim)
+    {
+        screen.verdict(subject, holds, claim);
+        isPassed &= holds;
+        keepEvidence(!isPassed);
+    }
+
+    /** Sets whether the journals stay even without {@code --keep}. */
+    final void keepEvidence(final boolean isWanted)
+    {
+        isEvidence = isWanted;
+        cluster.keep(isKept());
+    }
+
+    final boolean isEvidence()
+    {
+        return isEvidence;
+    }
+
+    final boolean isKept()
+    {
+        return config.keep() || isEvidence;
+    }
+
+    final long elapsedMs()
+    {
+        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs);
+    }
+
+    /** Writes the summary, and answers whether all claims held. */
+    final boolean report(final String schema, final Map<String, Object> findings) throws IOException
+    {
+        final Map<String, Object> all = BenchJson.object("schema", schema, "passed", isPassed);
+        all.putAll(findings);
+        all.put("elapsedMs", elapsedMs());
+        writeSummary(all);
+        screen.step("report", directories.out() + "  (summary.json, log; the machines' directories are " +
+            (isKept() ? "kept)" : "removed, --keep keeps them)"));
+
+        return isPassed;
+    }
+
+    final void writeSummary(final Map<String, Object> json) throws IOException
+    {
+        summary = BenchJson.text(json);
+        OutputFile.of(directories.out().resolve("summary.json"))
+            .write((to) -> to.write(summary.getBytes(StandardCharsets.UTF_8)));
+    }
 
     /** As JSON, when it has run. */
-    String summary();
+    final String summary()
+    {
+        return summary;
+    }
 
     /** On another thread, for Ctrl-C: says how far it came, and closes it. */
-    void interrupt();
+    final void interrupt()
+    {
+        if (!OutputReader.isGone())
+        {
+            screen.notice("belay demo: interrupted " + progress());
+        }
+
+        close();
+    }
+
+    /** Completes the sentence "interrupted ...". Called on another thread. */
+    String progress()
+    {
+        return "before the checks had ended";
+    }
 
     @Override
-    void close();
+    public void close()
+    {
+        cluster.close();
+    }
 }

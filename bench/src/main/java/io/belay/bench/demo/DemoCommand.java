@@ -15,6 +15,7 @@ import java.util.stream.IntStream;
 import io.belay.bench.flow.LobsterFile;
 import io.belay.bench.process.RunDirectories;
 import io.belay.bench.process.RunException;
+import io.belay.bench.process.ShutdownHook;
 import io.belay.cli.common.SubCommand;
 import io.belay.cli.journal.output.Format;
 import io.belay.driver.DriverProfile;
@@ -150,8 +151,7 @@ public final class DemoCommand implements SubCommand, Callable<Integer>
             spec.root().version()[0], System.getProperty("java.version"), Runtime.getRuntime().availableProcessors(),
             DriverProfile.ofMachine()));
         final Demo run = demo(config, screen);
-        final Thread onInterrupt = new Thread(run::interrupt, "demo-cleanup");
-        Runtime.getRuntime().addShutdownHook(onInterrupt);
+        final ShutdownHook onInterrupt = new ShutdownHook("demo-cleanup", run::interrupt);
         try
         {
             final int exitCode = run.run();
@@ -166,7 +166,11 @@ public final class DemoCommand implements SubCommand, Callable<Integer>
         finally
         {
             run.close();
-            forget(onInterrupt);
+            if (!onInterrupt.remove())
+            {
+                // Ctrl-C: the hook cleans up, and the errors of processes that end with us are not worth a word.
+                Thread.currentThread().join();
+            }
         }
     }
 
@@ -177,22 +181,22 @@ public final class DemoCommand implements SubCommand, Callable<Integer>
             RunDirectories.requireEmpty(config.out()); // So that a refusal of either leaves nothing behind.
             final String place = ColdDemo.prepare(cold, config.out());
 
-            return new ColdDemo(config, screen, RunDirectories.create(config.out()), place);
+            return new ColdDemo(config, screen, place);
         }
 
         if (pull)
         {
-            return new PullDemo(config, screen, RunDirectories.create(config.out()));
+            return new PullDemo(config, screen);
         }
 
         if (kv)
         {
-            return new KvDemo(config, screen, RunDirectories.create(config.out()));
+            return new KvDemo(config, screen);
         }
 
         screen.step("flow", config.flowText());
 
-        return new DemoRun(config, screen, RunDirectories.create(config.out()));
+        return new DemoRun(config, screen);
     }
 
     private void requireOnly(final String option, final List<String> others)
@@ -204,19 +208,6 @@ public final class DemoCommand implements SubCommand, Callable<Integer>
         {
             throw wrong(option + " excludes " + String.join(" and ", excluded) + ": it is a demo of its own, and goes only " +
                 "with " + String.join(", ", others));
-        }
-    }
-
-    private static void forget(final Thread hook) throws InterruptedException
-    {
-        try
-        {
-            Runtime.getRuntime().removeShutdownHook(hook);
-        }
-        catch (final IllegalStateException ignore)
-        {
-            // Ctrl-C: the hook cleans up, and the errors of processes that end with us are not worth a word.
-            Thread.currentThread().join();
         }
     }
 

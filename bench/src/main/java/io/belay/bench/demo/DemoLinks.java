@@ -4,13 +4,13 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 import io.belay.bench.book.Books;
 import io.belay.bench.flow.OrderEvent;
-import io.belay.bench.process.NodeFile;
+import io.belay.bench.process.LocalCluster;
 import io.belay.bench.process.RunDirectories;
 import io.belay.bench.process.RunException;
-import io.belay.bench.process.RunProcesses;
 import io.belay.bench.process.RunSecrets;
 import io.belay.bench.process.Until;
 import io.belay.driver.BelayDriver;
@@ -22,8 +22,10 @@ import io.belay.fanout.BelayReader;
 import io.belay.fanout.ReaderException;
 import io.belay.node.NodeCounters.NodeField;
 import io.belay.node.NodeStatus;
-import io.belay.support.child.ChildProcess;
-import io.belay.transport.UdpPorts;
+import io.belay.node.config.ClusterConfig;
+
+import static io.belay.bench.process.LocalCluster.OWNER;
+import static io.belay.bench.process.LocalCluster.STANDBY;
 
 /**
  * The sealed links of a demo. When all is traded, two readers come as from other machines: one with a wrong secret, and one with
@@ -38,36 +40,31 @@ final class DemoLinks
 
     private final DemoConfig config;
     private final Screen screen;
+    private final LocalCluster cluster;
     private final RunDirectories directories;
-    private final RunProcesses processes;
     private final String secret = SecretFile.newSecret();
     private final String next = SecretFile.newSecret();
-    private final String clientsEndpoint = "127.0.0.1:" + UdpPorts.free();
+    private final String clientsEndpoint = ClusterConfig.freeEndpoint();
     private final RunSecrets secrets;
     private final Books books;
     private final OrderEvent event = new OrderEvent();
     private long readCount;
 
-    DemoLinks(final DemoConfig config, final Screen screen, final RunDirectories directories, final RunProcesses processes)
-        throws IOException
+    DemoLinks(final DemoConfig config, final Screen screen, final LocalCluster cluster) throws IOException
     {
         this.config = config;
         this.screen = screen;
-        this.directories = directories;
-        this.processes = processes;
+        this.cluster = cluster;
+        directories = cluster.directories();
         secrets = new RunSecrets(directories, "secret", secret);
         books = new Books(config.markets());
     }
 
+    /** Returns the settings that seal the links, and by which the owner accepts clients of other machines. */
     List<String> nodeLines()
     {
-        return secrets.nodeLines();
-    }
-
-    /** Returns the setting by which the owner accepts clients of other machines. */
-    String clientsLine()
-    {
-        return "belay.node." + NodeFile.OWNER + ".clients=" + clientsEndpoint;
+        return Stream.concat(secrets.nodeLines().stream(), Stream.of("belay.node." + OWNER + ".clients=" + clientsEndpoint))
+            .toList();
     }
 
     String inWords()
@@ -81,17 +78,14 @@ final class DemoLinks
      */
     boolean prove(final long stateHash) throws RunException, IOException, InterruptedException
     {
-        final String server = "127.0.0.1:" + UdpPorts.free();
-        try (ChildProcess serve = processes.start("serve",
-            List.of("serve", "--listen", server, "--aeron-dir", directories.aeron().toString(), "--node", NodeFile.OWNER),
-            "READY serve", RunProcesses.IGNORE))
-        {
-            processes.awaitReady(serve);
-            final boolean isKeptOut = isStrangerKeptOut(server);
+        final String server = ClusterConfig.freeEndpoint();
+        cluster.processes().awaitReady(cluster.launchReadServer(server));
+        final boolean isKeptOut = isStrangerKeptOut(server);
+        final boolean isProven = isMemberServed(server, stateHash) && isKeptOut &&
+            new DemoRoles(screen, directories, secrets, clientsEndpoint).prove(next, server);
+        cluster.stop("serve");
 
-            return isMemberServed(server, stateHash) && isKeptOut &&
-                new DemoRoles(screen, directories, secrets, clientsEndpoint).prove(next, server);
-        }
+        return isProven;
     }
 
     private boolean isStrangerKeptOut(final String server) throws IOException
@@ -111,7 +105,7 @@ final class DemoLinks
             }
         }
 
-        final long refused = status(NodeFile.OWNER).value(NodeField.LINK_FOREIGN);
+        final long refused = status(OWNER).value(NodeField.LINK_FOREIGN);
         screen.verdict("stranger", !isHeard && refused > 0, String.format(Locale.ROOT,
             "a reader with a wrong secret heard %s in %.0f s; %,d of its datagrams were refused",
             isHeard ? "THE SERVER" : "nothing", Math.floor((System.nanoTime() - startNs) / 1e9), refused));
@@ -130,8 +124,8 @@ final class DemoLinks
             {
                 readTo(reader, (long)config.count() * step / (steps.length + 1));
                 final Keyring keyring = secrets.write(steps[step - 1]);
-                final boolean isUsed = Until.holds(LOOK_INTERVAL_MS, PATIENCE_NS, () -> uses(NodeFile.OWNER, keyring) &&
-                    uses(NodeFile.STANDBY, keyring) && keyring.toString().equals(driver.link().keyring().toString()));
+                final boolean isUsed = Until.holds(LOOK_INTERVAL_MS, PATIENCE_NS, () -> uses(OWNER, keyring) &&
+                    uses(STANDBY, keyring) && keyring.toString().equals(driver.link().keyring().toString()));
                 screen.verdict(
                     "secret", isUsed, String.format(Locale.ROOT, "after %,d frames each driver %s", readCount, keyring));
                 isReplaced &= isUsed;
@@ -157,7 +151,7 @@ final class DemoLinks
     private static BelayDriver launchDriver(final String name, final RunDirectories directories, final RunSecrets itsSecrets)
     {
         final BelayDriver driver = BelayDriver.launch(DriverConfig.embedded()
-            .withDirectory(NodeFile.driverOf(name, directories).toString()).withLink(itsSecrets.config()));
+            .withDirectory(directories.aeron(name).toString()).withLink(itsSecrets.config()));
         driver.link().reportTo((change) -> {}, (refusals) -> {});
 
         return driver;

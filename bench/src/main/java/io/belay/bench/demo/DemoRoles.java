@@ -8,7 +8,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
-import io.belay.bench.process.NodeFile;
 import io.belay.bench.process.RunDirectories;
 import io.belay.bench.process.RunSecrets;
 import io.belay.bench.process.Until;
@@ -27,6 +26,8 @@ import io.belay.node.NodeStatus;
 import io.belay.transport.AcceptedSecrets;
 import io.belay.wire.MarketId;
 import org.agrona.concurrent.UnsafeBuffer;
+
+import static io.belay.bench.process.LocalCluster.OWNER;
 
 /**
  * Shows the roles of secrets. A trading process with an {@code append} secret trades throughout. A risk system with a
@@ -95,7 +96,7 @@ final class DemoRoles
     private BelayClient connect(final BelayDriver driver, final long timeoutNs)
     {
         return BelayClient.connect(new BelayClient.Context().aeronDirectoryName(driver.aeronDirectoryName())
-            .remoteNode(NodeFile.OWNER, clientsEndpoint).connectTimeoutNs(timeoutNs).outcomeTimeoutNs(timeoutNs));
+            .remoteNode(OWNER, clientsEndpoint).connectTimeoutNs(timeoutNs).outcomeTimeoutNs(timeoutNs));
     }
 
     private static Outcome order(final Market market)
@@ -214,6 +215,6 @@ final class DemoRoles
 
     private long ownerValue(final NodeField field)
     {
-        return NodeStatus.read(directories.node(NodeFile.OWNER)).value(field);
+        return NodeStatus.read(directories.node(OWNER)).value(field);
     }
 }

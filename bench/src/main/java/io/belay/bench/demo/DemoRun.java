@@ -15,26 +15,22 @@ import io.belay.bench.audit.History;
 import io.belay.bench.flow.OrderEvent;
 import io.belay.bench.latency.Stage;
 import io.belay.bench.latency.StageTimes;
-import io.belay.bench.process.JavaCommand;
-import io.belay.bench.process.NodeFile;
-import io.belay.bench.process.RunDirectories;
 import io.belay.bench.process.RunException;
-import io.belay.bench.process.RunProcesses;
-import io.belay.bench.result.BenchJson;
 import io.belay.bench.trade.TraderCommand;
 import io.belay.cli.Belay;
 import io.belay.driver.CompilerPriority;
 import io.belay.driver.DriverProfile;
 import io.belay.journal.JournalException;
-import io.belay.journal.OutputFile;
 import io.belay.node.cli.ExitCodes;
 import io.belay.support.child.ChildProcess;
-import io.belay.support.process.OutputReader;
+
+import static io.belay.bench.process.LocalCluster.OWNER;
+import static io.belay.bench.process.LocalCluster.STANDBY;
 
 /**
  * The demo of two nodes and their order flow, step by step.
  */
-final class DemoRun implements Demo
+final class DemoRun extends Demo
 {
     static final int WINDOW = 1024;
     private static final CompilerPriority COMPILER = CompilerPriority.of(DriverProfile.ofMachine(), false);
@@ -44,59 +40,43 @@ final class DemoRun implements Demo
     /** Longer than the trading process leaves it to its client to send an event again. */
     private static final long PATIENCE_NS = 100_000_000_000L;
 
-    private final DemoConfig config;
-    private final Screen screen;
-    private final RunDirectories directories;
-    private final RunProcesses processes;
-    private final long startNs = System.nanoTime();
     private volatile long acked;
     private Accident accident;
     private DemoLinks links;
-    private volatile boolean isEvidence;
-    private String summary = "";
 
-    DemoRun(final DemoConfig config, final Screen screen, final RunDirectories directories)
+    DemoRun(final DemoConfig config, final Screen screen) throws RunException
     {
-        this.config = config;
-        this.screen = screen;
-        this.directories = directories;
-        processes = new RunProcesses(JavaCommand.ofThisProcess(), directories);
+        super(config, screen);
     }
 
     @Override
-    public int run() throws RunException, IOException, InterruptedException
+    int run() throws RunException, IOException, InterruptedException
     {
-        final NodeFile nodes = NodeFile.onFreePorts();
-        links = config.sealed() ? new DemoLinks(config, screen, directories, processes) : null;
-        final ChildProcess driver = startDriver("driver", directories.aeron());
-        if (null != links)
-        {
-            startDriver("driver-" + NodeFile.STANDBY, NodeFile.driverOf(NodeFile.STANDBY, directories));
-        }
-
+        links = config.sealed() ? new DemoLinks(config, screen, cluster) : null;
         // Without a fault there is nothing to decide, and a group would hold up the start for seconds.
-        final DemoCoordinators group = Fault.NONE == config.fault() ? null : DemoCoordinators.onFreePorts();
-        final ChildProcess standby = startNode(nodes, group, NodeFile.STANDBY);
-        final ChildProcess owner = startNode(nodes, group, NodeFile.OWNER);
+        final CoordinatorWatch group =
+            Fault.NONE == config.fault() ? null : new CoordinatorWatch(cluster.useCoordinators(), config.markets(), directories);
+        startDrivers();
+        cluster.launchNode(STANDBY);
+        cluster.launchNode(OWNER);
         if (null != group)
         {
-            final ChildProcess third = group.startThird(processes, directories);
-            screen.step("group", "3 coordinators decide who goes on alone: one inside each node, and pid " + third.pid());
+            launchCoordinator();
         }
 
-        announce("standby", standby, NodeFile.STANDBY, "");
-        announce("owner", owner, NodeFile.OWNER, "  W=2");
+        announceNode("standby", STANDBY, "");
+        announceNode("owner", OWNER, "  W=2");
 
         final History.Room room = new History.Room(config.count(), WINDOW, OrderEvent.LENGTH, true);
         try (History history = History.create(
             directories.shared().resolve(HISTORY), room, 1 + (new SecureRandom().nextLong() >>> 2), config.markets()))
         {
             history.wanted(config.countBeforeFault());
-            accident = new Accident(config, screen, directories, processes, history, owner, standby);
+            accident = new Accident(config, screen, cluster, history);
             screen.step("follow", "belay read --all --aeron-dir " + directories.aeron() + "  (in another terminal)");
             try (DemoReaders readers = new DemoReaders(config.readers(), directories.aeron().toString(), config))
             {
-                trade(driver, group, history);
+                trade(group, history);
                 accident.awaitBack();
                 readers.await(config.count());
 
@@ -112,10 +92,11 @@ final class DemoRun implements Demo
         final StageTimes latencies = reportLatencies(result);
         final boolean areLinksTight = null == links || links.prove(result.stateHash());
 
-        stopNodes();
-        isEvidence = true;
         final String owner = accident.ownerName();
         final String standby = accident.standbyName();
+        // The owner first: while it runs without its standby it goes on to write entries of its own.
+        cluster.stop(owner, standby);
+        keepEvidence(true);
         final long faultNs = result.pause().pauseStartNs();
         final Verdict verdict = new Verdict(
             result, read(owner, history, faultNs), read(standby, history, faultNs), config.count(),
@@ -125,12 +106,9 @@ final class DemoRun implements Demo
         readers.show(screen, readers.isWhole(config.count(), result.stateHash()));
         final AccidentReport report = accident.report(result.pause());
         report.show(screen, verdict);
-        summary = BenchJson.text(
-            Summary.of(config, verdict, report, latencies, (System.nanoTime() - startNs) / 1_000_000));
-        OutputFile.of(directories.out().resolve("summary.json"))
-            .write((out) -> out.write(summary.getBytes(StandardCharsets.UTF_8)));
+        writeSummary(Summary.of(config, verdict, report, latencies, elapsedMs()));
         screen.step("report", directories.out() + "  (summary.json, latency.hlog, latency-*.hgrm, log)");
-        isEvidence = !verdict.isPassed();
+        keepEvidence(!verdict.isPassed());
         screen.step("journals", journalsText());
 
         return verdict;
@@ -162,99 +140,69 @@ final class DemoRun implements Demo
             .execute("diff", "--common", one.toString(), other.toString());
     }
 
-    private void stopNodes()
-    {
-        // The owner first: while it runs without its standby it goes on to write entries of its own.
-        for (final ChildProcess node : accident.nodes())
-        {
-            node.close();
-        }
-    }
-
     private String journalsText()
     {
-        final String where = directories.journal(NodeFile.OWNER) + " and " + directories.journal(NodeFile.STANDBY);
+        final String where = directories.journal(OWNER) + " and " + directories.journal(STANDBY);
 
-        return config.keep() || isEvidence ? where + "  (kept; look with belay dump and belay verify)" :
+        return isKept() ? where + "  (kept; look with belay dump and belay verify)" :
             "were in " + where + "; removed (--keep keeps them)";
     }
 
     @Override
-    public void interrupt()
+    String progress()
     {
-        if (!OutputReader.isGone())
-        {
-            screen.notice(String.format(Locale.ROOT, "belay demo: interrupted after %,d acknowledged events, %s", acked,
-                isEvidence ? "before the checks had ended" : "nothing was checked"));
-        }
-
-        close();
+        return text("after %,d acknowledged events, %s", acked, isEvidence() ? super.progress() : "nothing was checked");
     }
 
-    @Override
-    public String summary()
+    private void startDrivers() throws RunException, InterruptedException
     {
-        return summary;
-    }
-
-    private ChildProcess startDriver(final String name, final Path directory) throws RunException, InterruptedException
-    {
-        final ChildProcess driver = processes.startDriver(name, DriverProfile.ofMachine().profileName(), directory, settings());
-        processes.awaitReady(driver);
-        screen.verdict("driver", true,
-            "media driver   pid " + driver.pid() + "  dir=" + directory + (null == links ? "" : "  " + links.inWords()));
-
-        return driver;
-    }
-
-    /** For drivers and nodes. With AUTO, a user without privileges would get the compiler's normal priority. */
-    private List<String> settings()
-    {
-        final List<String> lines = new ArrayList<>(null == links ? List.of() : links.nodeLines());
-        lines.add(CompilerPriority.KEY + "=" + COMPILER);
-
-        return lines;
-    }
-
-    private ChildProcess startNode(final NodeFile nodes, final DemoCoordinators group, final String name)
-        throws RunException, IOException
-    {
-        final List<String> more = settings();
-        if (null != group)
-        {
-            more.addAll(group.configuration(name));
-            more.addAll(Accident.configuration(config.fault()));
-        }
-
         final List<String> markets = new ArrayList<>(config.markets());
+        // With AUTO, a user without privileges would get the compiler's normal priority.
+        final List<String> lines = new ArrayList<>(List.of(CompilerPriority.KEY + "=" + COMPILER));
+        if (Fault.NONE != config.fault())
+        {
+            lines.addAll(Accident.configuration(config.fault()));
+        }
+
         if (null != links)
         {
-            more.add(links.clientsLine());
+            lines.addAll(links.nodeLines());
             markets.add(DemoRoles.MARKET);
         }
 
-        return processes.startNode(name, nodes.write(name, directories, markets, more, config.sealed()));
+        cluster.prepare(PROFILE, markets, lines);
+        announceDriver(OWNER);
+        if (null != links)
+        {
+            cluster.startDriver(STANDBY);
+            announceDriver(STANDBY);
+        }
     }
 
-    private void announce(final String role, final ChildProcess node, final String name, final String more)
-        throws RunException, InterruptedException
+    private void announceDriver(final String machine)
     {
+        screen.verdict("driver", true, "media driver   pid " + cluster.driver(machine).pid() + "  dir=" +
+            directories.aeron(machine) + (null == links ? "" : "  " + links.inWords()));
+    }
+
+    private void announceNode(final String role, final String name, final String more) throws RunException, InterruptedException
+    {
+        final ChildProcess node = cluster.process(name);
         processes.awaitReady(node);
         screen.verdict(role, true,
             String.format(Locale.ROOT, "node %-9s pid %d  journal=%s%s", name, node.pid(), directories.journal(name), more));
     }
 
-    private void trade(final ChildProcess driver, final DemoCoordinators group, final History history)
-        throws RunException, InterruptedException
+    private void trade(final CoordinatorWatch group, final History history) throws RunException, InterruptedException
     {
-        final ChildProcess child = processes.start("trader", traderCommand(), TraderCommand.READY, RunProcesses.IGNORE);
+        final ChildProcess child = processes.start("trader", traderCommand());
         processes.awaitReady(child);
         screen.verdict("trader", true, "sample process pid " + child.pid() + String.format(
             Locale.ROOT, "  %,d events, %d market%s, %s", config.count(), config.markets().size(),
             1 == config.markets().size() ? "" : "s", config.paceText()));
         if (null != group)
         {
-            group.watch(config.markets(), directories);
+            group.start();
         }
 
         long lastNs = System.nanoTime();
@@ -265,12 +213,12 @@ final class DemoRun implements Demo
             screen.progress("orders", acked, config.count());
             if (accident.isDue())
             {
-                group.await(directories);
+                group.await();
                 accident.strike();
             }
 
             accident.look();
-            requireAlive(driver);
+            cluster.requireAlive();
             if ((history.isFull() && history.isAtRest()) || System.nanoTime() - lastNs > PATIENCE_NS)
             {
                 history.wish(History.Wish.END);
@@ -279,7 +227,7 @@ final class DemoRun implements Demo
 
         if (ExitCodes.OK != child.exitCode())
         {
-            requireAlive(driver);
+            cluster.requireAlive();
             throw processes.ended(child);
         }
 
@@ -292,13 +240,10 @@ final class DemoRun implements Demo
 
     private List<String> traderCommand()
     {
-        final List<String> command = new ArrayList<>(List.of("trader", "--resend", "--batch",
+        final List<String> command = TraderCommand.arguments(OWNER + "=" + directories.aeron(), config.markets(),
+            directories.shared().resolve(HISTORY), config.seed(), config.rate(), config.orders());
+        command.addAll(List.of("--resend", "--batch",
             "--compiler-priority", COMPILER.name(),
-            "--place", NodeFile.OWNER + "=" + directories.aeron(),
-            "--market", String.join(",", config.markets()),
-            "--history", directories.shared().resolve(HISTORY).toString(),
-            "--seed", Long.toString(config.seed()),
-            "--rate", Double.toString(config.rate()),
             "--speed", Double.toString(config.speed()),
             "--latencies", directories.out().resolve("latency.hlog").toString(),
             "--warmup", Integer.toString(config.warmup())));
@@ -307,18 +252,7 @@ final class DemoRun implements Demo
             command.add("--asap");
         }
 
-        if (null != config.orders())
-        {
-            command.addAll(List.of("--orders", config.orders().toAbsolutePath().toString()));
-        }
-
         return command;
-    }
-
-    private void requireAlive(final ChildProcess driver) throws RunException, InterruptedException
-    {
-        processes.requireAlive(driver);
-        processes.requireAlive(accident.nodes());
     }
 
     /** The latencies depend on the compiler's priority, and the processes report a failure to set it only in their logs. */
@@ -354,19 +288,5 @@ final class DemoRun implements Demo
             Fault.NONE == config.fault() ? "" : "; those that were due in the pause waited for its end, and others behind them"));
 
         return latencies;
-    }
-
-    @Override
-    public void close()
-    {
-        processes.close();
-        directories.deleteShared();
-        DemoCoordinators.deleteShared(directories);
-        if (!config.keep() && !isEvidence)
-        {
-            directories.deleteNode(NodeFile.OWNER);
-            directories.deleteNode(NodeFile.STANDBY);
-            directories.deleteNode(DemoCoordinators.THIRD);
-        }
     }
 }

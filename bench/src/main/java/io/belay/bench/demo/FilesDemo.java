@@ -4,19 +4,20 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-import io.belay.bench.process.RunDirectories;
 import io.belay.bench.process.RunException;
-import io.belay.bench.process.RunProcesses;
 import io.belay.support.child.ChildProcess;
+
+import static io.belay.bench.process.LocalCluster.OWNER;
+import static io.belay.bench.process.LocalCluster.STANDBY;
 
 /**
  * A demo with {@code belay files} beside each node.
  */
-abstract class FilesDemo extends PairDemo
+abstract class FilesDemo extends Demo
 {
-    FilesDemo(final DemoConfig config, final Screen screen, final RunDirectories directories)
+    FilesDemo(final DemoConfig config, final Screen screen) throws RunException
     {
-        super(config, screen, directories);
+        super(config, screen);
     }
 
     /** The settings of {@code belay files} on a machine, each as {@code KEY=VALUE}. */
@@ -31,30 +32,25 @@ abstract class FilesDemo extends PairDemo
     final List<String> filesCommand(final String machine, final String... words)
     {
         final List<String> command = new ArrayList<>(List.of(words));
-        command.addAll(List.of("--config", fileOf(machine).toString(), "-Dbelay.files.dir=" + folderOf(machine)));
+        command.addAll(List.of("--config", cluster.file(machine).toString(), "-Dbelay.files.dir=" + folderOf(machine)));
         filesSettings(machine).forEach((setting) -> command.add("-D" + setting));
 
         return command;
     }
 
-    final ChildProcess startFiles(final String machine, final String name) throws RunException
+    final ChildProcess launchFiles(final String machine) throws RunException
     {
-        return watched(processes.start(name, filesCommand(machine, "files", "run"), "READY files", RunProcesses.IGNORE));
+        return cluster.launch("files-" + machine, filesCommand(machine, "files", "run"));
     }
 
     /** Beside each node, the owner first. */
-    final List<ChildProcess> startFilesBesideNodes(final String more) throws RunException, InterruptedException
+    final void startFilesBesideNodes(final String more) throws RunException, InterruptedException
     {
-        final List<ChildProcess> both = new ArrayList<>();
-        for (final String node : NODES)
-        {
-            both.add(startFiles(node, "files-" + node));
-        }
-
-        awaitReady(both);
+        final ChildProcess first = launchFiles(OWNER);
+        final ChildProcess second = launchFiles(STANDBY);
+        processes.awaitReady(first);
+        processes.awaitReady(second);
         screen.verdict("files", true,
-            text("'belay files run' beside each node, pids %d and %d  %s", both.get(0).pid(), both.get(1).pid(), more));
-
-        return both;
+            text("'belay files run' beside each node, pids %d and %d  %s", first.pid(), second.pid(), more));
     }
 }

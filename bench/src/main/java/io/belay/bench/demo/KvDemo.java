@@ -6,23 +6,23 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-import io.belay.bench.process.NodeFile;
-import io.belay.bench.process.RunDirectories;
 import io.belay.bench.process.RunException;
-import io.belay.bench.process.RunProcesses;
 import io.belay.bench.process.Until;
 import io.belay.bench.result.BenchJson;
 import io.belay.kv.BelayStore;
 import io.belay.kv.CopyStatus;
 import io.belay.kv.StoreException;
-import io.belay.node.NodeStatus;
 import io.belay.node.cli.ExitCodes;
 import io.belay.support.child.ChildProcess;
+
+import static io.belay.bench.process.LocalCluster.NODES;
+import static io.belay.bench.process.LocalCluster.OWNER;
+import static io.belay.bench.process.LocalCluster.STANDBY;
 
 /**
  * Clients count in a key-value store while its owner's node is killed, and then one of its processes.
  */
-final class KvDemo extends PairDemo
+final class KvDemo extends Demo
 {
     private static final String STORE = "demo";
     private static final String MARKET = "demo-kv";
@@ -31,53 +31,44 @@ final class KvDemo extends PairDemo
     /** Before each kill, and behind it. */
     private static final int COUNTS_OF_A_STEP = 50;
 
-    private final DemoCoordinators group = DemoCoordinators.onFreePorts();
+    private final CoordinatorWatch group;
     private final Counters counters = new Counters();
     private List<CopyStatus> copies = List.of();
 
-    KvDemo(final DemoConfig config, final Screen screen, final RunDirectories directories)
+    KvDemo(final DemoConfig config, final Screen screen) throws RunException
     {
-        super(config, screen, directories);
+        super(config, screen);
+        group = new CoordinatorWatch(cluster.useCoordinators(), List.of(MARKET), directories);
     }
 
     @Override
-    List<String> nodeSettings(final String node)
+    int run() throws RunException, IOException, InterruptedException
     {
-        final List<String> lines = new ArrayList<>(group.configuration(node));
-        lines.addAll(Accident.configuration(Fault.KILL_OWNER));
-        lines.addAll(List.of("belay.kv." + STORE + ".markets=" + MARKET, "belay.kv." + STORE + ".size=64m"));
-
-        return lines;
-    }
-
-    @Override
-    public int run() throws RunException, IOException, InterruptedException
-    {
-        final ChildProcess owner = startNodes(List.of(MARKET), "").get(0);
-        final ChildProcess third = watched(group.startThird(processes, directories));
-        final List<ChildProcess> stores = List.of(startStore(NodeFile.OWNER, ""), startStore(NodeFile.STANDBY, ""));
-        screen.step("group", "3 coordinators decide who goes on alone: one inside each node, and pid " + third.pid());
-        awaitReady(stores);
-        group.watch(List.of(MARKET), directories);
+        cluster.config().with("belay.kv." + STORE + ".markets", MARKET).with("belay.kv." + STORE + ".size", "64m");
+        startNodes(List.of(MARKET), Accident.configuration(Fault.KILL_OWNER));
+        launchCoordinator();
+        final List<ChildProcess> stores = List.of(launchStore(OWNER), launchStore(STANDBY));
+        processes.awaitReady(stores.get(0));
+        processes.awaitReady(stores.get(1));
+        group.start();
         try (BelayStore store = BelayStore.connect(context()))
         {
             await("the copies are not ready", () -> areReady(store));
             screen.verdict("store", true,
                 text("'belay kv serve' beside each node, pids %d and %d", stores.get(0).pid(), stores.get(1).pid()));
 
-            return countAndCheck(store, owner, stores.get(1));
+            return countAndCheck(store);
         }
         catch (final StoreException ex)
         {
-            throw new RunException(ExitCodes.UNREACHABLE, ex.getMessage() + "; see " + directories.out().resolve("log"), ex);
+            throw new RunException(ExitCodes.UNREACHABLE, ex.getMessage() + "; see " + directories.logs(), ex);
         }
     }
 
     /** The folder is on the command line, where it wins over BELAY_KV_DIR: that may name one which is in use. */
-    private ChildProcess startStore(final String node, final String suffix) throws RunException
+    private ChildProcess launchStore(final String node) throws RunException
     {
-        return watched(processes.start("kv-" + node + suffix, List.of("kv", "serve", "--config", fileOf(node).toString(),
-            "-Dbelay.kv.dir=" + directories.node(node).resolve("kv")), "READY kv", RunProcesses.IGNORE));
+        return cluster.launchStore(node, "-Dbelay.kv.dir=" + directories.node(node).resolve("kv"));
     }
 
     private BelayStore.Context context()
@@ -94,18 +85,17 @@ final class KvDemo extends PairDemo
         return NODES.size() == copies.size();
     }
 
-    private int countAndCheck(final BelayStore store, final ChildProcess owner, final ChildProcess standbyStore)
-        throws RunException, IOException, InterruptedException
+    private int countAndCheck(final BelayStore store) throws RunException, IOException, InterruptedException
     {
         counters.start(this::context, config.seed());
         screen.step("clients", text("%d count up the keys %s: read, add one, write, in a transaction. Half of them wait only " +
             "%d ms", Counters.CLIENT_COUNT, String.join(", ", Counters.KEYS), Counters.IMPATIENT_MS));
         awaitCounts();
         final long pastNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(PAST_S);
-        group.await(directories);
-        loseOwner(owner);
+        group.await();
+        loseOwner();
         await("the copies are not ready", () -> areReady(store));
-        loseStore(standbyStore, store);
+        loseStore(store);
 
         // Asked while they still count: on a busy machine the command may take longer to start than it looks back.
         awaitClients("the clock stands still", () -> System.nanoTime() - pastNs > 0);
@@ -134,45 +124,41 @@ final class KvDemo extends PairDemo
         awaitClients("the clients do not count", () -> counters.total() >= wanted);
     }
 
-    private void loseOwner(final ChildProcess owner) throws RunException, InterruptedException
+    private void loseOwner() throws RunException, InterruptedException
     {
+        final ChildProcess owner = cluster.process(OWNER);
         screen.step("kill", text("kill -9 %d: the owner, %s, after %,d counts", owner.pid(), owner.name(), counters.total()));
-        kill(List.of(owner));
-        awaitClients(NodeFile.STANDBY + " has not taken over", () -> isOwnedByStandby(1));
+        cluster.kill(OWNER);
+        awaitClients(STANDBY + " has not taken over", () -> cluster.isLive(STANDBY, 1));
         awaitCounts();
-        screen.verdict("node", true, NodeFile.STANDBY + " has taken over by itself, and the clients count on  W=1");
+        screen.verdict("node", true, STANDBY + " has taken over by itself, and the clients count on  W=1");
 
-        final ChildProcess again = startNode(NodeFile.OWNER, "-again");
-        awaitClients(NodeFile.OWNER + " is not back", () -> isOwnedByStandby(2));
-        screen.verdict("node", true, text("%s is back as the standby, pid %d  W=2", NodeFile.OWNER, again.pid()));
+        final ChildProcess again = cluster.launchNode(OWNER);
+        awaitClients(OWNER + " is not back", () -> cluster.isLive(STANDBY, 2));
+        screen.verdict("node", true, text("%s is back as the standby, pid %d  W=2", OWNER, again.pid()));
     }
 
-    private boolean isOwnedByStandby(final int w)
+    private void loseStore(final BelayStore store) throws RunException, InterruptedException
     {
-        return NodeStatus.read(directories.node(NodeFile.STANDBY)).markets().stream()
-            .anyMatch((market) -> market.isOwner() && "LIVE".equals(market.state()) && w == market.w());
-    }
-
-    private void loseStore(final ChildProcess victim, final BelayStore store) throws RunException, InterruptedException
-    {
+        final ChildProcess victim = cluster.process("kv-" + STANDBY);
         screen.step("kill", text("kill -9 %d: 'belay kv serve' beside %s, the new owner, after %,d counts",
-            victim.pid(), NodeFile.STANDBY, counters.total()));
-        kill(List.of(victim));
+            victim.pid(), STANDBY, counters.total()));
+        cluster.kill("kv-" + STANDBY);
         awaitCounts();
-        screen.verdict("store", true, "the clients count on, with the copy beside " + NodeFile.OWNER);
+        screen.verdict("store", true, "the clients count on, with the copy beside " + OWNER);
 
-        final ChildProcess again = startStore(NodeFile.STANDBY, "-again");
-        awaitClients("the copy beside " + NodeFile.STANDBY + " is not back", () -> again.isReady() && areReady(store));
+        final ChildProcess again = launchStore(STANDBY);
+        awaitClients("the copy beside " + STANDBY + " is not back", () -> again.isReady() && areReady(store));
         awaitCounts();
-        screen.verdict("store", true, text("the copy beside %s has caught up again, pid %d", NodeFile.STANDBY, again.pid()));
+        screen.verdict("store", true, text("the copy beside %s has caught up again, pid %d", STANDBY, again.pid()));
     }
 
     private long get(final String name, final String... more) throws RunException, InterruptedException
     {
         final List<String> command = new ArrayList<>(List.of(
-            "kv", "get", SHOWN_KEY, "--store", STORE, "--config", fileOf(NodeFile.OWNER).toString()));
+            "kv", "get", SHOWN_KEY, "--store", STORE, "--config", cluster.file(OWNER).toString()));
         command.addAll(List.of(more));
-        final ChildProcess get = startCommand(name, command);
+        final ChildProcess get = processes.start(name, command);
         processes.awaitDone(get, PATIENCE_MS);
 
         return get.lastWords().lines().filter((line) -> line.matches("[0-9]+")).mapToLong(Long::parseLong).findFirst().orElse(0);

@@ -9,17 +9,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 
-import io.belay.bench.process.NodeFile;
-import io.belay.bench.process.RunDirectories;
 import io.belay.bench.process.RunException;
-import io.belay.bench.process.RunProcesses;
 import io.belay.bench.result.BenchJson;
 import io.belay.journal.Sha256;
 import io.belay.node.cli.ExitCodes;
+import io.belay.node.config.ClusterConfig;
 import io.belay.node.config.FilesKeys;
 import io.belay.support.child.ChildProcess;
-import io.belay.transport.UdpPorts;
 import org.agrona.IoUtil;
+
+import static io.belay.bench.process.LocalCluster.NODES;
+import static io.belay.bench.process.LocalCluster.OWNER;
+import static io.belay.bench.process.LocalCluster.STANDBY;
 
 /**
  * Files are announced at two nodes, and a third machine without a node gets each.
@@ -27,7 +28,7 @@ import org.agrona.IoUtil;
 final class PullDemo extends FilesDemo
 {
     /** The machine without a node. */
-    static final String THIRD = "gamma";
+    private static final String THIRD = "gamma";
 
     private static final String MARKET = "files";
     private static final String BEFORE = "before";
@@ -41,8 +42,9 @@ final class PullDemo extends FilesDemo
         new Sample(AFTER + "/limits.csv", 500),
         new Sample(AFTER + "/model.bin", 3_000_000));
 
-    private final String server = freeAddress();
-    private final Map<String, String> addresses = Map.of(NodeFile.OWNER, freeAddress(), NodeFile.STANDBY, freeAddress());
+    private final String server = ClusterConfig.freeEndpoint();
+    private final Map<String, String> addresses =
+        Map.of(OWNER, ClusterConfig.freeEndpoint(), STANDBY, ClusterConfig.freeEndpoint());
 
     /** The first part of its name is the folder that it is announced with. */
     private record Sample(String name, int length)
@@ -53,19 +55,9 @@ final class PullDemo extends FilesDemo
         }
     }
 
-    PullDemo(final DemoConfig config, final Screen screen, final RunDirectories directories)
+    PullDemo(final DemoConfig config, final Screen screen) throws RunException
     {
-        super(config, screen, directories);
-    }
-
-    private static String freeAddress()
-    {
-        return "127.0.0.1:" + UdpPorts.free();
-    }
-
-    private Path thirdDriver()
-    {
-        return NodeFile.driverOf(THIRD, directories);
+        super(config, screen);
     }
 
     @Override
@@ -75,36 +67,35 @@ final class PullDemo extends FilesDemo
         NODES.forEach((node) -> settings.add("belay.node." + node + ".files=" + addresses.get(node)));
         if (THIRD.equals(machine))
         {
-            settings.addAll(List.of("belay.files.from=" + server, "aeron.dir=" + thirdDriver()));
+            settings.addAll(List.of("belay.files.from=" + server, "aeron.dir=" + directories.aeron(THIRD)));
         }
 
         return settings;
     }
 
     @Override
-    public int run() throws RunException, IOException, InterruptedException
+    int run() throws RunException, IOException, InterruptedException
     {
         writeSamples();
-        startNodes(List.of(MARKET), "");
-        final ChildProcess serve = watched(processes.start("serve", List.of("serve", "--listen", server,
-            "--aeron-dir", directories.aeron().toString(), "--node", NodeFile.OWNER), "READY", RunProcesses.IGNORE));
-        final ChildProcess origin = startFilesBesideNodes("market=" + MARKET).get(1);
-        announce(NodeFile.OWNER, BEFORE);
-        announce(NodeFile.STANDBY, ORPHANED);
+        startNodes(List.of(MARKET), List.of());
+        final ChildProcess serve = cluster.launchReadServer(server);
+        startFilesBesideNodes("market=" + MARKET);
+        announce(OWNER, BEFORE);
+        announce(STANDBY, ORPHANED);
 
         // Its node stays: without coordinators the owner would take no announcement on one disk.
-        await(NodeFile.OWNER + " has not pulled the file of " + NodeFile.STANDBY, () -> has(NodeFile.OWNER, ORPHANED));
-        kill(List.of(origin));
-        IoUtil.delete(folderOf(NodeFile.STANDBY).toFile(), true);
-        check("kill", !Files.exists(folderOf(NodeFile.STANDBY)), text("%s has pulled '%s'; then kill -9 of its origin, 'belay " +
-            "files run' at %s, whose folder is deleted", NodeFile.OWNER, ORPHANED, NodeFile.STANDBY));
+        await(OWNER + " has not pulled the file of " + STANDBY, () -> has(OWNER, ORPHANED));
+        cluster.kill("files-" + STANDBY);
+        IoUtil.delete(folderOf(STANDBY).toFile(), true);
+        check("kill", !Files.exists(folderOf(STANDBY)), text("%s has pulled '%s'; then kill -9 of its origin, 'belay " +
+            "files run' at %s, whose folder is deleted", OWNER, ORPHANED, STANDBY));
 
         processes.awaitReady(serve);
         startThird();
         // Nobody asks it to pull. That it has caught up first makes the later ones news to it.
         if (comes(() -> has(THIRD, BEFORE) && has(THIRD, ORPHANED)))
         {
-            announce(NodeFile.OWNER, AFTER);
+            announce(OWNER, AFTER);
             comes(() -> has(THIRD, AFTER));
         }
 
@@ -128,7 +119,7 @@ final class PullDemo extends FilesDemo
 
     private void announce(final String node, final String batch) throws RunException, InterruptedException
     {
-        processes.awaitDone(startCommand("add-" + batch,
+        processes.awaitDone(processes.start("add-" + batch,
             filesCommand(node, "files", "add", directories.data().resolve(batch).toString())), PATIENCE_MS);
         screen.verdict("announce", true, "'belay files add' at " + node + ": " +
             String.join(", ", SAMPLES.stream().filter((sample) -> sample.isOf(batch)).map(Sample::name).toList()));
@@ -136,9 +127,9 @@ final class PullDemo extends FilesDemo
 
     private void startThird() throws RunException, IOException, InterruptedException
     {
-        Files.write(fileOf(THIRD), List.of("belay.node=" + THIRD));
-        final ChildProcess driver = startDriver("driver-" + THIRD, thirdDriver());
-        final ChildProcess puller = startFiles(THIRD, "files-" + THIRD);
+        Files.write(cluster.file(THIRD), List.of("belay.node=" + THIRD));
+        final ChildProcess driver = cluster.startDriver(THIRD);
+        final ChildProcess puller = launchFiles(THIRD);
         processes.awaitReady(puller);
         screen.verdict("third", true, text("%s has no node: 'belay files run' pid %d, own media driver pid %d, announcements " +
             "from 'belay serve' at %s", THIRD, puller.pid(), driver.pid(), server));

@@ -4,7 +4,7 @@ import java.util.concurrent.locks.LockSupport;
 
 import io.belay.bench.load.AllocationMeter;
 import io.belay.bench.load.LoadException;
-import io.belay.bench.process.NodeFile;
+import io.belay.bench.process.LocalCluster;
 import io.belay.fanout.BelayReader;
 import io.belay.fanout.CommittedFrame;
 import io.belay.fanout.FrameHandler;
@@ -73,7 +73,7 @@ final class TimedReader implements Runnable
     {
         final BelayReader.Context context = new BelayReader.Context()
             .aeronDirectoryName(spec.aeronDirectory())
-            .node(NodeFile.OWNER)
+            .node(LocalCluster.OWNER)
             .markets(spec.market())
             .liveOnly(0 == spec.lastTxid());
         try (BelayReader reader = BelayReader.connect(context))

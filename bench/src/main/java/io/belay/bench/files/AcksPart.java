@@ -12,7 +12,6 @@ import java.util.stream.Stream;
 
 import io.belay.bench.load.LoadPlan;
 import io.belay.bench.process.LoadedSystem;
-import io.belay.bench.process.NodeFile;
 import io.belay.bench.process.RunException;
 import io.belay.bench.result.FileGoals;
 import io.belay.bench.result.Goal;
@@ -27,6 +26,9 @@ import io.belay.files.pull.Announcement;
 import io.belay.node.Settings;
 import io.belay.support.child.ChildProcess;
 import org.agrona.IoUtil;
+
+import static io.belay.bench.process.LocalCluster.OWNER;
+import static io.belay.bench.process.LocalCluster.STANDBY;
 
 /**
  * Appends at one pair, with and without the processes for files. These are started for each measurement, with an empty cold tier
@@ -93,11 +95,11 @@ final class AcksPart implements Part<Machines>
         notes.found().describe(Goals.BELAY, machines.settings.describe(), LoadPlan.warmUp(plans));
         notes.found().describe(FileGoals.BUSY, machines.settings.with(List.of(
             RATE_KEY + "=" + bytesPerSecond, "cold tier=" + places.kind())).describe(), LoadPlan.warmUp(plans));
-        Contents.orders(machines.site, frames);
-        try (ChildProcess origin = machines.runFiles(NodeFile.OWNER, Machines.UNLIMITED))
+        Contents.orders(machines.cluster, frames);
+        try (ChildProcess origin = machines.runFiles(OWNER, Machines.UNLIMITED))
         {
             machines.add(Contents.noise(machines.scratch(FILE), mebibytes));
-            final Path shown = machines.folder(NodeFile.OWNER).resolve(FILE);
+            final Path shown = machines.folder(OWNER).resolve(FILE);
             machines.await("the file is not shown", 20, () -> Files.exists(shown), origin);
         }
 
@@ -125,12 +127,12 @@ final class AcksPart implements Part<Machines>
     private void measureBusy(final Machines machines, final Notes notes, final LoadedSystem load, final int round)
         throws RunException, IOException, InterruptedException
     {
-        final Path pulled = machines.folder(NodeFile.STANDBY).resolve(FILE);
+        final Path pulled = machines.folder(STANDBY).resolve(FILE);
         final File parts = pulled.resolveSibling(Announcement.OWN_FOLDER).resolve("parts").toFile();
         final String rate = "-D" + RATE_KEY + "=" + bytesPerSecond;
         try (ColdPlaces.Place cold = places.next(machines);
-            ChildProcess puller = machines.runFiles(NodeFile.STANDBY, rate, cold.define());
-            ChildProcess origin = machines.runFiles(NodeFile.OWNER, rate, cold.define()))
+            ChildProcess puller = machines.runFiles(STANDBY, rate, cold.define());
+            ChildProcess origin = machines.runFiles(OWNER, rate, cold.define()))
         {
             machines.await("no pull begins", 20, () -> lengthOf(parts) > 0 || Files.exists(pulled), origin, puller);
             final long startNs = System.nanoTime();
@@ -140,7 +142,7 @@ final class AcksPart implements Part<Machines>
             final long length = lengthOf(parts);
             final long position = cold.lastPosition();
             final double seconds = Notes.secondsSince(startNs);
-            machines.site.processes().requireAlive(origin, puller);
+            machines.cluster.processes().requireAlive(origin, puller);
             if (length <= lengthBefore || position <= positionBefore || position >= frames)
             {
                 notes.failures().add("acks, round " + round + ": the pull or the upload stood still, or ended before the load");

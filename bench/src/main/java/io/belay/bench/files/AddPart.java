@@ -6,7 +6,6 @@ import java.nio.file.Path;
 import java.util.List;
 
 import io.belay.bench.process.JavaCommand;
-import io.belay.bench.process.NodeFile;
 import io.belay.bench.process.RunException;
 import io.belay.bench.process.RunProcesses;
 import io.belay.bench.result.FileGoals;
@@ -15,6 +14,8 @@ import io.belay.bench.run.Findings;
 import io.belay.bench.run.Notes;
 import io.belay.bench.run.Part;
 import io.belay.support.child.ChildProcess;
+
+import static io.belay.bench.process.LocalCluster.OWNER;
 
 /**
  * Times {@code files add} of many small files, including the start of its JVM, against another build. Each build runs with
@@ -60,14 +61,14 @@ record AddPart(int count, JavaCommand baseline) implements Part<Machines>
     {
         try (RunProcesses processes = machines.use(build))
         {
-            final ChildProcess puller = machines.runFiles(NodeFile.OWNER);
-            machines.run("pull", machines.files(NodeFile.OWNER, "pull"));
+            final ChildProcess puller = machines.runFiles(OWNER);
+            machines.run("pull", machines.files(OWNER, "pull"));
             machines.awaitQuietDisk();
             final double seconds =
-                machines.run("add", addFlags, machines.files(NodeFile.OWNER, "add", source.toString(), "--as", name));
-            final Path last = ManyPart.placeOf(machines.folder(NodeFile.OWNER).resolve(name), count - 1);
+                machines.run("add", addFlags, machines.files(OWNER, "add", source.toString(), "--as", name));
+            final Path last = ManyPart.placeOf(machines.folder(OWNER).resolve(name), count - 1);
             machines.await("the files have not arrived", 100, () -> Files.exists(last), puller);
-            machines.run("pull", machines.files(NodeFile.OWNER, "pull")); // It fails unless every file is in place.
+            machines.run("pull", machines.files(OWNER, "pull")); // It fails unless every file is in place.
             processes.requireAlive(puller);
 
             return seconds;

@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 
-import io.belay.bench.process.NodeFile;
 import io.belay.bench.process.RunException;
 import io.belay.bench.process.RunProcesses;
 import io.belay.bench.result.FileGoals;
@@ -27,6 +26,8 @@ import io.belay.support.child.ChildProcess;
 import io.belay.wire.MarketId;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.MutableInteger;
+
+import static io.belay.bench.process.LocalCluster.OWNER;
 
 /**
  * Compares {@code files check} of a cold tier with that of one a tenth its size. Both are local directories with one market, and
@@ -62,7 +63,7 @@ record CheckPart(int count) implements Part<Machines>
     {
         machines.start((long)count * ROOM_BYTES_AN_OBJECT);
         notes.found().describe(name(), machines.settings.describe());
-        Contents.orders(machines.site, count);
+        Contents.orders(machines.cluster, count);
         fill(machines, count);
         fill(machines, count / SCALE);
         for (int round = 1; round <= rounds; round++)
@@ -105,8 +106,8 @@ record CheckPart(int count) implements Part<Machines>
         Files.createDirectories(origin.getParent());
         Files.writeString(origin, Machines.ORDERS);
         final MutableInteger left = new MutableInteger(objects - 1);
-        try (BelayReader reader = BelayReader.connect(new BelayReader.Context().node(NodeFile.OWNER).markets(Machines.ORDERS)
-            .aeronDirectoryName(machines.site.directories().aeron().toString()).wholeEntries(true)))
+        try (BelayReader reader = BelayReader.connect(new BelayReader.Context().node(OWNER).markets(Machines.ORDERS)
+            .aeronDirectoryName(machines.cluster.directories().aeron().toString()).wholeEntries(true)))
         {
             while (left.get() > 0)
             {
@@ -149,7 +150,7 @@ record CheckPart(int count) implements Part<Machines>
             final int mebibytes = Math.max(failed + 1, (int)Math.sqrt((double)failed * enough));
             try (RunProcesses limited = machines.limitHeap(mebibytes))
             {
-                final ChildProcess check = limited.start("check-heap", command(machines, objects), "READY", RunProcesses.IGNORE);
+                final ChildProcess check = limited.start("check-heap", command(machines, objects));
                 final boolean isEnough = check.awaitEnd(TIMEOUT_MS) && ExitCodes.OK == check.exitCode();
                 enough = isEnough ? mebibytes : enough;
                 failed = isEnough ? failed : mebibytes;

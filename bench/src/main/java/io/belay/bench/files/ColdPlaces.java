@@ -21,7 +21,7 @@ final class ColdPlaces
 {
     private final String base;
 
-    /** Below a bucket or folder; null for the site's own. */
+    /** Below a bucket or folder; null for the cluster's own. */
     ColdPlaces(final String base)
     {
         this.base = base;

@@ -12,14 +12,15 @@ import java.util.concurrent.TimeUnit;
 import io.belay.bench.flow.GeneratedFlow;
 import io.belay.bench.flow.OrderEvent;
 import io.belay.bench.flow.OrderFlow;
-import io.belay.bench.process.NodeFile;
+import io.belay.bench.process.LocalCluster;
 import io.belay.bench.process.RunException;
-import io.belay.bench.system.Site;
 import io.belay.client.BelayClient;
 import io.belay.client.Market;
 import io.belay.client.Outcome;
 import io.belay.node.cli.ExitCodes;
 import org.agrona.concurrent.UnsafeBuffer;
+
+import static io.belay.bench.process.LocalCluster.OWNER;
 
 /** Makes what is pulled and packed. */
 final class Contents
@@ -56,18 +57,18 @@ final class Contents
     }
 
     /** Appends so many order events, each a frame, as fast as the pair takes them. */
-    static void orders(final Site site, final long frames) throws RunException
+    static void orders(final LocalCluster cluster, final long frames) throws RunException
     {
-        new Contents().append(site, frames);
+        new Contents().append(cluster, frames);
     }
 
-    private void append(final Site site, final long frames) throws RunException
+    private void append(final LocalCluster cluster, final long frames) throws RunException
     {
         final OrderFlow flow = new GeneratedFlow(SEED, ORDERS_A_SECOND);
         final UnsafeBuffer frame = new UnsafeBuffer(new byte[OrderEvent.LENGTH]);
         final OrderEvent event = new OrderEvent().wrap(frame, 0);
         try (BelayClient client = BelayClient.connect(new BelayClient.Context()
-            .aeronDirectoryName(site.directories().aeron().toString()).node(NodeFile.OWNER).window(1 << 13)
+            .aeronDirectoryName(cluster.directories().aeron().toString()).node(OWNER).window(1 << 13)
             .connectTimeoutNs(TIMEOUT_NS).outcomeTimeoutNs(TIMEOUT_NS).outcomeHandler(this::onOutcome)))
         {
             final Market market = client.market(Machines.ORDERS);

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 import io.belay.bench.floor.DiskRoom;
 import io.belay.bench.process.JavaCommand;
 import io.belay.bench.process.LineProtocol;
-import io.belay.bench.process.NodeFile;
+import io.belay.bench.process.LocalCluster;
 import io.belay.bench.process.QuietDisk;
 import io.belay.bench.process.RunException;
 import io.belay.bench.process.RunProcesses;
@@ -18,14 +18,15 @@ import io.belay.bench.process.Until;
 import io.belay.bench.run.Notes;
 import io.belay.bench.system.BelaySettings;
 import io.belay.bench.system.BelaySystem;
-import io.belay.bench.system.Site;
-import io.belay.node.NodeStatus;
 import io.belay.node.cli.ExitCodes;
+import io.belay.node.config.ClusterConfig;
 import io.belay.node.config.FilesKeys;
 import io.belay.support.child.ChildProcess;
-import io.belay.transport.UdpPorts;
 
-/** A pair of nodes on a site, and the commands that are run beside them. All of it ends with the site. */
+import static io.belay.bench.process.LocalCluster.OWNER;
+import static io.belay.bench.process.LocalCluster.STANDBY;
+
+/** The commands that are run beside a pair of nodes. All of it ends with the cluster. */
 final class Machines
 {
     static final String ORDERS = BelaySystem.marketName(0);
@@ -33,29 +34,27 @@ final class Machines
 
     private static final long TIMEOUT_NS = TimeUnit.HOURS.toNanos(1);
 
-    final Site site;
+    final LocalCluster cluster;
     final BelaySettings settings;
 
     private RunProcesses commands;
 
-    Machines(final Site site, final BelaySettings settings)
+    Machines(final LocalCluster cluster, final BelaySettings settings)
     {
-        this.site = site;
+        this.cluster = cluster;
         this.settings = settings.with(List.of(
             FilesKeys.MARKET + "=" + BelaySystem.marketName(1),
-            "belay.node." + NodeFile.OWNER + ".files=127.0.0.1:" + UdpPorts.free(),
-            "belay.node." + NodeFile.STANDBY + ".files=127.0.0.1:" + UdpPorts.free()));
-        commands = site.processes();
+            "belay.node." + OWNER + ".files=" + ClusterConfig.freeEndpoint(),
+            "belay.node." + STANDBY + ".files=" + ClusterConfig.freeEndpoint()));
+        commands = cluster.processes();
     }
 
     /** Starts the nodes, where the disk has so much room. */
     BelaySystem start(final long bytes) throws RunException, IOException, InterruptedException
     {
-        DiskRoom.require(Files.createDirectories(site.directories().data()), bytes);
-        final BelaySystem system = new BelaySystem(site, settings);
-        await("the markets are not live", 20,
-            () -> settings.markets() == site.markets(NodeFile.OWNER).stream().filter(NodeStatus.Market::isWell).count(),
-            site.node(NodeFile.OWNER), site.node(NodeFile.STANDBY));
+        DiskRoom.require(Files.createDirectories(cluster.directories().data()), bytes);
+        final BelaySystem system = new BelaySystem(cluster, settings);
+        cluster.awaitLive(OWNER, 2, 20, TIMEOUT_NS);
 
         return system;
     }
@@ -63,30 +62,28 @@ final class Machines
     /** Commands get no more heap from now on. The caller closes the answer, which ends them. */
     RunProcesses limitHeap(final int mebibytes)
     {
-        final JavaCommand java = JavaCommand.ofThisProcess();
-        final List<String> flags = List.of("-Xms" + mebibytes + "m", "-Xmx" + mebibytes + "m", "-XX:+ExitOnOutOfMemoryError");
-
-        return use(java.with(flags, java.classPath()));
+        return use(JavaCommand.ofThisProcess()
+            .withFlags(List.of("-Xms" + mebibytes + "m", "-Xmx" + mebibytes + "m", "-XX:+ExitOnOutOfMemoryError")));
     }
 
     /** Runs later commands with this JVM and build. The caller closes the result, which stops them. */
     RunProcesses use(final JavaCommand java)
     {
-        commands = new RunProcesses(java, site.directories());
+        commands = new RunProcesses(java, cluster.directories());
 
         return commands;
     }
 
-    /** A place for a file or folder that is deleted with the site. */
+    /** A place for a file or folder that is deleted with the cluster. */
     Path scratch(final String name)
     {
-        return site.directories().data().resolve(name);
+        return cluster.directories().data().resolve(name);
     }
 
     /** Its {@code belay.files.dir}. */
     Path folder(final String node)
     {
-        return site.directories().node(node).resolve("files");
+        return cluster.directories().node(node).resolve("files");
     }
 
     ChildProcess runFiles(final String node, final String... defines) throws RunException, InterruptedException
@@ -100,12 +97,12 @@ final class Machines
     /** Announces a file or a folder at the owner. Answers the seconds that it took. */
     double add(final Path source) throws RunException, InterruptedException
     {
-        return run("add", files(NodeFile.OWNER, "add", source.toString(), UNLIMITED));
+        return run("add", files(OWNER, "add", source.toString(), UNLIMITED));
     }
 
     List<String> files(final String node, final String action, final String... more)
     {
-        final Path config = site.file(node);
+        final Path config = cluster.file(node);
 
         return Stream.concat(Stream.of("files", action, "--config", config.toString()), Stream.of(more)).toList();
     }
@@ -144,18 +141,13 @@ final class Machines
     void await(final String trouble, final long lookMs, final Until.Condition<IOException> condition, final ChildProcess... by)
         throws RunException, IOException, InterruptedException
     {
-        final boolean isInTime =
-            Until.holds(lookMs, TIMEOUT_NS, () -> condition.holds() || !Stream.of(by).allMatch(ChildProcess::isAlive));
+        cluster.await(trouble, lookMs, TIMEOUT_NS, () -> condition.holds() || !Stream.of(by).allMatch(ChildProcess::isAlive));
         commands.requireAlive(by);
-        if (!isInTime)
-        {
-            throw new RunException(ExitCodes.NOT_DURABLE, trouble + " after an hour; see " + site.directories().out());
-        }
     }
 
     /** What was written or deleted before is not to be paid for by the next measurement. */
     void awaitQuietDisk() throws IOException
     {
-        new QuietDisk().await(site.directories().data());
+        new QuietDisk().await(cluster.directories().data());
     }
 }

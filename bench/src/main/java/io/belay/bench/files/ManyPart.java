@@ -9,7 +9,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-import io.belay.bench.process.NodeFile;
 import io.belay.bench.process.RunException;
 import io.belay.bench.process.RunProcesses;
 import io.belay.bench.process.Until;
@@ -21,6 +20,9 @@ import io.belay.bench.run.Part;
 import io.belay.files.FilesFolder;
 import io.belay.support.child.ChildProcess;
 import io.belay.support.child.Jvm;
+
+import static io.belay.bench.process.LocalCluster.OWNER;
+import static io.belay.bench.process.LocalCluster.STANDBY;
 
 /** Many small files, with processes that end when their heap is full. There is no ratio in it, so it is done once. */
 record ManyPart(int count, int heapMebibytes) implements Part<Machines>
@@ -53,19 +55,19 @@ record ManyPart(int count, int heapMebibytes) implements Part<Machines>
         final Path source = writeFiles(machines, count);
         try (RunProcesses limited = machines.limitHeap(heapMebibytes))
         {
-            final ChildProcess origin = machines.runFiles(NodeFile.OWNER);
-            final ChildProcess puller = machines.runFiles(NodeFile.STANDBY);
+            final ChildProcess origin = machines.runFiles(OWNER);
+            final ChildProcess puller = machines.runFiles(STANDBY);
             final long startNs = System.nanoTime();
             notes.figure("many.add", 1, machines.add(source), "s", "belay files add");
-            final Path last = placeOf(machines.folder(NodeFile.STANDBY).resolve(FOLDER), count - 1);
-            final FilesFolder folder = new FilesFolder(machines.folder(NodeFile.STANDBY));
+            final Path last = placeOf(machines.folder(STANDBY).resolve(FOLDER), count - 1);
+            final FilesFolder folder = new FilesFolder(machines.folder(STANDBY));
             // The standby may hear of the last commit a moment later than who has announced it.
             Until.holds(20, TimeUnit.SECONDS.toNanos(1), () -> Files.exists(last));
             final long asked = folder.askForWalk();
             machines.await("the puller has not settled", 100,
                 () -> folder.state().getOrDefault(FilesFolder.ANSWERED, 0L) >= asked, origin, puller);
             notes.figure("many.time", 1, Notes.secondsSince(startNs), "s", "from its start until the other puller has settled");
-            notes.figure(FileGoals.MISSING, 1, missing(machines.folder(NodeFile.STANDBY).resolve(FOLDER)), "",
+            notes.figure(FileGoals.MISSING, 1, missing(machines.folder(STANDBY).resolve(FOLDER)), "",
                 "files that are missing there, or have other bytes");
             limited.requireAlive(origin, puller);
             noteHeap(machines, notes, origin);

@@ -5,7 +5,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-import io.belay.bench.process.NodeFile;
 import io.belay.bench.process.RunException;
 import io.belay.bench.result.FileGoals;
 import io.belay.bench.result.Goal;
@@ -15,6 +14,9 @@ import io.belay.bench.run.Part;
 import io.belay.files.FilesFolder;
 import io.belay.node.cli.ExitCodes;
 import io.belay.support.child.ChildProcess;
+
+import static io.belay.bench.process.LocalCluster.OWNER;
+import static io.belay.bench.process.LocalCluster.STANDBY;
 
 /** One long file from a peer. Both processes stay up, as they do beside nodes; both sides read from the page cache. */
 record PullPart(int mebibytes) implements Part<Machines>
@@ -41,12 +43,12 @@ record PullPart(int mebibytes) implements Part<Machines>
         machines.start((4L * mebibytes) << 20);
         notes.found().describe(name(), machines.settings.describe(), "one pull");
         final ChildProcess[] peers = {
-            machines.runFiles(NodeFile.OWNER, Machines.UNLIMITED), machines.runFiles(NodeFile.STANDBY, Machines.UNLIMITED)};
+            machines.runFiles(OWNER, Machines.UNLIMITED), machines.runFiles(STANDBY, Machines.UNLIMITED)};
         final Path source = Contents.noise(machines.scratch(FILE), mebibytes);
-        final Path pulled = machines.folder(NodeFile.STANDBY).resolve(FILE);
+        final Path pulled = machines.folder(STANDBY).resolve(FILE);
         machines.add(source);
         machines.await("the file has not come", 20,
-            () -> Files.exists(pulled) && Files.exists(machines.folder(NodeFile.OWNER).resolve(FILE)), peers);
+            () -> Files.exists(pulled) && Files.exists(machines.folder(OWNER).resolve(FILE)), peers);
         for (int round = 1; round <= rounds; round++)
         {
             for (final boolean isPull : List.of(1 == round % 2, 0 == round % 2))

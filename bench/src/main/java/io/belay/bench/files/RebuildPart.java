@@ -6,7 +6,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-import io.belay.bench.process.NodeFile;
 import io.belay.bench.process.RunException;
 import io.belay.bench.result.FileGoals;
 import io.belay.bench.result.Goal;
@@ -20,6 +19,10 @@ import io.belay.node.cli.ExitCodes;
 import io.belay.support.child.ChildProcess;
 import io.belay.wire.MarketId;
 import org.agrona.IoUtil;
+
+import static io.belay.bench.process.LocalCluster.NODES;
+import static io.belay.bench.process.LocalCluster.OWNER;
+import static io.belay.bench.process.LocalCluster.STANDBY;
 
 /** A market is written into a cold tier by real nodes, which then end, and is brought back from there. */
 record RebuildPart(ColdPlaces places, int frames) implements Part<Machines>
@@ -69,12 +72,12 @@ record RebuildPart(ColdPlaces places, int frames) implements Part<Machines>
         throws RunException, IOException, InterruptedException
     {
         machines.start((long)frames * ROOM_BYTES_A_FRAME);
-        Contents.orders(machines.site, frames);
+        Contents.orders(machines.cluster, frames);
         final long startNs = System.nanoTime();
         try (ChildProcess writer =
-            machines.runFiles(NodeFile.OWNER, Machines.UNLIMITED, cold.define(), "-Dbelay.files.cold.interval=2s"))
+            machines.runFiles(OWNER, Machines.UNLIMITED, cold.define(), "-Dbelay.files.cold.interval=2s"))
         {
-            final long last = machines.site.markets(NodeFile.OWNER).stream()
+            final long last = machines.cluster.markets(OWNER).stream()
                 .filter((market) -> Machines.ORDERS.equals(market.name())).mapToLong(NodeStatus.Market::position).sum();
             machines.await("the cold tier is not filled", 500, () -> cold.lastPosition() >= Math.max(last, frames + 1L), writer);
         }
@@ -82,16 +85,13 @@ record RebuildPart(ColdPlaces places, int frames) implements Part<Machines>
         notes.figure("rebuild.fill", 1, Notes.secondsSince(startNs), "s", "packing and uploading all frames");
         notes.figure("rebuild.stored", 1, cold.store().list("", "").stream().mapToDouble(StoredObject::length).sum() / (1 << 20),
             "MiB", "in the cold tier");
-        for (final String node : List.of(NodeFile.OWNER, NodeFile.STANDBY))
-        {
-            machines.site.node(node).kill();
-            machines.site.directories().deleteNode(node);
-        }
+        machines.cluster.kill(OWNER, STANDBY);
+        NODES.forEach(machines.cluster.directories()::deleteNode);
     }
 
     private void requireAllFrames(final Machines machines) throws RunException, IOException
     {
-        final Path log = machines.site.directories().log("rebuild");
+        final Path log = machines.cluster.directories().log("rebuild");
         if (!Files.readString(log).contains(" lastTxid=" + frames + " "))
         {
             throw new RunException(ExitCodes.CORRUPTION, "the rebuild does not end with txid " + frames + "; see " + log);

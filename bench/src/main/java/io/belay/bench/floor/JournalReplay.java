@@ -10,6 +10,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import com.google.gson.JsonParser;
 import io.aeron.Aeron;
 import io.aeron.Subscription;
+import io.belay.bench.process.LocalCluster;
 import io.belay.bench.process.RunException;
 import io.belay.bench.process.RunProcesses;
 import io.belay.support.child.ChildProcess;
@@ -33,16 +34,12 @@ public final class JournalReplay
     private final Path aeron;
     private volatile boolean isRead;
 
-    /**
-     * @param processes that it is added to.
-     * @param journal   directory of the journal.
-     * @param aeron     directory of the media driver.
-     */
-    public JournalReplay(final RunProcesses processes, final Path journal, final Path aeron)
+    /** Replays the journal of the cluster's first owner. */
+    public JournalReplay(final LocalCluster cluster)
     {
-        this.processes = processes;
-        this.journal = journal;
-        this.aeron = aeron;
+        processes = cluster.processes();
+        journal = cluster.directories().journal(LocalCluster.OWNER);
+        aeron = cluster.directories().aeron();
     }
 
     /**

@@ -2,8 +2,6 @@ package io.belay.bench.kv;
 
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -12,6 +10,7 @@ import java.util.function.LongSupplier;
 import io.belay.bench.floor.DiskRoom;
 import io.belay.bench.process.ChildMain;
 import io.belay.bench.process.JavaCommand;
+import io.belay.bench.process.ProcFiles;
 import io.belay.bench.process.RunException;
 import io.belay.bench.process.RunProcesses;
 import io.belay.bench.result.BenchJson;
@@ -85,7 +84,7 @@ public final class CopyProcess
         }, spec.folder());
     }
 
-    private static double answer(final LoneCopy copy, final Ask ask, final long amount) throws IOException
+    private static double answer(final LoneCopy copy, final Ask ask, final long amount)
     {
         return switch (ask)
         {
@@ -116,10 +115,9 @@ public final class CopyProcess
         return count / Notes.secondsSince(startNs);
     }
 
-    private static double resident(final String field) throws IOException
+    private static double resident(final String field)
     {
-        return Files.readAllLines(Path.of("/proc/self/status"), StandardCharsets.ISO_8859_1).stream()
-            .filter((line) -> line.startsWith(field))
-            .mapToDouble((line) -> Long.parseLong(line.replaceAll("\\D", "")) * 1024 / MEBIBYTE).findFirst().orElse(Double.NaN);
+        return ProcFiles.values(Path.of("/proc/self/status"), field)
+            .mapToDouble((kibibytes) -> kibibytes * 1024 / MEBIBYTE).findFirst().orElse(Double.NaN);
     }
 }

@@ -3,13 +3,13 @@ package io.belay.bench.kv;
 import java.io.IOException;
 import java.util.List;
 
+import io.belay.bench.process.LocalCluster;
 import io.belay.bench.process.RunException;
 import io.belay.bench.result.Goal;
 import io.belay.bench.result.KvGoals;
 import io.belay.bench.run.Findings;
 import io.belay.bench.run.Notes;
 import io.belay.bench.run.Part;
-import io.belay.bench.system.Site;
 
 /**
  * Plain appends at two pairs of nodes, of which one has an idle store. At one pair the store's processes would have to start for
@@ -40,7 +40,7 @@ record IdlePart(Turns turns, int keys) implements Part<StoreSite>
             site.awaitRest(store, turns.commitWaitNs());
         }
 
-        try (Site other = new Site(site.folder().resolve("without"), false);
+        try (LocalCluster other = new LocalCluster(site.folder().resolve("without"), false);
             PlainAppends alone = new PlainAppends(site.withoutStore(other));
             PlainAppends beside = new PlainAppends(site))
         {

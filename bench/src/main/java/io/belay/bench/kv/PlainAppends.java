@@ -5,11 +5,12 @@ import java.util.function.Consumer;
 import io.belay.bench.load.AnswerListener;
 import io.belay.bench.load.LoadException;
 import io.belay.bench.load.Target;
-import io.belay.bench.process.NodeFile;
 import io.belay.client.BelayClient;
 import io.belay.client.Market;
 import io.belay.client.Outcome;
 import org.agrona.concurrent.UnsafeBuffer;
+
+import static io.belay.bench.process.LocalCluster.OWNER;
 
 /** Appends to the market that has no store, each as long as the frame of a put. */
 final class PlainAppends implements AutoCloseable
@@ -26,7 +27,7 @@ final class PlainAppends implements AutoCloseable
     {
         this.site = site;
         client = Calls.guarded(() -> BelayClient.connect(new BelayClient.Context().aeronDirectoryName(site.driverDirectory())
-            .node(NodeFile.OWNER).clientName("belay-bench").connectTimeoutNs(StoreSite.TIMEOUT_NS)
+            .node(OWNER).clientName("belay-bench").connectTimeoutNs(StoreSite.TIMEOUT_NS)
             .outcomeTimeoutNs(StoreSite.TIMEOUT_NS).outcomeHandler((outcome) -> outcomeHandler.accept(outcome))));
         market = client.market(StoreSite.PLAIN_MARKET);
     }

@@ -3,24 +3,23 @@ package io.belay.bench.kv;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 import io.belay.bench.floor.DiskRoom;
-import io.belay.bench.load.LoadException;
-import io.belay.bench.process.NodeFile;
+import io.belay.bench.process.LocalCluster;
 import io.belay.bench.process.QuietDisk;
 import io.belay.bench.process.RunException;
 import io.belay.bench.process.RunProcesses;
-import io.belay.bench.process.Until;
 import io.belay.bench.system.BelaySettings;
 import io.belay.bench.system.BelaySystem;
-import io.belay.bench.system.Site;
 import io.belay.support.child.ChildProcess;
 
-/** The processes of one part: a pair of nodes with a store, the etcd beside them, or a lone copy. All ends with the site. */
+import static io.belay.bench.process.LocalCluster.OWNER;
+import static io.belay.bench.process.LocalCluster.STANDBY;
+
+/** The processes of one part: a pair of nodes with a store, the etcd beside them, or a lone copy. All ends with the cluster. */
 final class StoreSite
 {
     static final String STORE = "bench";
@@ -33,13 +32,12 @@ final class StoreSite
     private static final String KEYS = "belay.kv." + STORE;
     private static final long PUTS_A_SECOND_MAX = 200_000;
 
-    private final Site site;
+    private final LocalCluster cluster;
     private final BelaySettings settings;
-    private final List<ChildProcess> copies = new ArrayList<>();
 
-    StoreSite(final Site site, final BelaySettings settings)
+    StoreSite(final LocalCluster cluster, final BelaySettings settings)
     {
-        this.site = site;
+        this.cluster = cluster;
         this.settings = settings;
     }
 
@@ -51,29 +49,17 @@ final class StoreSite
             List.of(KEYS + ".markets=" + BelaySystem.marketName(1), KEYS + ".size=" + (bytes >> 20) + "m"))
             .with(settings.nodeLines());
         DiskRoom.require(folder(), 5 * bytes / 2);
-        final BelaySystem unused = new BelaySystem(site, own);
-        serve();
+        final BelaySystem unused = new BelaySystem(cluster, own);
+        for (final ChildProcess copy : List.of(cluster.launchStore(OWNER), cluster.launchStore(STANDBY)))
+        {
+            processes().awaitReady(copy);
+        }
 
         return own.describe();
     }
 
-    /** Starts {@code belay kv serve} beside both nodes. */
-    private void serve() throws RunException, InterruptedException
-    {
-        for (final String node : List.of(NodeFile.OWNER, NodeFile.STANDBY))
-        {
-            final String config = site.file(node).toString();
-            copies.add(processes().start("kv-" + node, List.of("kv", "serve", "--config", config), "READY", RunProcesses.IGNORE));
-        }
-
-        for (final ChildProcess copy : copies)
-        {
-            processes().awaitReady(copy);
-        }
-    }
-
-    /** Starts a pair of nodes like these on an empty site, and no store. */
-    StoreSite withoutStore(final Site empty) throws RunException, IOException, InterruptedException
+    /** Starts a pair of nodes like these in an empty cluster, and no store. */
+    StoreSite withoutStore(final LocalCluster empty) throws RunException, IOException, InterruptedException
     {
         final BelaySystem unused = new BelaySystem(empty, settings);
 
@@ -83,19 +69,13 @@ final class StoreSite
     /** A store that has lost a copy is another one than was to be measured. */
     void requireServing() throws RunException, InterruptedException
     {
-        processes().requireAlive(copies.toArray(ChildProcess[]::new));
+        cluster.requireAlive();
     }
 
     /** Waits until the copies have applied all and committed it: no other side is to pay for that. */
     void awaitRest(final StoreClient client, final long commitWaitNs) throws RunException, IOException, InterruptedException
     {
-        final boolean isInTime = Until.holds(20, TIMEOUT_NS, client::areCopiesLevel);
-        requireServing();
-        if (!isInTime)
-        {
-            throw new LoadException("the copies of the store do not catch up; see " + site.directories().out());
-        }
-
+        cluster.await("the copies of the store have not caught up", 20, TIMEOUT_NS, client::areCopiesLevel);
         TimeUnit.NANOSECONDS.sleep(commitWaitNs); // No copy tells of its commits.
         awaitQuietDisk();
     }
@@ -105,19 +85,19 @@ final class StoreSite
         new QuietDisk().await(folder());
     }
 
-    /** On the disk that is measured; it goes with the site. */
+    /** On the disk that is measured; it goes with the cluster. */
     Path folder() throws IOException
     {
-        return Files.createDirectories(site.directories().data());
+        return Files.createDirectories(cluster.directories().data());
     }
 
     String driverDirectory()
     {
-        return site.directories().aeron().toString();
+        return cluster.directories().aeron().toString();
     }
 
     RunProcesses processes()
     {
-        return site.processes();
+        return cluster.processes();
     }
 }

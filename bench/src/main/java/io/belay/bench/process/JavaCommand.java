@@ -121,10 +121,16 @@ public final class JavaCommand
         return new JavaCommand(java, all, otherwhere);
     }
 
+    /** Returns this command with further flags, which win over the earlier ones. */
+    public JavaCommand withFlags(final List<String> more)
+    {
+        return with(more, classPath);
+    }
+
     /** Returns this command with timeouts that tolerate {@link RunProcesses#pause}. */
     public JavaCommand pausable()
     {
-        return with(Pauser.TIMEOUT_FLAGS, classPath);
+        return withFlags(Pauser.TIMEOUT_FLAGS);
     }
 
     /**
@@ -148,6 +154,22 @@ public final class JavaCommand
             command.add(Belay.class.getName());
         }
 
+        command.addAll(arguments);
+
+        return command;
+    }
+
+    /**
+     * Returns the whole command of a {@code belay} that exits when this process does.
+     *
+     * @param arguments of {@code belay}.
+     * @param leftovers directories that it deletes then.
+     */
+    public List<String> asChild(final List<String> arguments, final Path... leftovers)
+    {
+        final List<String> command = with(List.of("child"));
+        Stream.of(leftovers).forEach((directory) -> command.addAll(List.of("--delete", directory.toString())));
+        command.add("--");
         command.addAll(arguments);
 
         return command;

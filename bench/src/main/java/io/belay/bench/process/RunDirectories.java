@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.stream.Stream;
 
 import io.belay.node.cli.ExitCodes;
+import io.belay.node.config.ClusterConfig;
 import org.agrona.IoUtil;
 
 /**
@@ -97,6 +98,12 @@ public final class RunDirectories
         return shared.resolve("aeron");
     }
 
+    /** Returns the directory of a machine's own media driver. The first owner's is the common one. */
+    public Path aeron(final String machine)
+    {
+        return ClusterConfig.ALPHA.equals(machine) ? aeron() : shared.resolve("aeron-" + machine);
+    }
+
     /** Where a system that Belay is compared with keeps its files. */
     public Path data()
     {
@@ -127,7 +134,13 @@ public final class RunDirectories
      */
     public Path log(final String process)
     {
-        return out.resolve("log").resolve(process + ".log");
+        return logs().resolve(process + ".log");
+    }
+
+    /** Returns the directory of all logs. */
+    public Path logs()
+    {
+        return out.resolve("log");
     }
 
     /** Deletes what is in memory. */

@@ -1,7 +1,6 @@
 package io.belay.bench.process;
 
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -11,8 +10,6 @@ import java.util.stream.Stream;
 import io.belay.bench.load.ChildSpec;
 import io.belay.bench.load.LoadException;
 import io.belay.bench.result.BenchJson;
-import io.belay.driver.DriverProfile;
-import io.belay.driver.LinkConfig;
 import io.belay.node.cli.ExitCodes;
 import io.belay.support.child.ChildProcess;
 import org.agrona.CloseHelper;
@@ -37,8 +34,6 @@ public final class RunProcesses implements AutoCloseable
 
     private static final List<String> ONLOOKER_PREFIX = List.of("nice", "-n", "19");
     private static final List<String> BACKGROUND_PREFIX = List.of("nice", "-n", "10");
-    private static final List<String> DRIVER_KEYS =
-        List.of(LinkConfig.MODE_KEY, "belay.cpu.driver", "belay.compiler.", "aeron.");
     private static final long READY_TIMEOUT_MS = 60_000;
 
     private final JavaCommand java;
@@ -57,53 +52,16 @@ public final class RunProcesses implements AutoCloseable
         this.directories = directories;
     }
 
-    /**
-     * Starts a media driver.
-     *
-     * @param profile   of the driver. One that is asked for is measured, also where the driver would advise against it; it
-     *                  says so in its log.
-     * @param nodeLines of a node's file; those that configure a driver are passed on.
-     */
-    public ChildProcess startDriver(final String name, final String profile, final Path directory, final List<String> nodeLines)
-        throws RunException
+    /** Starts a command of {@code belay}. A service among them is ready when it prints its READY line. */
+    public ChildProcess start(final String name, final List<String> command) throws RunException
     {
-        final List<String> arguments = new ArrayList<>(List.of("driver", "--profile", profile, "--dir", directory.toString()));
-        nodeLines.stream().filter((line) -> DRIVER_KEYS.stream().anyMatch(line::startsWith))
-            .forEach((line) -> arguments.add("-D" + line));
-        if (!DriverProfile.of(profile).isLenient())
-        {
-            arguments.add("--force");
-        }
-
-        return start(name, deletion(), arguments, "READY driver", IGNORE);
+        return start(name, command, ChildMain.READY, IGNORE);
     }
 
-    /** The driver outlives the others, so it deletes what they share when nobody else can. */
-    private List<String> deletion()
+    /** The same for a process with a media driver, which deletes what the run shares in memory if this process dies. */
+    ChildProcess startWithCleanup(final String name, final List<String> command) throws RunException
     {
-        return List.of("--delete", directories.shared().toString());
-    }
-
-    /**
-     * @param name of the node.
-     * @param file its configuration.
-     * @return the node.
-     * @throws RunException when it cannot be started.
-     */
-    public ChildProcess startNode(final String name, final Path file) throws RunException
-    {
-        return startNode(name, file, List.of());
-    }
-
-    /** The same with its driver inside, which takes the place of the common one: nothing of the run outlives it. */
-    public ChildProcess startNodeWithDriver(final String name, final Path file) throws RunException
-    {
-        return startNode(name, file, deletion());
-    }
-
-    private ChildProcess startNode(final String name, final Path file, final List<String> guardOptions) throws RunException
-    {
-        return start(name, guardOptions, List.of("node", file.toString()), "READY node=" + name, IGNORE);
+        return startOther(name, java.asChild(command, directories.shared()), ChildMain.READY, IGNORE);
     }
 
     /**
@@ -120,14 +78,14 @@ public final class RunProcesses implements AutoCloseable
         final String name, final List<String> command, final String readyPrefix, final Consumer<String> listener)
         throws RunException
     {
-        return start(name, List.of(), command, readyPrefix, listener);
+        return startOther(name, java.asChild(command), readyPrefix, listener);
     }
 
     /** The same for a command that only looks, such as {@code metrics}: as the launcher starts those. */
     public ChildProcess startOnlooker(final String name, final List<String> command) throws RunException
     {
         final List<String> whole = new ArrayList<>(ONLOOKER_PREFIX);
-        whole.addAll(java.with(ONLOOKER_FLAGS, java.classPath()).with(guarded(List.of(), command)));
+        whole.addAll(java.withFlags(ONLOOKER_FLAGS).asChild(command));
 
         return startOther(name, whole, ChildMain.READY, null);
     }
@@ -136,36 +94,16 @@ public final class RunProcesses implements AutoCloseable
     public ChildProcess startWithFlags(final String name, final List<String> flags, final List<String> command)
         throws RunException
     {
-        return startOther(name, java.with(flags, java.classPath()).with(guarded(List.of(), command)), ChildMain.READY, IGNORE);
+        return startOther(name, java.withFlags(flags).asChild(command), ChildMain.READY, IGNORE);
     }
 
     /** The same for {@code files run}, at the priority that the launcher gives it. */
     public ChildProcess startInBackground(final String name, final List<String> command) throws RunException
     {
         final List<String> whole = new ArrayList<>(BACKGROUND_PREFIX);
-        whole.addAll(java.with(guarded(List.of(), command)));
+        whole.addAll(java.asChild(command));
 
         return startOther(name, whole, ChildMain.READY, IGNORE);
-    }
-
-    private ChildProcess start(
-        final String name,
-        final List<String> guardOptions,
-        final List<String> command,
-        final String readyPrefix,
-        final Consumer<String> listener) throws RunException
-    {
-        return startOther(name, java.with(guarded(guardOptions, command)), readyPrefix, listener);
-    }
-
-    private static List<String> guarded(final List<String> guardOptions, final List<String> command)
-    {
-        final List<String> arguments = new ArrayList<>(List.of("child"));
-        arguments.addAll(guardOptions);
-        arguments.add("--");
-        arguments.addAll(command);
-
-        return arguments;
     }
 
     private synchronized ChildProcess startOther(

@@ -5,10 +5,10 @@ import java.util.List;
 import java.util.function.BiFunction;
 
 import io.belay.bench.load.LoadException;
+import io.belay.bench.process.LocalCluster;
 import io.belay.bench.process.RunDirectories;
 import io.belay.bench.process.RunException;
 import io.belay.bench.system.BelaySettings;
-import io.belay.bench.system.Site;
 import picocli.CommandLine.Option;
 
 /**
@@ -35,7 +35,7 @@ public abstract class PartsBenchmark extends GoalBenchmark
 
     /** Measures one after the other, shows the table of goals, and answers the exit code. Nodes have two markets. */
     protected final <M> int measureParts(
-        final Findings found, final List<Part<M>> all, final BiFunction<Site, BelaySettings, M> machines)
+        final Findings found, final List<Part<M>> all, final BiFunction<LocalCluster, BelaySettings, M> machines)
         throws RunException, IOException, InterruptedException
     {
         final List<Part<M>> parts = chosen(all);
@@ -66,11 +66,12 @@ public abstract class PartsBenchmark extends GoalBenchmark
         return all.stream().filter((part) -> null == only || isNamed(part.name())).toList();
     }
 
-    private <M> void measurePart(final Findings found, final Part<M> part, final BiFunction<Site, BelaySettings, M> machines)
+    private <M> void measurePart(
+        final Findings found, final Part<M> part, final BiFunction<LocalCluster, BelaySettings, M> machines)
         throws RunException, IOException, InterruptedException
     {
         final int failureCount = found.failures().size();
-        try (Site site = new Site(found.directory().resolve(part.name()), false))
+        try (LocalCluster site = new LocalCluster(found.directory().resolve(part.name()), false))
         {
             part.measure(machines.apply(site, system.settings("wait", 2)), new Notes(found, found.failures()), rounds);
             if (found.failures().size() == failureCount) // Else its logs may tell why.

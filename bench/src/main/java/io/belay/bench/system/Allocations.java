@@ -10,11 +10,14 @@ import java.util.Locale;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
-import io.belay.bench.process.NodeFile;
+import io.belay.bench.process.LocalCluster;
 import io.belay.bench.result.BenchFile;
 import io.belay.bench.result.PerRound;
 import io.belay.node.NodeCounters.NodeField;
 import io.belay.node.NodeStatus;
+
+import static io.belay.bench.process.LocalCluster.OWNER;
+import static io.belay.bench.process.LocalCluster.STANDBY;
 
 /**
  * What the threads of two nodes allocate during a load, for each append. The nodes tell, ten times a second. What comes
@@ -36,11 +39,11 @@ final class Allocations
     {
     }
 
-    Allocations(final int round, final Site site)
+    Allocations(final int round, final LocalCluster cluster)
     {
         this.round = round;
-        owner = site.directories().node(NodeFile.OWNER);
-        standby = null == site.node(NodeFile.STANDBY) ? null : site.directories().node(NodeFile.STANDBY);
+        owner = cluster.directories().node(OWNER);
+        standby = null == cluster.process(STANDBY) ? null : cluster.directories().node(STANDBY);
     }
 
     /** A load begins, which may be a warm-up. */

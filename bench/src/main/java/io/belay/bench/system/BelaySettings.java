@@ -6,8 +6,9 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 import io.belay.bench.load.ChildResult;
-import io.belay.bench.process.NodeFile;
 import io.belay.driver.DriverProfile;
+
+import static io.belay.bench.process.LocalCluster.EMBEDDED;
 
 /**
  * How Belay is set up for a run.
@@ -38,7 +39,7 @@ public record BelaySettings(String profile, String clientIdle, int markets, List
     public BelaySettings advised()
     {
         return DriverProfile.FRUGAL.profileName().equals(profile) ?
-            new BelaySettings(profile, clientIdle, markets, List.of(NodeFile.EMBEDDED)).with(nodeLines) : this;
+            new BelaySettings(profile, clientIdle, markets, List.of(EMBEDDED)).with(nodeLines) : this;
     }
 
     /** The same settings with more lines, which take the place of those with the same key. */

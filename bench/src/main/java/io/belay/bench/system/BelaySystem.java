@@ -14,12 +14,15 @@ import io.belay.bench.load.LoadPlan;
 import io.belay.bench.process.JavaCommand;
 import io.belay.bench.process.LoadedSystem;
 import io.belay.bench.process.Loader;
-import io.belay.bench.process.NodeFile;
+import io.belay.bench.process.LocalCluster;
 import io.belay.bench.process.RunDirectories;
 import io.belay.bench.process.RunException;
 import io.belay.bench.process.RunProcesses;
 import io.belay.node.NodeStatus;
 import io.belay.node.cli.ExitCodes;
+
+import static io.belay.bench.process.LocalCluster.OWNER;
+import static io.belay.bench.process.LocalCluster.STANDBY;
 
 /**
  * A media driver, an owner and a standby on this machine, as separate processes with an empty journal each.
@@ -28,28 +31,28 @@ public final class BelaySystem
 {
     private static final Map<String, String> BATCHING = Map.of(BelayTarget.OPTION_BATCH, "1");
 
-    private final Site site;
+    private final LocalCluster cluster;
     private final RunProcesses processes;
     private final RunDirectories directories;
     private final BelaySettings settings;
 
-    /** Starts it on an empty site, with which it ends. Its markets are live a moment later. */
-    public BelaySystem(final Site site, final BelaySettings settings) throws RunException, IOException, InterruptedException
+    /** Starts it in an empty cluster, with which it ends. Its markets are live a moment later. */
+    public BelaySystem(final LocalCluster cluster, final BelaySettings settings) throws RunException, InterruptedException
     {
-        this(site, settings, NodeFile.STANDBY, NodeFile.OWNER);
+        this(cluster, settings, STANDBY, OWNER);
     }
 
     /** Starts only the named nodes; the other runs on another host. */
-    BelaySystem(final Site site, final BelaySettings settings, final String... nodes)
-        throws RunException, IOException, InterruptedException
+    BelaySystem(final LocalCluster cluster, final BelaySettings settings, final String... nodes)
+        throws RunException, InterruptedException
     {
-        this.site = site;
+        this.cluster = cluster;
         this.settings = settings;
-        processes = site.processes();
-        directories = site.directories();
+        processes = cluster.processes();
+        directories = cluster.directories();
         final List<String> markets = IntStream.range(0, settings.markets()).mapToObj(BelaySystem::marketName).toList();
-        site.prepare(settings.profile(), markets, settings.nodeLines(), nodes);
-        site.start(nodes);
+        cluster.prepare(settings.profile(), markets, settings.nodeLines());
+        cluster.start(nodes);
     }
 
     /**
@@ -71,20 +74,20 @@ public final class BelaySystem
         }
 
         return new WatchedLoad(
-            name, round, plans, loader(name, round, plans, JavaCommand.ofThisProcess(), options), site, settings);
+            name, round, plans, loader(name, round, plans, JavaCommand.ofThisProcess(), options), cluster, settings);
     }
 
     /** Starts a load generator, without readers, whose client batches its appends. */
     public LoadedSystem loadInBatches(final String name, final int round, final List<LoadPlan> plans) throws RunException
     {
         return new WatchedLoad(
-            name, round, plans, loader(name, round, plans, JavaCommand.ofThisProcess(), BATCHING), site, settings);
+            name, round, plans, loader(name, round, plans, JavaCommand.ofThisProcess(), BATCHING), cluster, settings);
     }
 
     /** Starts the load generator of a comparison with the given command. It batches appends if its client library can. */
     public LoadedSystem loadInTurns(final String name, final List<LoadPlan> plans, final JavaCommand client) throws RunException
     {
-        return new ComparedLoad(name, plans, loader(name, 1, plans, client.pausable(), BATCHING), site, settings);
+        return new ComparedLoad(name, plans, loader(name, 1, plans, client.pausable(), BATCHING), cluster, settings);
     }
 
     private Loader loader(
@@ -144,7 +147,7 @@ public final class BelaySystem
     /** Returns the last committed txid of the first market. */
     public long committedTxid()
     {
-        return site.markets(NodeFile.OWNER).stream()
+        return cluster.markets(OWNER).stream()
             .filter((market) -> marketName(0).equals(market.name()))
             .mapToLong(NodeStatus.Market::committedTxid).findFirst().orElse(0);
     }

@@ -16,7 +16,7 @@ import io.belay.bench.load.LoadException;
 import io.belay.bench.load.LoadPlan;
 import io.belay.bench.load.Target;
 import io.belay.bench.process.LoadProcess;
-import io.belay.bench.process.NodeFile;
+import io.belay.bench.process.LocalCluster;
 import io.belay.bench.result.BenchFile;
 import io.belay.bench.result.Goals;
 import io.belay.bench.result.HistogramText;
@@ -91,7 +91,7 @@ public final class BelayTarget implements Target, OutcomeHandler
         payload = new UnsafeBuffer(new byte[spec.bytes()]);
         final BelayClient.Context context = new BelayClient.Context()
             .aeronDirectoryName(spec.aeron().toString())
-            .node(NodeFile.OWNER)
+            .node(LocalCluster.OWNER)
             .clientName("belay-bench")
             .window(Math.min(WINDOW_MAX, BitUtil.findNextPositivePowerOfTwo((int)spec.number(OPTION_IN_FLIGHT, 1))))
             .outcomeTimeoutNs(LIVE_TIMEOUT_NS)

@@ -12,6 +12,7 @@ import io.belay.bench.load.LoadException;
 import io.belay.bench.load.LoadPlan;
 import io.belay.bench.process.LoadedSystem;
 import io.belay.bench.process.Loader;
+import io.belay.bench.process.LocalCluster;
 import io.belay.bench.process.RunException;
 import io.belay.bench.result.BenchFile.Figure;
 import io.belay.bench.result.Goals;
@@ -30,7 +31,7 @@ final class ComparedLoad implements LoadedSystem
     private final String name;
     private final List<LoadPlan> plans;
     private final Loader loader;
-    private final Site site;
+    private final LocalCluster cluster;
     private final BelaySettings settings;
     private final List<Figure> figures = new ArrayList<>();
     private final List<Integer> allocationRounds = new ArrayList<>();
@@ -38,12 +39,13 @@ final class ComparedLoad implements LoadedSystem
     private int rounds;
 
     ComparedLoad(
-        final String name, final List<LoadPlan> plans, final Loader loader, final Site site, final BelaySettings settings)
+        final String name, final List<LoadPlan> plans, final Loader loader, final LocalCluster cluster,
+        final BelaySettings settings)
     {
         this.name = name;
         this.plans = plans;
         this.loader = loader;
-        this.site = site;
+        this.cluster = cluster;
         this.settings = settings;
     }
 
@@ -56,7 +58,7 @@ final class ComparedLoad implements LoadedSystem
         }
         finally
         {
-            site.requireAlive(); // A dead node explains more than the client's timeout does.
+            cluster.requireAlive(); // A dead node explains more than the client's timeout does.
         }
     }
 
@@ -69,9 +71,9 @@ final class ComparedLoad implements LoadedSystem
             return Stream.ofNullable(run(plan)).toList();
         }
 
-        final long before = ContextSwitches.of(site.processes().pids());
+        final long before = ContextSwitches.of(cluster.processes().pids());
         final Measurement found = run(plan);
-        add(ContextSwitches.perAppend(ContextSwitches.of(site.processes().pids()) - before, round, plan, found), round);
+        add(ContextSwitches.perAppend(ContextSwitches.of(cluster.processes().pids()) - before, round, plan, found), round);
 
         return List.of(found);
     }
@@ -86,13 +88,13 @@ final class ComparedLoad implements LoadedSystem
         }
 
         final LoadPlan plan = LoadPlan.closed(COUNTED_IN_FLIGHT, plans.get(0).bytes(), 0, COUNTED_NS).over(settings.markets());
-        final DeviceBytes device = new DeviceBytes(Path.of("/proc"), site.nodePids());
+        final DeviceBytes device = new DeviceBytes(Path.of("/proc"), cluster.nodePids());
         device.awaitQuiet();
         device.begin();
-        final Allocations.Total allocated = new Allocations(1, site).total();
+        final Allocations.Total allocated = new Allocations(1, cluster).total();
         for (int round = 1; round <= rounds; round++)
         {
-            final WatchedLoad watched = new WatchedLoad(name, round, List.of(plan), loader, site, settings);
+            final WatchedLoad watched = new WatchedLoad(name, round, List.of(plan), loader, cluster, settings);
             final Measurement found = watched.run(plan);
             if (!found.valid())
             {
@@ -133,7 +135,7 @@ final class ComparedLoad implements LoadedSystem
 
         if (Goals.BELAY_MARKETS.equals(name))
         {
-            figures.addAll(IdleNodes.measure(1, rounds, site.nodePids()));
+            figures.addAll(IdleNodes.measure(1, rounds, cluster.nodePids()));
         }
 
         return new ChildResult(settings.describe(client), figures);

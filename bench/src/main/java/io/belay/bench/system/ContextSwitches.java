@@ -1,14 +1,12 @@
 package io.belay.bench.system;
 
 import java.io.File;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 
 import io.belay.bench.load.LoadPlan;
+import io.belay.bench.process.ProcFiles;
 import io.belay.bench.result.BenchFile.Figure;
 import io.belay.bench.result.Goals;
 import io.belay.bench.result.Measurement;
@@ -43,15 +41,6 @@ final class ContextSwitches
 
     private static long ofThread(final File task)
     {
-        try
-        {
-            return Files.readAllLines(task.toPath().resolve("status"), StandardCharsets.ISO_8859_1).stream()
-                .filter((line) -> line.contains("_ctxt_switches:"))
-                .mapToLong((line) -> Long.parseLong(line.replaceAll("\\D", ""))).sum();
-        }
-        catch (final IOException ex)
-        {
-            return 0; // It has ended meanwhile.
-        }
+        return ProcFiles.values(task.toPath().resolve("status"), "voluntary_ctxt_switches:", "nonvoluntary_ctxt_switches:").sum();
     }
 }

@@ -1,7 +1,5 @@
 package io.belay.bench.system;
 
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,6 +7,7 @@ import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
+import io.belay.bench.process.ProcFiles;
 import io.belay.bench.process.Until;
 import io.belay.bench.result.BenchFile.Figure;
 import io.belay.bench.result.Goals;
@@ -78,17 +77,9 @@ final class DeviceBytes
         return pids.stream().mapToLong(this::bytesOf).sum() / pids.size();
     }
 
+    /** Without I/O accounting this is 0, and there are no figures. */
     private long bytesOf(final long pid)
     {
-        try
-        {
-            return Files.readAllLines(proc.resolve(pid + "/io")).stream()
-                .filter((line) -> line.startsWith("read_bytes:") || line.startsWith("write_bytes:"))
-                .mapToLong((line) -> Long.parseLong(line.replaceAll("\\D", ""))).sum();
-        }
-        catch (final IOException ex)
-        {
-            return 0; // No I/O accounting, and therefore no figures.
-        }
+        return ProcFiles.values(proc.resolve(pid + "/io"), "read_bytes:", "write_bytes:").sum();
     }
 }

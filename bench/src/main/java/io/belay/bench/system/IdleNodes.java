@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.concurrent.TimeUnit;
 
+import io.belay.bench.process.ProcFiles;
 import io.belay.bench.result.BenchFile.Figure;
 import io.belay.bench.result.Goals;
 
@@ -38,7 +39,7 @@ final class IdleNodes
         for (int i = 0; i < memorySamples; i++)
         {
             TimeUnit.MILLISECONDS.sleep(SAMPLE_INTERVAL_MS);
-            final LongSummaryStatistics bytes = pids.stream().mapToLong(ResidentMemory::bytesOf).summaryStatistics();
+            final LongSummaryStatistics bytes = pids.stream().mapToLong(ProcFiles::residentBytes).summaryStatistics();
             if (bytes.getMin() > 0)
             {
                 figures.add(new Figure(Goals.IDLE_MEMORY, round + i, (double)bytes.getMax(), "B", "an idle node, resident"));

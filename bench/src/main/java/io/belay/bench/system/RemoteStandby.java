@@ -9,11 +9,15 @@ import java.net.Socket;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
-import io.belay.bench.process.NodeFile;
+import io.belay.bench.process.LocalCluster;
 import io.belay.bench.process.RunException;
 import io.belay.bench.process.Until;
 import io.belay.node.cli.ExitCodes;
+import io.belay.node.config.ClusterConfig;
 import org.agrona.CloseHelper;
+
+import static io.belay.bench.process.LocalCluster.OWNER;
+import static io.belay.bench.process.LocalCluster.STANDBY;
 
 /** A standby that a {@link StandbyServer} on another host runs until this is closed. */
 public final class RemoteStandby implements AutoCloseable
@@ -22,13 +26,15 @@ public final class RemoteStandby implements AutoCloseable
     private static final int REPLY_TIMEOUT_MS = 150_000;
 
     private final Socket socket = new Socket();
-    private final NodeFile endpoints;
+    private final String ownerEndpoint;
+    private final String standbyEndpoint;
     private final String host;
 
     /** Requests a standby for so many markets, and waits until it is ready. */
     public RemoteStandby(final InetSocketAddress address, final int ownerPort, final int markets) throws RunException
     {
-        final String name = "the standby at " + NodeFile.endpoint(address);
+        standbyEndpoint = ClusterConfig.endpoint(address);
+        final String name = "the standby at " + standbyEndpoint;
         try
         {
             socket.connect(address, CONNECT_TIMEOUT_MS);
@@ -46,7 +52,7 @@ public final class RemoteStandby implements AutoCloseable
             }
 
             host = in.readUTF();
-            endpoints = new NodeFile(new InetSocketAddress(socket.getLocalAddress(), ownerPort), address);
+            ownerEndpoint = ClusterConfig.endpoint(new InetSocketAddress(socket.getLocalAddress(), ownerPort));
         }
         catch (final IOException ex)
         {
@@ -63,18 +69,17 @@ public final class RemoteStandby implements AutoCloseable
         return host;
     }
 
-    /** Starts the owner on an empty site, and waits until it replicates to this standby. */
-    public BelaySystem startOwner(final Site site, final BelaySettings settings)
+    /** Starts the owner on an empty cluster, and waits until it replicates to this standby. */
+    public BelaySystem startOwner(final LocalCluster cluster, final BelaySettings settings)
         throws RunException, IOException, InterruptedException
     {
-        site.useEndpoints(endpoints);
-        final BelaySystem system = new BelaySystem(site, settings, NodeFile.OWNER);
-        if (!Until.holds(100, TimeUnit.SECONDS.toNanos(30), () -> site.isLive(NodeFile.OWNER, 2)))
+        cluster.config().withNode(OWNER, 1, ownerEndpoint).withNode(STANDBY, 2, standbyEndpoint);
+        final BelaySystem system = new BelaySystem(cluster, settings, OWNER);
+        if (!Until.holds(100, TimeUnit.SECONDS.toNanos(30), () -> cluster.liveCount(OWNER, 2) > 0))
         {
             throw new RunException(ExitCodes.UNREACHABLE, "the nodes did not connect within 30 s: open the UDP ports " +
-                NodeFile.endpoint(endpoints.ownerAddress()) + " (--owner-port) and " +
-                NodeFile.endpoint((InetSocketAddress)socket.getRemoteSocketAddress()) +
-                ", and use the same link settings on both hosts; see " + site.directories().log(NodeFile.OWNER));
+                ownerEndpoint + " (--owner-port) and " + standbyEndpoint +
+                ", and use the same link settings on both hosts; see " + cluster.directories().log(OWNER));
         }
 
         return system;

@@ -12,9 +12,13 @@ import java.nio.file.Path;
 import java.util.Objects;
 import java.util.function.Consumer;
 
-import io.belay.bench.process.NodeFile;
+import io.belay.bench.process.LocalCluster;
 import io.belay.bench.process.RunException;
 import io.belay.node.cli.ExitCodes;
+import io.belay.node.config.ClusterConfig;
+
+import static io.belay.bench.process.LocalCluster.OWNER;
+import static io.belay.bench.process.LocalCluster.STANDBY;
 
 /**
  * Runs the standby of benchmarks whose owner is on another host. Each TCP connection gets a new driver and node with an empty
@@ -44,7 +48,7 @@ public final class StandbyServer implements AutoCloseable
         }
         catch (final IOException ex)
         {
-            throw new RunException(ExitCodes.PRECONDITION, "cannot listen at " + NodeFile.endpoint(address) + ": " +
+            throw new RunException(ExitCodes.PRECONDITION, "cannot listen at " + ClusterConfig.endpoint(address) + ": " +
                 ex.getMessage() + "; give --listen an address of this host and a free port", ex);
         }
     }
@@ -88,15 +92,16 @@ public final class StandbyServer implements AutoCloseable
             require(PROTOCOL == protocol, "unknown request; run the same version of Belay on both hosts");
             require(markets >= 1 && markets <= MARKETS_MAX, "--markets must be from 1 to " + MARKETS_MAX);
             require(ownerPort >= 1 && ownerPort <= 0xFFFF, "--owner-port must be from 1 to 65535");
-            try (Site site = new Site(directory, false))
+            try (LocalCluster cluster = new LocalCluster(directory, false))
             {
-                site.useEndpoints(
-                    new NodeFile(new InetSocketAddress(owner, ownerPort), (InetSocketAddress)socket.getLocalSocketAddress()));
-                final BelaySystem unused = new BelaySystem(site, settings.withMarkets(markets), NodeFile.STANDBY);
+                cluster.config()
+                    .withNode(OWNER, 1, ClusterConfig.endpoint(new InetSocketAddress(owner, ownerPort)))
+                    .withNode(STANDBY, 2, ClusterConfig.endpoint((InetSocketAddress)socket.getLocalSocketAddress()));
+                final BelaySystem unused = new BelaySystem(cluster, settings.withMarkets(markets), STANDBY);
                 reply(socket, true, host);
                 while (isOpen(socket))
                 {
-                    site.requireAlive();
+                    cluster.requireAlive();
                 }
             }
         }

@@ -9,6 +9,7 @@ import io.belay.bench.load.ChildResult;
 import io.belay.bench.load.LoadPlan;
 import io.belay.bench.process.LoadedSystem;
 import io.belay.bench.process.Loader;
+import io.belay.bench.process.LocalCluster;
 import io.belay.bench.process.RunException;
 import io.belay.bench.result.BenchFile.Figure;
 import io.belay.bench.result.Goals;
@@ -29,7 +30,7 @@ final class WatchedLoad implements LoadedSystem
     private final boolean hasClosedLoop;
     private final int round;
     private final Loader loader;
-    private final Site site;
+    private final LocalCluster cluster;
     private final BelaySettings settings;
     private final Allocations allocations;
     private final List<Figure> switches = new ArrayList<>();
@@ -39,36 +40,36 @@ final class WatchedLoad implements LoadedSystem
         final int round,
         final List<LoadPlan> plans,
         final Loader loader,
-        final Site site,
+        final LocalCluster cluster,
         final BelaySettings settings)
     {
         hasClosedLoop = plans.stream().anyMatch((plan) -> plan.windowNs() > 0 && LoadPlan.Kind.CLOSED == plan.kind());
         isCompared = Goals.BELAY.equals(name);
         this.round = round;
         this.loader = loader;
-        this.site = site;
+        this.cluster = cluster;
         this.settings = settings;
-        allocations = new Allocations(round, site);
+        allocations = new Allocations(round, cluster);
     }
 
     @Override
     public Measurement run(final LoadPlan plan) throws RunException, IOException, InterruptedException
     {
-        final long switchesBefore = ContextSwitches.of(site.processes().pids());
+        final long switchesBefore = ContextSwitches.of(cluster.processes().pids());
         final long lookNs = Math.max(LOOK_INTERVAL_NS_MIN, plan.windowNs() / LOOKS_A_WINDOW);
         loader.begin(plan);
         allocations.begin(plan.windowNs() > 0 && !(hasClosedLoop && LoadPlan.Kind.OPEN == plan.kind()));
         for (final long startNs = System.nanoTime(); System.nanoTime() - startNs + lookNs <= plan.lengthNs(); )
         {
             TimeUnit.NANOSECONDS.sleep(lookNs);
-            site.requireAlive();
+            cluster.requireAlive();
             allocations.look();
         }
 
         final Measurement found = loader.await(plan);
         if (isCompared && ContextSwitches.areCountedIn(plan))
         {
-            final long count = ContextSwitches.of(site.processes().pids()) - switchesBefore;
+            final long count = ContextSwitches.of(cluster.processes().pids()) - switchesBefore;
             switches.add(ContextSwitches.perAppend(count, round + switches.size(), plan, found));
         }
 
@@ -90,7 +91,7 @@ final class WatchedLoad implements LoadedSystem
         figures.addAll(switches);
         if (settings.markets() >= Goals.MANY_MARKETS)
         {
-            figures.addAll(IdleNodes.measure(round, 1, site.nodePids()));
+            figures.addAll(IdleNodes.measure(round, 1, cluster.nodePids()));
         }
 
         return new ChildResult(settings.describe(client), figures);

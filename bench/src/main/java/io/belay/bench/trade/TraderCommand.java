@@ -38,8 +38,7 @@ import picocli.CommandLine.Spec;
     description = "Runs a trading process of belay demo or belay crash.")
 public final class TraderCommand implements SubCommand, Callable<Integer>
 {
-    /** The line that says that it runs. */
-    public static final String READY = "READY trader";
+    private static final String READY = "READY trader";
 
     @Option(names = "--place", required = true, split = ",", description = "A node and the directory of its driver, " +
         "as NODE=DIR; first the one to begin with.")
@@ -90,6 +89,27 @@ public final class TraderCommand implements SubCommand, Callable<Integer>
 
     @Spec
     private CommandSpec spec;
+
+    /**
+     * Returns the arguments of {@code belay} that start a trader. The caller may add options to the list.
+     *
+     * @param places as for {@code --place}.
+     * @param orders a LOBSTER message file, or null for generated events.
+     */
+    public static List<String> arguments(
+        final String places, final List<String> markets, final Path history, final long seed, final double rate,
+        final Path orders)
+    {
+        final List<String> arguments = new ArrayList<>(List.of(
+            "trader", "--place=" + places, "--market=" + String.join(",", markets), "--history=" + history, "--seed=" + seed,
+            "--rate=" + rate));
+        if (null != orders)
+        {
+            arguments.add("--orders=" + orders.toAbsolutePath());
+        }
+
+        return arguments;
+    }
 
     @Override
     public Integer call() throws IOException, InterruptedException

@@ -9,17 +9,17 @@ import java.util.function.BooleanSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-import io.belay.bench.load.LoadException;
-import io.belay.bench.process.NodeFile;
+import io.belay.bench.process.LocalCluster;
 import io.belay.bench.process.RunException;
-import io.belay.bench.process.Until;
 import io.belay.bench.result.Goal;
 import io.belay.bench.result.WatchGoals;
 import io.belay.bench.run.Findings;
 import io.belay.bench.run.Notes;
 import io.belay.bench.run.Part;
-import io.belay.bench.system.Site;
 import io.belay.support.child.ChildProcess;
+
+import static io.belay.bench.process.LocalCluster.OWNER;
+import static io.belay.bench.process.LocalCluster.STANDBY;
 
 /** Kills owner and standby in turn, while one {@code cluster status --watch} runs with its defaults. */
 final class KillPart implements Part<Pair>
@@ -28,7 +28,7 @@ final class KillPart implements Part<Pair>
 
     private static final Pattern UNWELL = Pattern.compile("(AT RISK|DOWN) at .*");
     private static final Pattern DEAD_ROW = Pattern.compile("(\\S+) +\\S+ +NO ANSWER .*");
-    private static final long TIMEOUT_SECONDS = 120;
+    private static final long TIMEOUT_NS = TimeUnit.MINUTES.toNanos(2);
     private static final long LOOK_MS = 20;
 
     /** When each node was first shown as dead, since the cluster was last well. */
@@ -60,23 +60,23 @@ final class KillPart implements Part<Pair>
     {
         notes.found().describe(NAME, pair.settings().describe());
         pair.start();
-        final Site site = pair.site();
-        final ChildProcess watch = site.processes().start("watch",
-            List.of("cluster", "status", "--watch", "--config", site.file(NodeFile.OWNER).toString()), "WELL", this::onLine);
+        final LocalCluster cluster = pair.cluster();
+        final ChildProcess watch = cluster.processes().start("watch",
+            List.of("cluster", "status", "--watch", "--config", cluster.file(OWNER).toString()), "WELL", this::onLine);
         for (int round = 1; round <= rounds; round++)
         {
-            final String node = 1 == round % 2 ? NodeFile.OWNER : NodeFile.STANDBY;
-            await(site, watch, "the pair as well", () -> isWell);
+            final String node = 1 == round % 2 ? OWNER : STANDBY;
+            await(cluster, watch, "the pair as well", () -> isWell);
             TimeUnit.MILLISECONDS.sleep(1000L * (round - 1) / rounds); // Else each kill would come just after a look.
-            await(site, watch, "the pair as well", () -> isWell);
+            await(cluster, watch, "the pair as well", () -> isWell);
 
             final long killNs = System.nanoTime();
-            site.node(node).kill();
-            await(site, watch, node + " as dead", () -> shownDeadNs.containsKey(node));
+            cluster.kill(node);
+            await(cluster, watch, node + " as dead", () -> shownDeadNs.containsKey(node));
             notes.figure(WatchGoals.ROW, round, (shownDeadNs.get(node) - killNs) / 1e9, "s", "from kill -9 to the node's row");
             if (round < rounds)
             {
-                site.start(node);
+                cluster.start(node);
             }
         }
     }
@@ -99,15 +99,12 @@ final class KillPart implements Part<Pair>
         }
     }
 
-    private static void await(final Site site, final ChildProcess watch, final String what, final BooleanSupplier isShown)
+    private static void await(
+        final LocalCluster cluster, final ChildProcess watch, final String what, final BooleanSupplier isShown)
         throws RunException, InterruptedException
     {
-        if (!Until.holds(LOOK_MS, TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS), () -> isShown.getAsBoolean() || !watch.isAlive()))
-        {
-            throw new LoadException("cluster status has not shown " + what + " within " + TIMEOUT_SECONDS + " s; see " +
-                site.directories().log(watch.name()));
-        }
-
-        site.processes().requireAlive(watch);
+        cluster.await(
+            "cluster status has not shown " + what, LOOK_MS, TIMEOUT_NS, () -> isShown.getAsBoolean() || !watch.isAlive());
+        cluster.processes().requireAlive(watch);
     }
 }

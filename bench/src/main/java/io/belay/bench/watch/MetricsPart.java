@@ -7,7 +7,8 @@ import java.util.concurrent.TimeUnit;
 import io.belay.bench.load.LoadPlan;
 import io.belay.bench.process.ChildMain;
 import io.belay.bench.process.LoadedSystem;
-import io.belay.bench.process.NodeFile;
+import io.belay.bench.process.LocalCluster;
+import io.belay.bench.process.ProcFiles;
 import io.belay.bench.process.RunException;
 import io.belay.bench.result.Goal;
 import io.belay.bench.result.Goals;
@@ -16,10 +17,10 @@ import io.belay.bench.result.WatchGoals;
 import io.belay.bench.run.Findings;
 import io.belay.bench.run.Notes;
 import io.belay.bench.run.Part;
-import io.belay.bench.system.ResidentMemory;
-import io.belay.bench.system.Site;
 import io.belay.support.child.ChildProcess;
 import org.agrona.SystemUtil;
+
+import static io.belay.bench.process.LocalCluster.OWNER;
 
 /** Appends at one pair, with and without {@code belay metrics} beside its owner. That is started anew for each measurement. */
 record MetricsPart(int markets, long warmupNs, long windowNs) implements Part<Pair>
@@ -71,19 +72,20 @@ record MetricsPart(int markets, long warmupNs, long windowNs) implements Part<Pa
         {
             for (final boolean isScraped : List.of(0 == round % 2, 1 == round % 2))
             {
-                notes.found().add((isScraped ? scraped(pair.site(), notes, load, plan, round) : load.run(plan)).inRound(round));
+                final Measurement found = isScraped ? scraped(pair.cluster(), notes, load, plan, round) : load.run(plan);
+                notes.found().add(found.inRound(round));
             }
         }
     }
 
     private Measurement scraped(
-        final Site site, final Notes notes, final LoadedSystem load, final LoadPlan plan, final int round)
+        final LocalCluster cluster, final Notes notes, final LoadedSystem load, final LoadPlan plan, final int round)
         throws RunException, IOException, InterruptedException
     {
         final List<String> command =
-            List.of("metrics", "--config", site.file(NodeFile.OWNER).toString(), "--listen", "127.0.0.1:0");
-        try (ChildProcess metrics = site.processes().startOnlooker("metrics", command);
-            Scraper scraper = new Scraper(site.processes().hear(metrics, ChildMain.READY + "metrics url=", READY_NS)))
+            List.of("metrics", "--config", cluster.file(OWNER).toString(), "--listen", "127.0.0.1:0");
+        try (ChildProcess metrics = cluster.processes().startOnlooker("metrics", command);
+            Scraper scraper = new Scraper(cluster.processes().hear(metrics, ChildMain.READY + "metrics url=", READY_NS)))
         {
             scraper.requireMarkets(markets);
             final double idleMs = scraper.scrapeAtOnce(WARMUP_SCRAPES);
@@ -91,8 +93,8 @@ record MetricsPart(int markets, long warmupNs, long windowNs) implements Part<Pa
             final Measurement measurement = load.run(plan);
             notes.figure(WatchGoals.SCRAPE, round, scraper.end(), "ms", "/metrics under that load, median");
             notes.figure("metrics.idle", round, idleMs, "ms", "/metrics without load, median");
-            final long residentBytes = ResidentMemory.bytesOf(metrics.pid());
-            site.processes().requireAlive(metrics);
+            final long residentBytes = ProcFiles.residentBytes(metrics.pid());
+            cluster.processes().requireAlive(metrics);
             if (residentBytes > 0)
             {
                 notes.figure(WatchGoals.MEMORY, round, residentBytes / 1e6, "MB", "belay metrics, resident");

@@ -1,8 +1,19 @@
 package io.belay.bench.command;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import io.belay.bench.result.BenchFile;
+import io.belay.bench.result.BenchJson;
+import io.belay.bench.result.Measurement;
+import io.belay.bench.result.StageFigures;
+import io.belay.bench.system.BelayTarget;
+import io.belay.bench.system.LoopbackStandby;
+import io.belay.cli.Belay;
+import io.belay.node.config.ClusterConfig;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine;
 
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -12,20 +23,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-import io.belay.bench.process.NodeFile;
-import io.belay.bench.result.BenchFile;
-import io.belay.bench.result.BenchJson;
-import io.belay.bench.result.Measurement;
-import io.belay.bench.result.StageFigures;
-import io.belay.bench.system.BelayTarget;
-import io.belay.bench.system.LoopbackStandby;
-import io.belay.cli.Belay;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
-import picocli.CommandLine;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * The command as a user calls it, with real processes where it measures.
@@ -164,7 +164,7 @@ class BenchCommandTest
         {
             final int code = run("bench", "latency", "--orders", orders.toString(), "--speed", "2", "--warmup", "300ms",
                 "--duration", "500ms", "--dir", directory.resolve("work").toString(), "--json", json.toString(),
-                "--standby", NodeFile.endpoint(standby.address()));
+                "--standby", ClusterConfig.endpoint(standby.address()));
 
             assertEquals(0, code, () -> err + "" + out);
             assertTrue(Files.readString(directory.resolve("standby/run-1/log/beta.log")).contains("READY node=beta"));

@@ -1,8 +1,12 @@
 package io.belay.bench.demo;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import io.belay.bench.process.LocalCluster;
+import io.belay.cli.Belay;
+import io.belay.driver.DriverProfile;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -14,12 +18,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-import io.belay.cli.Belay;
-import io.belay.driver.DriverProfile;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * The whole demo, with real processes on this machine.
@@ -248,7 +249,7 @@ class DemoTest
 
     private void assertDefaultLayout() throws IOException
     {
-        for (final String node : PairDemo.NODES)
+        for (final String node : LocalCluster.NODES)
         {
             final String log = Files.readString(directory.resolve("out/log/" + node + ".log"));
             assertTrue(log.contains(DriverProfile.FRUGAL == DriverProfile.ofMachine() ? "linkDriver=private" :

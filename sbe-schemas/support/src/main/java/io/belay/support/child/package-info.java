@@ -1,4 +1,4 @@
 /**
- * Starts and watches child processes. This is the one process fixture of tests, demos, benchmarks and the crash harness.
+ * Starts and watches child processes. Tests, demos, benchmarks and the crash harness all build on this.
  */
 package io.belay.support.child;

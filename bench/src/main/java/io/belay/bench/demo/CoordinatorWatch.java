@@ -1,0 +1,81 @@
+package io.belay.bench.demo;
+
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+
+import io.belay.bench.process.LocalCluster;
+import io.belay.bench.process.RunDirectories;
+import io.belay.bench.process.RunException;
+import io.belay.coordination.cluster.GroupMembers;
+import io.belay.coordination.server.CoordinatorInquiry;
+import io.belay.node.cli.ExitCodes;
+import io.belay.transport.TransportException;
+
+/**
+ * Finds out when the coordinators of a demo can let either node go on alone: both nodes must have told them of each market, and
+ * all three coordinators must be there, since one of them is killed with its node.
+ */
+final class CoordinatorWatch
+{
+    /** On a crowded machine each step of a question takes long, and a new one would begin at the first. */
+    private static final long LOOK_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(20);
+    private static final long LOOK_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long KNOWN_TIMEOUT_S = 60;
+
+    private final GroupMembers members;
+    private final List<String> markets;
+    private final RunDirectories directories;
+    private final CountDownLatch known = new CountDownLatch(1);
+
+    CoordinatorWatch(final GroupMembers members, final List<String> markets, final RunDirectories directories)
+    {
+        this.members = members;
+        this.markets = markets;
+        this.directories = directories;
+    }
+
+    /** Asks the coordinators from now on, on a thread of its own. */
+    void start()
+    {
+        final Thread thread = new Thread(this::look, "demo-group");
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    private void look()
+    {
+        while (!isKnown())
+        {
+            LockSupport.parkNanos(LOOK_INTERVAL_NS);
+        }
+
+        known.countDown();
+    }
+
+    /** Waits until they can decide. */
+    void await() throws RunException, InterruptedException
+    {
+        if (!known.await(KNOWN_TIMEOUT_S, TimeUnit.SECONDS))
+        {
+            throw new RunException(ExitCodes.NOT_DURABLE, "the coordinators cannot decide yet, so no node is killed; see " +
+                directories.log(LocalCluster.COORDINATOR));
+        }
+    }
+
+    private boolean isKnown()
+    {
+        try (CoordinatorInquiry inquiry = new CoordinatorInquiry(members, directories.aeron().toString()))
+        {
+            final CoordinatorInquiry.Findings findings = inquiry.look(LOOK_TIMEOUT_NS, LOOK_TIMEOUT_NS);
+
+            return null != findings.leader() && markets.stream().allMatch(findings.state()::isKnownToBoth) &&
+                members.all().stream().allMatch(findings::takesPart);
+        }
+        catch (final TransportException ex)
+        {
+            return false; // The driver did not answer in time: it is asked again.
+        }
+    }
+}

@@ -1,0 +1,435 @@
+package io.belay.bench.process;
+
+import java.io.File;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.nio.channels.FileChannel;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+import io.belay.coordination.cluster.GroupMembers;
+import io.belay.coordination.server.Coordinator;
+import io.belay.driver.DriverProfile;
+import io.belay.driver.LinkConfig;
+import io.belay.node.CoordinatorConfig;
+import io.belay.node.NodeStatus;
+import io.belay.node.cli.ExitCodes;
+import io.belay.node.config.ClusterConfig;
+import io.belay.support.child.ChildProcess;
+import org.agrona.IoUtil;
+
+/**
+ * Belay's processes on this machine, for one demo or measurement: media drivers, nodes, coordinators and the services beside
+ * them. Closing the cluster stops all processes and deletes their files, and so does the exit of this JVM.
+ * <p>
+ * Call {@link #prepare} first, then {@link #start} the nodes. Methods named {@code start} wait until the process is ready;
+ * those named {@code launch} do not. Such a process is known by its name, and must run until it is {@linkplain #kill killed} or
+ * {@linkplain #stop stopped}: every wait fails as soon as one has exited. Start commands that exit by themselves with
+ * {@link #processes}.
+ * <p>
+ * Only {@link #close} may be called from another thread.
+ */
+public final class LocalCluster implements AutoCloseable
+{
+    /** The node that owns all markets at first. */
+    public static final String OWNER = ClusterConfig.ALPHA;
+    /** The node that is their standby at first. */
+    public static final String STANDBY = ClusterConfig.BETA;
+    /** Both nodes, the owner first. */
+    public static final List<String> NODES = List.of(OWNER, STANDBY);
+    /** The coordinator that is a process of its own. */
+    public static final String COORDINATOR = "c3";
+    /** The line of nodes that have their drivers inside them. Clients find the owner's where they would the common one. */
+    public static final String EMBEDDED = "belay.driver.embedded=true";
+
+    private static final Map<String, String> COORDINATORS_BY_NODE = Map.of(OWNER, "c1", STANDBY, "c2");
+    private static final List<String> DRIVER_KEYS =
+        List.of(LinkConfig.MODE_KEY, "belay.cpu.driver", "belay.compiler.", "aeron.");
+    private static final long EXIT_TIMEOUT_MS = 10_000;
+
+    private final ClusterConfig config = ClusterConfig.pair().with("belay.market.w", "2");
+    private final RunDirectories directories;
+    private final RunProcesses processes;
+    private final ShutdownHook cleaner;
+    private final Map<String, ChildProcess> running = new LinkedHashMap<>();
+    private final Set<String> launched = new HashSet<>();
+    private final Set<String> nodes = new HashSet<>();
+    /** The names of the directories that are deleted unless they are kept. */
+    private final Set<String> machines = ConcurrentHashMap.newKeySet();
+    private String profile;
+    private List<String> lines;
+    private int marketCount;
+    private volatile boolean hasCoordinators;
+    private volatile boolean isKept;
+
+    /**
+     * @param directory for journals and logs; empty or not there yet.
+     * @param isKept    whether the journals stay.
+     */
+    public LocalCluster(final Path directory, final boolean isKept) throws RunException
+    {
+        this(directory, isKept, JavaCommand.ofThisProcess());
+    }
+
+    /** Creates a cluster whose processes are started with the given command. */
+    public LocalCluster(final Path directory, final boolean isKept, final JavaCommand java) throws RunException
+    {
+        this.isKept = isKept;
+        directories = RunDirectories.create(directory);
+        processes = new RunProcesses(java, directories);
+        cleaner = new ShutdownHook("cluster-cleanup", this::clean);
+    }
+
+    /** Returns the settings that all nodes share. A node's file is written when the node first starts. */
+    public ClusterConfig config()
+    {
+        return config;
+    }
+
+    /** Configures three coordinators: one inside each node, and {@link #COORDINATOR}. Call it before a node starts. */
+    public GroupMembers useCoordinators()
+    {
+        hasCoordinators = true;
+
+        return GroupMembers.parse(config.withCoordinators(3).properties().getProperty(CoordinatorConfig.MEMBERS));
+    }
+
+    /**
+     * Configures the nodes, and starts the common driver unless each node has its own inside.
+     *
+     * @param driverProfile of the drivers. It is used even where a driver advises against it in its log.
+     * @param markets       that the nodes have.
+     * @param nodeLines     further lines of the nodes' files; those that configure a driver are passed on.
+     */
+    public void prepare(final String driverProfile, final List<String> markets, final List<String> nodeLines)
+        throws RunException, InterruptedException
+    {
+        profile = driverProfile;
+        lines = List.copyOf(nodeLines);
+        marketCount = markets.size();
+        config.withMarkets(markets);
+        if (!lines.contains(EMBEDDED))
+        {
+            startDriver(OWNER);
+        }
+    }
+
+    /** Starts a media driver for one machine. A node that has none uses the owner's. */
+    public ChildProcess startDriver(final String machine) throws RunException, InterruptedException
+    {
+        final List<String> command =
+            new ArrayList<>(List.of("driver", "--profile", profile, "--dir", directories.aeron(machine).toString()));
+        lines.stream().filter((line) -> DRIVER_KEYS.stream().anyMatch(line::startsWith))
+            .forEach((line) -> command.add("-D" + line));
+        if (!DriverProfile.of(profile).isLenient())
+        {
+            command.add("--force");
+        }
+
+        machines.add(machine);
+        final ChildProcess driver = launch(driverName(machine), command, true);
+        processes.awaitReady(driver);
+
+        return driver;
+    }
+
+    private static String driverName(final String machine)
+    {
+        return OWNER.equals(machine) ? "driver" : "driver-" + machine;
+    }
+
+    /** Starts nodes at the same time, for the first time or again, and waits until all are ready. */
+    public void start(final String... names) throws RunException, InterruptedException
+    {
+        for (final String name : names)
+        {
+            launchNode(name);
+        }
+
+        for (final String name : names)
+        {
+            processes.awaitReady(process(name));
+        }
+    }
+
+    /** Launches a node, for the first time or again. */
+    public ChildProcess launchNode(final String name) throws RunException
+    {
+        if (nodes.add(name))
+        {
+            machines.add(name);
+            writeFile(name);
+        }
+
+        return launch(name, List.of("node", file(name).toString()), lines.contains(EMBEDDED));
+    }
+
+    private void writeFile(final String node) throws RunException
+    {
+        final boolean hasOwnDriver = lines.contains(EMBEDDED) || null != driver(node);
+        final ClusterConfig own = config.forNode(node, directories.node(node))
+            .with("aeron.dir", directories.aeron(hasOwnDriver ? node : OWNER).toString());
+        if (hasCoordinators)
+        {
+            own.with(CoordinatorConfig.MEMBER, COORDINATORS_BY_NODE.get(node));
+        }
+
+        try
+        {
+            own.write(file(node), lines);
+        }
+        catch (final IOException ex)
+        {
+            throw new RunException(ExitCodes.PRECONDITION, "cannot write " + file(node) + ": " + ex, ex);
+        }
+    }
+
+    /** Launches {@link #COORDINATOR}. */
+    public ChildProcess launchCoordinator() throws RunException
+    {
+        machines.add(COORDINATOR);
+
+        return launch(COORDINATOR, config.coordinatorCommand(COORDINATOR, directories.node(COORDINATOR)));
+    }
+
+    /** Launches {@code belay kv serve} beside a node, under the name {@code kv-NODE}. */
+    public ChildProcess launchStore(final String node, final String... options) throws RunException
+    {
+        return launch("kv-" + node,
+            Stream.concat(Stream.of("kv", "serve", "--config", file(node).toString()), Stream.of(options)).toList());
+    }
+
+    /** Launches {@code belay serve} beside the first owner, under the name {@code serve}. */
+    public ChildProcess launchReadServer(final String endpoint) throws RunException
+    {
+        return launch(
+            "serve", List.of("serve", "--listen", endpoint, "--aeron-dir", directories.aeron().toString(), "--node", OWNER));
+    }
+
+    /** Launches any service of {@code belay}. After a restart it logs to {@code NAME-again.log}, so the first log stays. */
+    public ChildProcess launch(final String name, final List<String> command) throws RunException
+    {
+        return launch(name, command, false);
+    }
+
+    private ChildProcess launch(final String name, final List<String> command, final boolean hasDriver) throws RunException
+    {
+        final String logName = launched.add(name) ? name : name + "-again";
+        running.put(name, hasDriver ? processes.startWithCleanup(logName, command) : processes.start(logName, command));
+
+        return process(name);
+    }
+
+    /**
+     * Kills processes with SIGKILL. All get their signal before any is waited for, or the later ones could save something.
+     *
+     * @return when the signals were sent, by {@link System#nanoTime()}.
+     */
+    public long kill(final String... names) throws RunException, InterruptedException
+    {
+        final List<ChildProcess> victims = Stream.of(names).map(running::remove).toList();
+        final List<ProcessHandle> handles = victims.stream().flatMap((each) -> ProcessHandle.of(each.pid()).stream()).toList();
+        handles.forEach(ProcessHandle::destroyForcibly);
+        final long killNs = System.nanoTime();
+        for (final ChildProcess victim : victims)
+        {
+            if (!victim.kill() && !victim.awaitEnd(EXIT_TIMEOUT_MS))
+            {
+                throw new RunException(ExitCodes.PRECONDITION, victim.name() + " (pid " + victim.pid() + ") outlives kill -9");
+            }
+        }
+
+        return killNs;
+    }
+
+    /** Kills all processes at once, as the loss of a site does. Returns the time as {@link #kill} does. */
+    public long killAll() throws RunException, InterruptedException
+    {
+        return kill(running.keySet().toArray(String[]::new));
+    }
+
+    /** Stops processes with SIGTERM, one after the other. One that does not exit in time is killed. */
+    public void stop(final String... names)
+    {
+        Stream.of(names).map(running::remove).forEach(ChildProcess::close);
+    }
+
+    /** Fails if a process has exited that was neither killed nor stopped. */
+    public void requireAlive() throws RunException, InterruptedException
+    {
+        processes.requireAlive(running.values().toArray(ChildProcess[]::new));
+    }
+
+    /** Polls a condition as {@link Until} does, and fails as soon as {@link #requireAlive} does. Returns false on timeout. */
+    public <X extends Exception> boolean holds(final long intervalMs, final long timeoutNs, final Until.Condition<X> condition)
+        throws X, RunException, InterruptedException
+    {
+        final boolean isInTime = Until.holds(
+            intervalMs, timeoutNs, () -> !running.values().stream().allMatch(ChildProcess::isAlive) || condition.holds());
+        requireAlive();
+
+        return isInTime;
+    }
+
+    /** Like {@link #holds}, but fails on timeout, with a message that begins with the given text. */
+    public <X extends Exception> void await(
+        final String failure, final long intervalMs, final long timeoutNs, final Until.Condition<X> condition)
+        throws X, RunException, InterruptedException
+    {
+        if (!holds(intervalMs, timeoutNs, condition))
+        {
+            throw new RunException(ExitCodes.NOT_DURABLE,
+                failure + " after " + TimeUnit.NANOSECONDS.toSeconds(timeoutNs) + " s; see " + directories.logs());
+        }
+    }
+
+    /** Waits until {@link #isLive} is true. */
+    public void awaitLive(final String node, final int w, final long intervalMs, final long timeoutNs)
+        throws RunException, InterruptedException
+    {
+        await("the markets are not live at " + node + " with W=" + w, intervalMs, timeoutNs, () -> isLive(node, w));
+    }
+
+    /** Returns whether a node owns all markets, and each is live on so many disks. */
+    public boolean isLive(final String node, final int w)
+    {
+        return marketCount == liveCount(node, w);
+    }
+
+    /** Returns how many markets a node owns that are live on so many disks. */
+    public long liveCount(final String node, final int w)
+    {
+        return markets(node).stream().filter((market) -> market.isOwner() && market.isWell() && w == market.w()).count();
+    }
+
+    /** Returns what a node says of its markets now. */
+    public List<NodeStatus.Market> markets(final String node)
+    {
+        return NodeStatus.read(directories.node(node)).markets();
+    }
+
+    /** Returns the process with this name, or null if none was launched, or it was killed or stopped. */
+    public ChildProcess process(final String name)
+    {
+        return running.get(name);
+    }
+
+    /** Returns the driver that was started for a machine, or null. */
+    public ChildProcess driver(final String machine)
+    {
+        return process(driverName(machine));
+    }
+
+    /** Returns the process ids of the running nodes. */
+    public List<Long> nodePids()
+    {
+        return nodes.stream().filter(running::containsKey).map((node) -> process(node).pid()).toList();
+    }
+
+    public RunDirectories directories()
+    {
+        return directories;
+    }
+
+    /** Returns the configuration file of a machine. */
+    public Path file(final String machine)
+    {
+        return directories.out().resolve(machine + ".properties");
+    }
+
+    /** Returns the address at which the first owner receives from its standby. */
+    public InetSocketAddress ownerAddress()
+    {
+        final URI uri = URI.create("udp://" + config.properties().getProperty("belay.node." + OWNER + ".endpoint"));
+
+        return new InetSocketAddress(uri.getHost(), uri.getPort());
+    }
+
+    /** Whatever is started by these ends with the cluster. */
+    public RunProcesses processes()
+    {
+        return processes;
+    }
+
+    /** Stops the processes, and fsyncs a peer's files, so that their writeback does not slow the next system. */
+    public void pause() throws IOException
+    {
+        processes.pause();
+        fsyncAll(directories.data().toFile());
+    }
+
+    private static void fsyncAll(final File file) throws IOException
+    {
+        for (final File child : Objects.requireNonNullElse(file.listFiles(), new File[0]))
+        {
+            fsyncAll(child);
+        }
+
+        try (FileChannel channel = FileChannel.open(file.toPath()))
+        {
+            channel.force(false);
+        }
+        catch (final NoSuchFileException ignore)
+        {
+            // A deleted file has nothing to write back.
+        }
+    }
+
+    /** Changes whether the journals stay. */
+    public void keep(final boolean isWanted)
+    {
+        isKept = isWanted;
+    }
+
+    /** Closes the cluster, and deletes its logs too. */
+    public void discard()
+    {
+        close();
+        IoUtil.delete(directories.out().toFile(), true);
+    }
+
+    private synchronized void clean()
+    {
+        processes.close();
+        directories.deleteShared();
+        if (hasCoordinators)
+        {
+            // A coordinator that was killed, or stopped during its start, leaves its driver's directory in shared memory.
+            COORDINATORS_BY_NODE.forEach((node, name) -> deleteDriverOf(name, directories.node(node).resolve("coordinator")));
+            deleteDriverOf(COORDINATOR, directories.node(COORDINATOR));
+        }
+
+        if (isKept)
+        {
+            directories.data().toFile().delete(); // Only if it is empty.
+        }
+        else
+        {
+            IoUtil.delete(directories.data().toFile(), true);
+            machines.forEach(directories::deleteNode);
+        }
+    }
+
+    private static void deleteDriverOf(final String coordinator, final Path directory)
+    {
+        IoUtil.delete(Coordinator.aeronDirectory(coordinator, directory).toFile(), true);
+    }
+
+    @Override
+    public void close()
+    {
+        clean();
+        cleaner.remove();
+    }
+}

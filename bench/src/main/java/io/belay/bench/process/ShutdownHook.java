@@ -1,0 +1,29 @@
+package io.belay.bench.process;
+
+/** Work that the JVM does if it is told to exit before {@link #remove} is called. */
+public final class ShutdownHook
+{
+    private final Thread thread;
+
+    /** Registers the work, to be run on a thread with this name. */
+    public ShutdownHook(final String name, final Runnable work)
+    {
+        thread = new Thread(work, name);
+        Runtime.getRuntime().addShutdownHook(thread);
+    }
+
+    /** Cancels the work. Returns false if that is too late, because the JVM is exiting. */
+    public boolean remove()
+    {
+        try
+        {
+            Runtime.getRuntime().removeShutdownHook(thread);
+
+            return true;
+        }
+        catch (final IllegalStateException ignore)
+        {
+            return false;
+        }
+    }
+}
