@@ -24,7 +24,7 @@ import io.belay.wire.Entry;
 import io.belay.wire.MarketId;
 import org.agrona.DirectBuffer;
 
-/** Checks that a cold tier holds the announced files that a recovery from it would need. */
+/** Checks that a cold tier contains the content of every published file that a recovery from it would need. */
 public final class AnnouncedCheck
 {
     private static final int ATTEMPTS_MAX = 5;
@@ -33,7 +33,9 @@ public final class AnnouncedCheck
     {
     }
 
-    /** Returns the files that the rebuilt files market would announce; null if that market cannot be rebuilt. */
+    /**
+     * Returns the files that the files market would list as published after a rebuild, or null if that market cannot be rebuilt.
+     */
     public static Manifest announcedIn(final SegmentStore store, final String market) throws IOException
     {
         final long marketId = MarketId.of(market);
@@ -47,7 +49,7 @@ public final class AnnouncedCheck
             }
             catch (final NoSuchFileException ex)
             {
-                if (ATTEMPTS_MAX == attempt) // Otherwise a writer has merged or pruned the object since the listing.
+                if (ATTEMPTS_MAX == attempt) // Earlier attempts are retried: a writer may have merged or pruned the object.
                 {
                     throw new IOException(ex.getFile() + " is listed in " + store + ", but is not there", ex);
                 }
@@ -55,7 +57,7 @@ public final class AnnouncedCheck
         }
     }
 
-    /** Returns the files that the files market announces after a rebuild by this plan. */
+    /** Returns the files that the files market lists as published after a rebuild with the given plan. */
     public static Manifest announcedBy(final MarketPlan plan) throws IOException
     {
         final Manifest manifest = new Manifest();
@@ -77,7 +79,7 @@ public final class AnnouncedCheck
         return manifest;
     }
 
-    /** Returns the files for which the listing has no object of the right length. An empty file needs none. */
+    /** Returns the published files for which the listing has no object of the expected length. An empty file needs no object. */
     public static List<Announcement> missing(final Manifest announced, final List<StoredObject> listing)
     {
         final Map<String, Long> lengths = listing.stream().collect(Collectors.toMap(StoredObject::name, StoredObject::length));

@@ -13,32 +13,35 @@ import io.belay.files.cold.CheckResult;
 import io.belay.files.cold.RecoveryPoint;
 import io.belay.files.cold.UploadProgress;
 
-/** What the cold tier's uploader and checker know, shared between their threads and the one that publishes it. */
+/** The state of the backup, shared by the threads that upload to the cold tier, check it, and write the status file. */
 final class BackupState
 {
-    /** The uploader's reader finds the end of the journal ten times a second. */
+    /**
+     * The journal counts as unread once {@link #readMs} is this old. A working uploader reaches the end of the journal ten times
+     * a second.
+     */
     static final long UNREAD_MS_MIN = 5_000;
 
     final Map<String, Market> markets = new ConcurrentSkipListMap<>();
-    /** Names of objects that were read and found corrupt. */
+    /** Names of the objects that were read and found to be corrupt. */
     final Set<String> corrupt = ConcurrentHashMap.newKeySet();
-    /** Why no market is uploaded; empty otherwise. */
+    /** The reason why no market is being uploaded, or empty while uploads are working. */
     volatile String problem = "'belay files run' is starting";
-    /** Unix time up to which the uploader has read the node's journal. */
+    /** Unix time in milliseconds up to which the uploader has read the node's journal. */
     volatile long readMs = System.currentTimeMillis();
-    /** Whether the place is known to be this cluster's own. */
+    /** Whether the cold tier is known to belong to this cluster. */
     volatile boolean mayWrite;
 
-    /** The state of one market. */
+    /** The backup state of one market. */
     static final class Market
     {
         volatile UploadProgress progress = UploadProgress.NONE;
-        /** Why this market's uploads fail; empty otherwise. */
+        /** The reason why this market's uploads are failing, or empty if they are not. */
         volatile String error = "";
-        /** Unix time since which its entries are not read; 0 while they are. */
+        /** Unix time in milliseconds at which the uploader stopped reading this market, or 0 while it is reading. */
         volatile long unreadSinceMs;
         volatile CheckResult checked = CheckResult.unknown("not checked yet");
-        /** Unix time at which the node was last seen to have committed no frame that is not stored. */
+        /** Unix time in milliseconds of the last observation that every frame committed by the node had been uploaded. */
         private volatile long caughtUpMs;
 
         boolean isBehind()
@@ -48,9 +51,10 @@ final class BackupState
     }
 
     /**
-     * While the uploader does not read, entries count as pending unless the node's status shows that there is no new frame.
+     * Returns the recovery point of each market. While the uploader is not reading, a market is assumed to have pending entries,
+     * unless the node's status shows that it has no new frames.
      *
-     * @param node by market, read after {@code nowMs}; empty if the node's status is not available.
+     * @param node the status of each market, read after {@code nowMs}; empty if the node's status is unavailable.
      */
     Map<String, RecoveryPoint> recoveryPoints(final long nowMs, final Map<String, NodeHere.MarketStatus> node)
     {

@@ -20,14 +20,14 @@ import io.belay.files.store.SegmentStore;
 import io.belay.wire.MarketId;
 
 /**
- * Checks each market of the cold tier periodically, and has {@link ColdRepair} upload what is missing or corrupt. It has its own
- * thread and connection, so that new entries never wait for a check or a repair.
+ * Periodically checks each market in the cold tier, and uses {@link ColdRepair} to upload missing or corrupt objects. Runs on its
+ * own thread with its own connection, so that uploads of new entries never wait for a check or a repair.
  */
 final class CheckSession implements Duty.Session
 {
-    /** A sound market is checked once in so many upload intervals, any other in each. */
+    /** A healthy market is checked once in this many upload intervals. Any other market is checked in every interval. */
     static final int INTERVALS_PER_CHECK = 10;
-    /** In the first interval, while a standby waits for the first upload of the owner. */
+    /** Checks per interval during the first interval, while a standby waits for the owner's first upload. */
     private static final int EARLY_CHECKS_PER_INTERVAL = 10;
     private static final long REST_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
@@ -38,12 +38,15 @@ final class CheckSession implements Duty.Session
     private final FilesFolder folder;
     private final long startNs = System.nanoTime();
     private final Map<String, Previous> previous = new HashMap<>();
-    /** Kept on disk: a listing does not show that an object is corrupt, so a restarted process would call its market sound. */
+    /**
+     * Names of corrupt objects, persisted on disk. A listing does not reveal corruption, so without them a restarted process
+     * would report the market as healthy.
+     */
     private final Set<String> remembered = new TreeSet<>();
-    /** Since when each corrupt object has not been read. */
+    /** For each corrupt object, the time since which it has not been read again. */
     private final Map<ObjectName, Long> corruptSinceNs = new HashMap<>();
 
-    /** The last check of a market; {@code listing} is null if none has succeeded. */
+    /** The most recent check of a market. {@code listing} is null if no check has succeeded yet. */
     private record Previous(long timeNs, UploadProgress progress, MarketListing listing, String logged)
     {
     }
@@ -122,7 +125,10 @@ final class CheckSession implements Duty.Session
         }
     }
 
-    /** While the whole store fails, each market's check would fail too, after its own retries. */
+    /**
+     * Throws if the whole object store is failing. Otherwise the check of every market would fail in turn, each after its own
+     * retries.
+     */
     private void requireStore() throws IOException
     {
         try
@@ -186,7 +192,10 @@ final class CheckSession implements Duty.Session
         };
     }
 
-    /** An object never changes, so one whose length differs from the last listing is read completely. */
+    /**
+     * Reads and verifies an object if it is known to be corrupt or if its length differs from the last listing. Objects are
+     * immutable, so a changed length suggests corruption.
+     */
     private void checkIfChanged(final ObjectName object, final long length, final MarketListing last) throws IOException
     {
         final long lastLength = null == last ? -1 : last.length(object);
@@ -203,7 +212,10 @@ final class CheckSession implements Duty.Session
         }
     }
 
-    /** An operator may have replaced a corrupt object with a good copy of the same length. */
+    /**
+     * Returns whether a corrupt object should be read again: an operator may have replaced it with an intact copy of the same
+     * length.
+     */
     private boolean isDueToReread(final ObjectName object)
     {
         final long nowNs = System.nanoTime();

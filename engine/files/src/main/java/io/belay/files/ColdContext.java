@@ -16,14 +16,14 @@ import io.belay.files.store.SegmentStore;
 import org.agrona.IoUtil;
 
 /**
- * What the threads that write a cold tier share.
+ * The dependencies shared by the threads that write to a cold tier.
  *
- * @param config          of the process.
- * @param node            whose markets are uploaded.
- * @param driverDirectory of that node's media driver.
- * @param pace            of all transfers.
- * @param state           of the backup.
- * @param log             takes messages for the operator, from any thread.
+ * @param config          the configuration of the process.
+ * @param node            the node whose markets are uploaded.
+ * @param driverDirectory the directory of that node's media driver.
+ * @param pace            the rate limiter shared by all transfers.
+ * @param state           the state of the backup.
+ * @param log             receives messages for the operator; called from any thread.
  */
 record ColdContext(FilesConfig config, NodeHere node, String driverDirectory, Pace pace, BackupState state, Consumer<String> log)
 {
@@ -32,7 +32,7 @@ record ColdContext(FilesConfig config, NodeHere node, String driverDirectory, Pa
         return config.reader(driverDirectory);
     }
 
-    /** Empties the spool folder of that name. */
+    /** Creates an upload target that spools into the named subdirectory, and deletes that subdirectory's previous content. */
     ColdTarget newTarget(final SegmentStore store, final String spoolName) throws IOException
     {
         final Path spools = new FilesFolder(config.folder()).spools().resolve(spoolName);
@@ -49,7 +49,7 @@ record ColdContext(FilesConfig config, NodeHere node, String driverDirectory, Pa
         return new GuardedStore(store, config.cold().deletes(), state.corrupt, log);
     }
 
-    /** Returns false if that was known. */
+    /** Records that an object is corrupt. Returns false if that was already known. */
     boolean markCorrupt(final ObjectName name, final String message)
     {
         final boolean isNew = state.corrupt.add(name.toString());

@@ -30,21 +30,27 @@ import io.belay.wire.MarketId;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Uploads again what a check has found missing or corrupt, as far as the node still has it. Of the checker's thread. */
+/**
+ * Uploads the objects that a check found missing or corrupt, as far as the node still has their data. Not thread-safe: used only
+ * by the check thread.
+ */
 final class ColdRepair
 {
     private static final int BATCH = 4_096;
-    /** The entries of a hole are committed and in the journal's files, but many of other markets may lie between them. */
+    /**
+     * The longest wait for the next entry. The entries of a gap are committed and in the journal files, but the reader may have
+     * to skip many entries of other markets between them.
+     */
     private static final long SILENCE_NS_MAX = TimeUnit.MINUTES.toNanos(10);
     private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final ColdContext context;
     private final GuardedStore store;
     private final Pace reading;
-    /** By market: the holes whose entries the node no longer has. */
+    /** For each market, the gaps whose entries the node no longer has. */
     private final Map<String, Set<MarketCheck.Hole>> lost = new HashMap<>();
     private final Set<String> failing = new HashSet<>();
-    /** Read at most once in a round of checks. */
+    /** The markets in the node's journal, read at most once per round of checks. */
     private Markets journal;
     private ColdTarget target;
 
@@ -61,9 +67,11 @@ final class ColdRepair
     }
 
     /**
-     * @param progress of the market's uploader, taken before the check.
-     * @return whether something may have been uploaded.
-     * @throws ForeignStoreException if the place has become another cluster's. Other failures are logged.
+     * Repairs one market.
+     *
+     * @param progress the progress of the market's uploader, sampled before the check.
+     * @return whether anything may have been uploaded.
+     * @throws ForeignStoreException if the cold tier now belongs to another cluster. Other failures are logged.
      */
     boolean repair(final Duty duty, final String market, final MarketCheck check, final UploadProgress progress)
         throws ForeignStoreException
@@ -127,7 +135,10 @@ final class ColdRepair
         return lacksOthers || !holes.isEmpty();
     }
 
-    /** Since the check, a writer or an operator may have replaced the object, and it may be the only copy now. */
+    /**
+     * Verifies an object again before deleting it. A writer or an operator may have replaced it since the check, and it may now
+     * be the only copy.
+     */
     private void deleteIfCorrupt(final ObjectName name) throws IOException
     {
         try
@@ -154,7 +165,10 @@ final class ColdRepair
                 names.stream().noneMatch((name) -> ObjectName.Kind.SNAPSHOT == name.kind() && name.last() >= newest.position()));
     }
 
-    /** Returns false if the node lacks some of the hole's entries. The rest is uploaded, since a snapshot may bridge to it. */
+    /**
+     * Uploads the entries of a gap. Returns false if the node lacks some of them. The remaining entries are still uploaded,
+     * because a snapshot may make them usable.
+     */
     private boolean fill(final Duty duty, final String market, final MarketCheck.Hole hole) throws IOException
     {
         try
@@ -174,7 +188,9 @@ final class ColdRepair
         }
     }
 
-    /** Returns the first position that was uploaded; 0 for none. */
+    /**
+     * Uploads the entries after {@code after} up to position {@code last}. Returns the first position uploaded, or 0 if none was.
+     */
     private long copy(final Duty duty, final String market, final ReadPosition after, final long last) throws IOException
     {
         final List<DirectBuffer> entries = new ArrayList<>();

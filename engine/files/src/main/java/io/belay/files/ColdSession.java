@@ -32,8 +32,9 @@ import io.belay.wire.MarketId;
 import org.agrona.CloseHelper;
 
 /**
- * Reads all markets of the node and uploads them to the cold tier. A market that fails is left behind and retried; while the
- * whole store fails, nothing is read. In both cases the node keeps what is not stored, and shows it as lag.
+ * Reads all markets of the node and uploads them to the cold tier. A market whose upload fails is retried without delaying the
+ * others. While the whole object store is failing, nothing is read. In both cases the node retains the entries that have not been
+ * uploaded, and reports them as reader lag.
  */
 final class ColdSession implements Duty.Session
 {
@@ -125,7 +126,10 @@ final class ColdSession implements Duty.Session
         state.mayWrite = true;
     }
 
-    /** Not fatal, so that the process can still pull announced files from that place. */
+    /**
+     * Throws if this cluster is a rehearsal and the cold tier belongs to another cluster. The error is not fatal, so that the
+     * process can still download published files from that cold tier.
+     */
     private void refuseRehearsalInForeignPlace(final String name, final MarketHistory history) throws IOException
     {
         final long origin = ColdMarket.originOf(history);
@@ -166,7 +170,10 @@ final class ColdSession implements Duty.Session
         }
     }
 
-    /** Returns false if the node has restarted: it may keep other markets now. */
+    /**
+     * Reads and uploads until a new reader is needed or the worker is stopped. Returns false if the node has restarted, because
+     * it may then have a different set of markets.
+     */
     private boolean follow(final Duty duty) throws IOException
     {
         final Map<String, ReadPosition> positions = new HashMap<>();
@@ -193,7 +200,7 @@ final class ColdSession implements Duty.Session
             if (duty.isToEnd())
             {
                 drain(reader);
-                write(duty, true); // Before the reader closes, so that it shows what is stored.
+                write(duty, true); // Flush before the reader closes, so that the reader reports the final uploaded positions.
             }
 
             return 0 == reader.reconnectCount();
@@ -233,21 +240,21 @@ final class ColdSession implements Duty.Session
         return count;
     }
 
-    /** Reads what was committed before the process was told to stop. */
+    /** Reads the entries that were committed before the process was asked to stop. */
     private void drain(final BelayReader reader)
     {
         final long startMs = System.currentTimeMillis();
         final long deadlineNs = System.nanoTime() + DRAIN_NS_MAX;
         while (read(reader) > 0 && state.readMs <= startMs && System.nanoTime() - deadlineNs < 0)
         {
-            // The handler has taken the entries.
+            // The handler has consumed the entries.
         }
     }
 
     private void onEntry(final CommittedFrame frame)
     {
         readBytes += frame.entry().capacity();
-        if (Entry.WAL_FRAME == Entry.templateId(frame.entry(), 0)) // Other entries may repeat an older time.
+        if (Entry.WAL_FRAME == Entry.templateId(frame.entry(), 0)) // Control entries may repeat an older timestamp.
         {
             readHlc = Entry.hlc(frame.entry(), 0);
         }
@@ -288,14 +295,17 @@ final class ColdSession implements Duty.Session
         }
     }
 
-    /** One step of a market's upload. */
+    /** One step in the upload of a market. */
     @FunctionalInterface
     private interface Step
     {
         void run() throws IOException;
     }
 
-    /** Waits while the whole store fails. Returns false if the process is to stop meanwhile. */
+    /**
+     * Runs a step, and retries it for as long as the whole object store is failing. Returns false if the worker is stopped
+     * meanwhile.
+     */
     private boolean attempt(final Duty duty, final MarketUpload market, final Step step) throws ForeignStoreException
     {
         while (true)
@@ -349,7 +359,10 @@ final class ColdSession implements Duty.Session
         }
     }
 
-    /** An intact object with other entries belongs to another history, and is never replaced. */
+    /**
+     * Verifies an object, and returns true if it is corrupt and was not known to be. An intact object with different entries
+     * belongs to another history and is never replaced.
+     */
     private boolean isNewlyCorrupt(final ObjectName name)
     {
         try

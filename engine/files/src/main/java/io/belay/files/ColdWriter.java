@@ -16,7 +16,7 @@ import io.belay.files.store.Pace;
 import io.belay.files.store.SegmentStore;
 import org.agrona.IoUtil;
 
-/** The threads that upload a node's markets, check the cold tier, and publish the recovery points. */
+/** Owns the workers that upload a node's markets, check the cold tier, and write the recovery points to the status file. */
 final class ColdWriter implements AutoCloseable
 {
     private static final long PUBLISH_NS = TimeUnit.SECONDS.toNanos(1);
@@ -27,7 +27,11 @@ final class ColdWriter implements AutoCloseable
     private final SegmentStore checkStore;
     private final List<Duty> duties;
 
-    /** @param store for the uploads; the caller closes it. */
+    /**
+     * Creates the workers without starting them.
+     *
+     * @param store the object store used for uploads; the caller closes it.
+     */
     ColdWriter(
         final FilesConfig config,
         final NodeHere node,
@@ -48,13 +52,13 @@ final class ColdWriter implements AutoCloseable
             new Duty("cold tier status", this::publish, log));
     }
 
-    /** The caller starts and ends them. */
+    /** Returns the workers. The caller starts and stops them. */
     List<Duty> duties()
     {
         return duties;
     }
 
-    /** Returns whether the place is known to belong to this cluster. */
+    /** Returns whether the cold tier is known to belong to this cluster. */
     boolean mayWrite()
     {
         return context.state().mayWrite;
@@ -70,7 +74,10 @@ final class ColdWriter implements AutoCloseable
         }
     }
 
-    /** Until the node has made its directory there is nobody to tell. */
+    /**
+     * Writes the status file. Does nothing until the node has created its journal directory, because nothing reads the file
+     * before then.
+     */
     private synchronized void write(final boolean isRunning) throws IOException
     {
         final long nowMs = System.currentTimeMillis();
@@ -83,7 +90,10 @@ final class ColdWriter implements AutoCloseable
         }
     }
 
-    /** Without it, all that the uploader has not read counts as pending. */
+    /**
+     * Returns the node's status by market, or an empty map if it is unavailable. In that case everything that the uploader has
+     * not read counts as pending.
+     */
     private Map<String, NodeHere.MarketStatus> nodeStatus()
     {
         try
@@ -92,11 +102,14 @@ final class ColdWriter implements AutoCloseable
         }
         catch (final RuntimeException ignore)
         {
-            return Map.of(); // The uploader reads the status too, and reports the failure.
+            return Map.of(); // The uploader also reads the status, and reports the failure.
         }
     }
 
-    /** The files market is backed up only if the files that it announces are. */
+    /**
+     * Merges the backup status of the published files into the recovery point of the files market, which is backed up only if
+     * those files are.
+     */
     private static RecoveryPoint withFiles(final RecoveryPoint market, final AnnouncedBackup.Status files)
     {
         return new RecoveryPoint(
@@ -107,7 +120,10 @@ final class ColdWriter implements AutoCloseable
             market.reason().isEmpty() ? files.error() : market.reason());
     }
 
-    /** After the duties have ended: reports what is not stored. */
+    /**
+     * Logs the markets that may have entries still to upload, and writes the final status. Call this after the workers have
+     * stopped.
+     */
     @Override
     public void close()
     {

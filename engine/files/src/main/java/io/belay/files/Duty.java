@@ -13,12 +13,17 @@ import io.belay.support.thread.Daemons;
 import io.belay.support.thread.Interrupts;
 import io.belay.transport.TransportException;
 
-/** A thread that does one kind of work, and begins it again after whatever has failed. It says each trouble once. */
+/**
+ * A thread that runs one task and restarts it after a failure, with exponential back-off. An error is logged when it first
+ * occurs, and every five minutes while it persists.
+ */
 final class Duty
 {
     static final long PAUSE_NS_MIN = TimeUnit.MILLISECONDS.toNanos(250);
     static final long PAUSE_NS_MAX = TimeUnit.SECONDS.toNanos(30);
-    /** For a node or a driver, which are back soon, and are not burdened by a look. */
+    /**
+     * The maximum back-off when the local node or media driver is unavailable. These restart quickly, and polling them is cheap.
+     */
     private static final long LOCAL_PAUSE_NS_MAX = TimeUnit.SECONDS.toNanos(1);
     static final long REMINDER_NS = TimeUnit.MINUTES.toNanos(5);
 
@@ -31,11 +36,11 @@ final class Duty
     private String trouble;
     private long saidNs;
 
-    /** The work from its beginning. */
+    /** The task of a worker. Each call starts the task from the beginning. */
     @FunctionalInterface
     interface Session
     {
-        /** Returns when the duty is to end, or the work is to begin again. */
+        /** Runs the task. Returns when the worker is stopping, or when the task needs to be restarted. */
         void run(Duty duty) throws IOException;
     }
 
@@ -71,7 +76,7 @@ final class Duty
         }
     }
 
-    /** Says what has failed, and waits: each time longer. */
+    /** Logs a failure and sleeps. The sleep doubles with each consecutive failure. */
     void pause(final Exception failure)
     {
         final String text = describe(failure);
@@ -94,7 +99,7 @@ final class Duty
             failure instanceof FileSystemException || null == failure.getMessage() ? failure.toString() : failure.getMessage();
     }
 
-    /** Sleeps, unless the duty is to end. */
+    /** Sleeps for the given time, or until the worker is asked to stop. */
     void rest(final long durationNs)
     {
         final long endNs = System.nanoTime() + durationNs;
@@ -125,7 +130,7 @@ final class Duty
         return isToEnd;
     }
 
-    /** Throws what no further attempt mends. */
+    /** Throws if the worker has failed permanently or its thread has terminated. */
     void check() throws IOException
     {
         if (null != fatal)

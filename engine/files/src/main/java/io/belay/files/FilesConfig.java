@@ -9,19 +9,20 @@ import io.belay.files.pull.PullConfig;
 import io.belay.files.store.Pace;
 
 /**
- * What the process for files does on one machine.
+ * The configuration of {@code belay files run} on one machine.
  *
- * @param name           of its node; on a machine without one any name, or empty.
- * @param folder         of the announced files, and of the process's own.
- * @param market         whose frames announce files; empty for none.
- * @param from           servers of readers, where there is no node here; else empty.
- * @param addresses      where the process of each name listens, this one included.
- * @param coldTier       that is written beside a node, and served when it is a folder; null for none.
- * @param cold           how that is written.
- * @param bytesPerSecond that all threads move together; 0 for no limit.
- * @param mtuBytes       of the datagrams that are served.
- * @param pull           how announced files are pulled.
- * @param pullFrom       the cold tier from which announced files are pulled if no peer has them; null for none.
+ * @param name           the name of the local node. On a machine without a node, any name or empty.
+ * @param folder         the directory for published files and for the state of the process.
+ * @param market         the files market, whose frames publish files; empty for none.
+ * @param from           the read servers to use if there is no local node; otherwise empty.
+ * @param addresses      the listen address of each files process by name, including this one.
+ * @param coldTier       the cold tier to which the local node is backed up; null for none. If it is a directory, it is also
+ *                       served to peers.
+ * @param cold           the settings for writing the cold tier.
+ * @param bytesPerSecond the combined transfer rate limit of all threads; 0 for no limit.
+ * @param mtuBytes       the maximum length of the datagrams that the file server sends.
+ * @param pull           the settings for downloading published files.
+ * @param pullFrom       the cold tier from which published files are downloaded if no peer has them; null for none.
  */
 public record FilesConfig(
     String name,
@@ -38,31 +39,37 @@ public record FilesConfig(
 {
     private static final int READ_RATES = 4;
 
-    /** Returns a configuration that pulls from the cold tier, but neither writes nor serves it. */
+    /** Returns a configuration that downloads from the cold tier, but neither writes to it nor serves it. */
     public FilesConfig withReadOnlyColdTier()
     {
         return new FilesConfig(name, folder, market, from, addresses, null, cold, bytesPerSecond, mtuBytes, pull, pullFrom);
     }
 
-    /** Null when this one serves nobody. */
+    /** Returns the listen address of this process, or null if it does not serve files. */
     public String address()
     {
         return addresses.get(name);
     }
 
-    /** Returns a new limit for reading local data. That costs less than packing or uploading it, so it is four times as high. */
+    /**
+     * Returns a new rate limiter for reading local data. Reading is cheaper than compressing or uploading, so the limit is four
+     * times the transfer rate.
+     */
     Pace newReadingPace()
     {
         return new Pace(Math.min(bytesPerSecond, Long.MAX_VALUE / READ_RATES) * READ_RATES);
     }
 
-    /** Returns the name under which the cold tier's writer reads a node. */
+    /** Returns the reader name under which the cold tier uploader reads the given node. */
     public static String readerName(final String node)
     {
         return "files-" + node;
     }
 
-    /** Of the own node alone, or of those servers. Nobody wakes it. */
+    /**
+     * Returns the settings for a reader of the local node, or of the servers in {@code from}. The reader polls, and gets no
+     * wake-up signals.
+     */
     BelayReader.Context reader(final String driverDirectory)
     {
         final BelayReader.Context context = new BelayReader.Context().aeronDirectoryName(driverDirectory).polled(true);

@@ -18,30 +18,35 @@ import io.belay.files.pull.Announcement;
 import io.belay.files.store.Folders;
 import io.belay.support.lock.LifeLocks;
 
-/** What the process for files keeps in its folder for itself, and for commands that speak to it. */
+/**
+ * The state that {@code belay files run} keeps under its directory, both for its own use and to communicate with other
+ * {@code belay files} commands.
+ */
 public final class FilesFolder
 {
-    /** Key of a state: what was last asked for, once that is done. */
+    /** State key: the number of the last scan request that has been completed. */
     public static final String ANSWERED = "answered";
-    /** Key of a state: whether all that was announced before the start has been looked at. */
+    /** State key: whether every file published before the process started has been checked. */
     public static final String CAUGHT_UP = "caughtUp";
-    /** Key of a state: whether each announced file is here. */
+    /** State key: whether every published file is present on this machine. */
     public static final String COMPLETE = "complete";
-    /** Key of a state: how many files wait for a worker. */
+    /** State key: the number of files waiting for a download worker. */
     public static final String QUEUE_DEPTH = "queue_depth";
 
-    /** In a node's directory: the default folder, and the file that names the folder if it is elsewhere. */
+    /** Names in a node's directory: the default files directory, and the file that holds its path if it is elsewhere. */
     private static final String DEFAULT = "files";
     private static final String POINTER = "files.path";
     private static final LifeLocks LOCKS = new LifeLocks();
-    /** Longer than a command looks at the lock. */
+    /** How long to wait for the lock. This exceeds the time for which a command holds it in order to test it. */
     private static final long LOCK_WAIT_NS = TimeUnit.MILLISECONDS.toNanos(200);
 
     private final Path folder;
     private final Path own;
 
     /**
-     * @param folder of the files.
+     * Creates a handle without accessing the disk.
+     *
+     * @param folder the directory of the published files.
      */
     public FilesFolder(final Path folder)
     {
@@ -49,7 +54,7 @@ public final class FilesFolder
         own = folder.resolve(Announcement.OWN_FOLDER);
     }
 
-    /** Returns the folder that the puller on a node's machine last used. */
+    /** Returns the files directory that was last used by the downloader on a node's machine. */
     public static FilesFolder ofNode(final Path nodeDirectory) throws IOException
     {
         final Path pointer = nodeDirectory.resolve(POINTER);
@@ -57,7 +62,7 @@ public final class FilesFolder
         return new FilesFolder(nodeDirectory.resolve(Files.notExists(pointer) ? DEFAULT : Files.readString(pointer)));
     }
 
-    /** Lets {@link #ofNode} find this folder. */
+    /** Records this directory in the node's directory, so that {@link #ofNode} finds it. */
     void register(final Path nodeDirectory) throws IOException
     {
         if (folder.equals(nodeDirectory.resolve(DEFAULT)))
@@ -75,7 +80,7 @@ public final class FilesFolder
         return folder;
     }
 
-    /** Makes the folder, and keeps other processes out of it. */
+    /** Creates the directory and locks it against other processes. */
     LifeLocks.Held take() throws IOException
     {
         Folders.make(own);
@@ -90,16 +95,17 @@ public final class FilesFolder
         return held;
     }
 
-    /** Whether a process works here. */
+    /** Returns whether a process holds the lock on this directory. */
     public boolean isTaken() throws IOException
     {
         return LOCKS.isHeld(own.resolve("lock"));
     }
 
     /**
-     * What a command leaves here, the process must be able to change.
+     * Checks the owner of the directory, because {@code belay files run} must be able to modify the files that a command creates
+     * in it.
      *
-     * @throws IOException unless the process has run here, and as the user that runs this one.
+     * @throws IOException if {@code belay files run} has never run here, or ran as a different user than this process.
      */
     public void requireOwn() throws IOException
     {
@@ -126,9 +132,9 @@ public final class FilesFolder
     }
 
     /**
-     * Asks the puller to look at all files now.
+     * Asks the downloader to scan all published files now.
      *
-     * @return what its state has as {@link #ANSWERED} when it is through, or a higher number.
+     * @return the request number. The scan is complete when {@link #ANSWERED} in the state is at least this number.
      */
     public long askForWalk() throws IOException
     {
@@ -138,7 +144,7 @@ public final class FilesFolder
         return number;
     }
 
-    /** 0 when nobody has. */
+    /** Returns the number of the latest scan request, or 0 if there is none. */
     long asked() throws IOException
     {
         final String text = String.join("", lines("asked"));
@@ -151,7 +157,10 @@ public final class FilesFolder
         replace("state", state.entrySet().stream().map((each) -> each + "\n").collect(Collectors.joining()));
     }
 
-    /** As the puller has last shown it, with 1 for true; empty when it has not. */
+    /**
+     * Returns the state last written by the downloader, with 1 for true and 0 for false. The map is empty if none has been
+     * written.
+     */
     public Map<String, Long> state() throws IOException
     {
         final Map<String, Long> state = new LinkedHashMap<>();
@@ -161,7 +170,7 @@ public final class FilesFolder
         return state;
     }
 
-    /** Returns the names of the cold tier's objects that the last checks found corrupt. */
+    /** Returns the names of the cold tier objects that the most recent checks found corrupt. */
     List<String> corruptObjects() throws IOException
     {
         return lines("corrupt-objects");

@@ -12,7 +12,10 @@ import io.belay.files.store.StoreUnavailableException;
 import io.belay.support.lock.LifeLocks;
 import org.agrona.CloseHelper;
 
-/** The threads of {@code belay files run}: for the cold tier, for pulling, and for serving. None waits for another. */
+/**
+ * The threads of {@code belay files run}, which write the cold tier, download published files, and serve files to peers. No
+ * thread waits for another.
+ */
 public final class FilesProcess implements AutoCloseable
 {
     private static final long END_MS = 10_000;
@@ -24,13 +27,13 @@ public final class FilesProcess implements AutoCloseable
     private ColdWriter coldWriter;
 
     /**
-     * Starts what is configured. A node or a driver that is not there is waited for.
+     * Starts the configured workers. If the node or the media driver is not running, the workers wait for it.
      *
-     * @param config          of this machine.
-     * @param node            whose markets are written into the cold tier; null to write none.
-     * @param driverDirectory of this machine's media driver.
-     * @param words           told of troubles, by any thread.
-     * @throws IOException when the folder is taken, or the cold tier cannot be used.
+     * @param config          the configuration of this machine.
+     * @param node            the node whose markets are backed up to the cold tier; null to back up nothing.
+     * @param driverDirectory the directory of this machine's media driver.
+     * @param words           receives log messages; called from any thread.
+     * @throws IOException if another process has locked the files directory, or the cold tier is unusable.
      */
     public FilesProcess(final FilesConfig config, final NodeHere node, final String driverDirectory, final Consumer<String> words)
         throws IOException
@@ -46,7 +49,7 @@ public final class FilesProcess implements AutoCloseable
         }
         catch (final StoreUnavailableException ignore)
         {
-            // The threads that use the store report the outage, and wait for its end.
+            // The workers that use the object store log the outage and retry until it ends.
         }
         catch (final IOException | RuntimeException ex)
         {
@@ -80,9 +83,9 @@ public final class FilesProcess implements AutoCloseable
     }
 
     /**
-     * To be called now and then.
+     * Checks that all workers are running. Call this periodically.
      *
-     * @throws IOException when a part has ended for good.
+     * @throws IOException if a worker has failed permanently.
      */
     public void check() throws IOException
     {
@@ -92,7 +95,7 @@ public final class FilesProcess implements AutoCloseable
         }
     }
 
-    /** Writes what the cold tier lacks, if that goes at once. */
+    /** Stops the workers, and waits up to ten seconds for them to upload pending entries. */
     @Override
     public void close()
     {

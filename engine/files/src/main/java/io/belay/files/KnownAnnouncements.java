@@ -31,8 +31,8 @@ import org.agrona.DirectBuffer;
 import org.agrona.collections.MutableLong;
 
 /**
- * The announcements that this machine knows. Those that retention deleted before they were read come from the market's snapshot,
- * or from a peer.
+ * The file announcements known to this machine. Announcements that retention deleted before they were read are recovered from the
+ * market's snapshot or from a peer.
  */
 final class KnownAnnouncements implements AutoCloseable
 {
@@ -59,18 +59,21 @@ final class KnownAnnouncements implements AutoCloseable
         return log.position();
     }
 
-    /** How many before the last one are not here. */
+    /** Returns the number of announcements before the latest one that this machine lacks. */
     long missingCount()
     {
         return log.position().txid() - count;
     }
 
-    /** The puller comes first: a removal that is in the log is never carried out again. */
+    /**
+     * Applies a new frame and appends it to the log. The downloader is notified first, because a removal that is already in the
+     * log is never applied again.
+     */
     void add(final DirectBuffer frame, final Puller puller)
     {
         if (Entry.txid(frame, 0) > log.position().txid())
         {
-            if (Entry.frameBytesLength(frame, 0) > 0) // An empty frame only gives a snapshot its txid.
+            if (Entry.frameBytesLength(frame, 0) > 0) // An empty frame only provides the txid for a snapshot.
             {
                 puller.onAnnouncement(Announcement.of(frame));
             }
@@ -93,9 +96,10 @@ final class KnownAnnouncements implements AutoCloseable
     }
 
     /**
-     * Takes a peer's log in place of this one, when that has more. Manifest and puller are of no use then.
+     * Replaces the local log with a peer's log if that has more announcements. The manifest and the downloader must then be
+     * discarded.
      *
-     * @return whether it has.
+     * @return whether the log was replaced.
      */
     boolean adopt(final Peer peer, final PeerStreams streams, final Puller puller) throws IOException
     {
@@ -106,13 +110,16 @@ final class KnownAnnouncements implements AutoCloseable
         }
         catch (final IOException ex)
         {
-            return false; // Another peer may have it.
+            return false; // Another peer may have the log.
         }
 
         return adoptScratch(count, puller);
     }
 
-    /** Like {@link #adopt}, from the market's newest snapshot in a node's directory. The frames after it are then read again. */
+    /**
+     * Works like {@link #adopt}, but takes the log from the market's newest snapshot in a node's directory. The frames after the
+     * snapshot are then read again.
+     */
     boolean adoptSnapshot(final Path nodeDirectory, final String market, final Puller puller) throws IOException
     {
         final SnapshotFiles snapshots = new SnapshotFiles(nodeDirectory.resolve(SnapshotFiles.FOLDER));
@@ -129,7 +136,7 @@ final class KnownAnnouncements implements AutoCloseable
         }
         catch (final SnapshotException | NoSuchFileException ex)
         {
-            return false; // It is corrupt or was just replaced. A peer may have the announcements.
+            return false; // The snapshot is corrupt or was just replaced. A peer may have the announcements.
         }
 
         final MutableLong covered = new MutableLong();

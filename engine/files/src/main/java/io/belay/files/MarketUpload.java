@@ -11,17 +11,20 @@ import io.belay.journal.MarketHistory;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 
-/** The upload of one market, which fails and is retried independently of the others. Of the uploader's thread. */
+/**
+ * The upload of one market, which fails and is retried independently of the others. Not thread-safe: used only by the upload
+ * thread.
+ */
 final class MarketUpload implements AutoCloseable
 {
     final String name;
     private final ColdTarget target;
     private final BackupState.Market state;
     private final Consumer<String> log;
-    /** Null until the market's objects have been listed. */
+    /** The writer, or null until the market's objects have been listed. */
     private ColdMarket writer;
     private boolean isReading;
-    /** The node has deleted the next entry, and the store has none after that gap yet. */
+    /** True if the node's retention has deleted the next entry, and no entry after that gap has been uploaded yet. */
     private boolean isRetired;
     private long pauseNs = Duty.PAUSE_NS_MIN;
     private long retryNs = System.nanoTime();
@@ -62,7 +65,7 @@ final class MarketUpload implements AutoCloseable
         state.progress = writer.progress();
     }
 
-    /** Returns whether it could take entries again, but the present reader has passed some. */
+    /** Returns whether this market can accept entries again after ignoring some from the current reader. */
     boolean needsNewReader()
     {
         return !isReading && canRead() && isDue(System.nanoTime());
@@ -73,7 +76,7 @@ final class MarketUpload implements AutoCloseable
         return null != writer && !writer.isFull();
     }
 
-    /** Returns the position for a new reader, or null if this market's entries are to be ignored. */
+    /** Returns the start position for a new reader, or null if this market's entries are to be ignored. */
     ReadPosition startReading()
     {
         isReading = canRead();
@@ -94,7 +97,7 @@ final class MarketUpload implements AutoCloseable
         state.unreadSinceMs = 0 == state.unreadSinceMs ? System.currentTimeMillis() : state.unreadSinceMs;
     }
 
-    /** The first entry that the node must keep, and the last txid that is stored. */
+    /** Returns the position of the first entry that the node must retain, together with the last uploaded txid. */
     ReadPosition hold()
     {
         final UploadProgress progress = state.progress;
@@ -119,7 +122,10 @@ final class MarketUpload implements AutoCloseable
         }
     }
 
-    /** Returns false if that was known. The writer starts again, with the oldest entry that the node has. */
+    /**
+     * Handles the deletion of unread entries by retention: the writer restarts at the oldest entry that the node has. Returns
+     * false if the deletion was already known.
+     */
     boolean onRetired()
     {
         final boolean isNew = !isRetired;
@@ -129,7 +135,10 @@ final class MarketUpload implements AutoCloseable
         return isNew;
     }
 
-    /** Uploads what is due, or everything. The owner uploads its first entries at once, so that a recovery point exists. */
+    /**
+     * Uploads what is due, or everything if {@code isAll} is set. The owner uploads its first entries immediately, so that a
+     * recovery point exists.
+     */
     void write(final boolean isOwner, final boolean isAll) throws IOException
     {
         final long before = writer.storedPosition();
@@ -185,7 +194,7 @@ final class MarketUpload implements AutoCloseable
         pauseNs = Math.min(2 * pauseNs, Duty.PAUSE_NS_MAX);
     }
 
-    /** Discards what is not uploaded; the node keeps it. */
+    /** Discards the entries that have not been uploaded. The node still retains them. */
     @Override
     public void close()
     {

@@ -14,25 +14,25 @@ import io.belay.journal.Markets;
 import io.belay.journal.SnapshotFiles;
 
 /**
- * The node beside which a cold tier is written.
+ * The local node, whose markets are backed up to the cold tier.
  *
- * @param directory of it.
- * @param owned     names of the markets that it owns now.
- * @param status    of its markets now, by name.
+ * @param directory the node's data directory.
+ * @param owned     supplies the names of the markets that the node currently owns.
+ * @param status    supplies the current status of the node's markets, by name.
  */
 public record NodeHere(Path directory, Supplier<Set<String>> owned, Supplier<Map<String, MarketStatus>> status)
 {
     /**
-     * What the node shows of a market.
+     * The status that the node reports for a market.
      *
-     * @param epoch         that it owns or follows.
-     * @param committedTxid of the last frame that it knows to be committed.
+     * @param epoch         the epoch that the node owns or follows.
+     * @param committedTxid the txid of the last frame that the node knows to be committed.
      */
     public record MarketStatus(long epoch, long committedTxid)
     {
     }
 
-    /** Returns 0 if it is not known. */
+    /** Returns the epoch that the node owns or follows for a market, or 0 if it is unknown. */
     long epochOf(final String market)
     {
         final MarketStatus shown = status.get().get(market);

@@ -16,7 +16,10 @@ import io.belay.files.peer.PeerStreams;
 import io.belay.transport.TransportException;
 import org.agrona.CloseHelper;
 
-/** The processes of the other machines. One whose name cannot be found is looked up again and again. Of one thread. */
+/**
+ * The connections to the files processes on other machines. A peer that cannot be connected, for example because its host name
+ * does not resolve, is retried periodically. Not thread-safe.
+ */
 final class Peers implements Supplier<List<Peer>>, AutoCloseable
 {
     private static final long LOOK_NS = TimeUnit.SECONDS.toNanos(5);

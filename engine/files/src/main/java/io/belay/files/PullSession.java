@@ -21,7 +21,10 @@ import io.belay.files.pull.PullCount;
 import io.belay.files.pull.Puller;
 import io.belay.files.store.Pace;
 
-/** Reads the market of files, has a puller fetch what that announces, and shows how far it is. */
+/**
+ * Reads the files market, drives the {@link Puller} that downloads the published files, and writes its progress to the state
+ * file.
+ */
 final class PullSession implements Duty.Session
 {
     private static final int BATCH = 4_096;
@@ -41,7 +44,7 @@ final class PullSession implements Duty.Session
     private boolean isRetired;
     private KnownAnnouncements known;
     private Puller puller;
-    /** Up to which announcements are read before the next walk; negative while none is owed. */
+    /** The txid up to which announcements must be read before the next scan; negative if no scan is pending. */
     private long goalTxid;
     private long goalPosition;
     private long asked;
@@ -49,12 +52,14 @@ final class PullSession implements Duty.Session
     private long heardNs;
     private long sweptNs = System.nanoTime();
     private Map<String, Long> shown = Map.of();
-    /** The txid as of which the backup knows the files; negative while it knows none. */
+    /** The txid as of which the backup was last given the list of files; negative if it has no list. */
     private long publishedTxid = -1;
 
     /**
-     * @param node   null on a machine without one.
-     * @param backup receives the list of announced files.
+     * Creates the session.
+     *
+     * @param node   the local node, or null on a machine without one.
+     * @param backup receives the list of published files.
      */
     PullSession(
         final FilesConfig config,
@@ -148,7 +153,7 @@ final class PullSession implements Duty.Session
         }
     }
 
-    /** A walk is owed, once all is read that is committed now. */
+    /** Schedules a scan, which starts once everything that is committed at this moment has been read. */
     private void aimAt(final long request)
     {
         try (BelayReader look = BelayReader.connect(reader().liveOnly(true)))
@@ -205,8 +210,9 @@ final class PullSession implements Duty.Session
     }
 
     /**
-     * On the owner, the committed txid is only a lower bound. The committed position is exact, but may be that of a control
-     * entry, which this reader does not receive. In that case the goal is reached when no more frames arrive.
+     * Returns whether the reader has caught up for the pending scan. On the owner, the committed txid is only a lower bound. The
+     * committed position is exact, but may belong to a control entry, which this reader does not receive. In that case the reader
+     * has caught up when no more frames arrive.
      */
     private boolean hasReadToGoal(final long nowNs)
     {

@@ -16,9 +16,9 @@ import java.util.function.Supplier;
 import io.belay.files.store.SegmentStore;
 
 /**
- * Loads the package {@code io.belay.files.s3} with the AWS SDK when S3 is first used. An installation keeps the SDK
- * in the folder {@code aws} beside this jar, where it is on no class path. Without that folder the SDK must be on the class path,
- * as it is for a Maven project that depends on belay-files.
+ * Loads the package {@code io.belay.files.s3} and the AWS SDK when S3 is first used. An installation keeps the SDK off the class
+ * path, in the directory {@code aws} next to this jar. If that directory does not exist, the SDK must be on the class path, as it
+ * is in a Maven project that depends on belay-files.
  */
 final class S3Loader extends URLClassLoader
 {
@@ -32,7 +32,7 @@ final class S3Loader extends URLClassLoader
         super("belay-s3", jars.toArray(URL[]::new), S3Loader.class.getClassLoader());
     }
 
-    /** Calls {@code S3Store.factory}. */
+    /** Calls {@code S3Store.factory} by reflection. */
     @SuppressWarnings("unchecked")
     static Supplier<SegmentStore> stores(
         final String url, final Map<String, String> settings, final Map<String, String> environment)
@@ -70,7 +70,7 @@ final class S3Loader extends URLClassLoader
         return loader;
     }
 
-    /** Null if this class does not come from a file, as in a jar that is nested in another. */
+    /** Returns the path of this class's jar, or null if the class was not loaded from a file, for example from a nested jar. */
     private static Path ownJar()
     {
         try
@@ -102,7 +102,10 @@ final class S3Loader extends URLClassLoader
         return jars;
     }
 
-    /** The parent also has the S3 package, but could not link it. It may have another version of the SDK. */
+    /**
+     * Loads the S3 package and the SDK child-first. The parent loader also sees the S3 package but may be unable to link it, or
+     * may have a different version of the SDK.
+     */
     @Override
     protected Class<?> loadClass(final String name, final boolean resolve) throws ClassNotFoundException
     {

@@ -16,7 +16,7 @@ import io.belay.files.store.FolderStore;
 import io.belay.files.store.Pace;
 import io.belay.sbe.files.PullKind;
 
-/** Answers peers: announced files, the announcements themselves, and a cold tier that lies in a folder. */
+/** Serves published files, the announcement log, and a cold tier that is stored in a directory to peers. */
 final class ServeSession implements Duty.Session
 {
     private static final long IDLE_NS = TimeUnit.MILLISECONDS.toNanos(20);

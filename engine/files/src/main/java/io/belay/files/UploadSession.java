@@ -11,7 +11,7 @@ import io.belay.files.pull.Uploader;
 import io.belay.files.store.Pace;
 import io.belay.files.store.SegmentStore;
 
-/** Runs the {@link Uploader} of announced files, with its own connection to the cold tier. */
+/** Runs the {@link Uploader} for published files, with its own connection to the cold tier. */
 final class UploadSession implements Duty.Session
 {
     private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(250);
@@ -23,7 +23,9 @@ final class UploadSession implements Duty.Session
     private final FolderShelf shelf;
 
     /**
-     * @param mayWrite false while this cluster must not write to the cold tier.
+     * Creates the session.
+     *
+     * @param mayWrite returns false while this cluster must not write to the cold tier.
      */
     UploadSession(final FilesConfig config, final AnnouncedBackup backup, final Pace pace, final BooleanSupplier mayWrite)
     {

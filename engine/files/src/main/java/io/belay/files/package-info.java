@@ -1,7 +1,8 @@
 /**
- * The process beside a node that writes its markets into a cold tier, and pulls and serves announced files.
+ * The {@code belay files run} process. It backs up the markets of the local node to a cold tier, downloads published files, and
+ * serves files to its peers.
  * <p>
- * Where to begin: {@link io.belay.files.FilesProcess} has a thread for each of these three. A program that reads needs only
- * {@link io.belay.files.ColdTier#archive(String)}.
+ * Start reading at {@link io.belay.files.FilesProcess}, which starts the threads for these three jobs. An application that only
+ * reads from a cold tier needs nothing but {@link io.belay.files.ColdTier}.
  */
 package io.belay.files;

@@ -15,19 +15,22 @@ import io.belay.wire.Entry;
 import org.agrona.DirectBuffer;
 
 /**
- * One history of a market in a cold tier. A market has several after {@code --accept-loss}: they share their beginning.
+ * One history of a market in a cold tier. After {@code --accept-loss}, a market can have several histories with a common prefix.
  *
- * @param end         the object with its last entry.
- * @param names       the objects from which {@link ColdHistory} finds this history.
- * @param history     its entries.
- * @param isAbandoned whether it had ended before an operator began a later history with {@code --accept-loss}. If more than one
- *                    history is not abandoned, two clusters have been writing, and only an operator knows which one is right.
+ * @param end         the object that contains the last entry.
+ * @param names       the objects from which {@link ColdHistory} derives this history.
+ * @param history     the entries of this history.
+ * @param isAbandoned whether this history had ended before an operator started a later one with {@code --accept-loss}. If more
+ *                    than one history is not abandoned, two clusters have been writing, and only an operator can decide which is
+ *                    correct.
  */
 public record Branch(ObjectName end, List<ObjectName> names, ColdHistory history, boolean isAbandoned)
 {
     /**
-     * @param names of all objects of one market.
-     * @return the market's histories, highest epoch first; empty if it has no entries. The first one is never abandoned.
+     * Finds all histories of a market.
+     *
+     * @param names the names of all objects of the market.
+     * @return the histories, highest epoch first; empty if the market has no entries. The first is never abandoned.
      */
     public static List<Branch> all(final SegmentStore store, final List<ObjectName> names) throws IOException
     {
@@ -76,7 +79,7 @@ public record Branch(ObjectName end, List<ObjectName> names, ColdHistory history
         return false;
     }
 
-    /** Whether an object ends in a gap of this history, but was written after the entries that follow the gap. */
+    /** Returns whether an object ends in a gap of this history but has a later timestamp than the entries after the gap. */
     private boolean hasGapOlderThan(final ObjectName other) throws IOException
     {
         final ColdHistory.Run next = history.runs().stream().filter((run) -> run.first() > other.last()).findFirst().orElse(null);
@@ -84,7 +87,10 @@ public record Branch(ObjectName end, List<ObjectName> names, ColdHistory history
         return null != next && history.head(other).lastHlc() > history.head(next.pieces().get(0).name()).firstHlc();
     }
 
-    /** Any forced epoch after the other history's end counts: a later one is how an operator settles a conflict. */
+    /**
+     * Returns whether this history has a forced epoch that began after the other history ended. Any such epoch counts, not only
+     * the first, because an operator resolves a conflict by forcing another epoch.
+     */
     private boolean abandons(final ObjectName otherEnd) throws IOException
     {
         final long otherHlc = history.head(otherEnd).lastHlc();
@@ -92,7 +98,7 @@ public record Branch(ObjectName end, List<ObjectName> names, ColdHistory history
         return Fork.above(otherEnd.epoch(), history).stream().anyMatch((fork) -> fork.hlc() > otherHlc);
     }
 
-    /** Returns whether an entry starts an epoch with {@code --accept-loss}. */
+    /** Returns whether an entry starts an epoch that was forced with {@code --accept-loss}. */
     static boolean isLossAccepted(final DirectBuffer entry)
     {
         return Entry.EPOCH_START == Entry.templateId(entry, 0) && BooleanType.T ==

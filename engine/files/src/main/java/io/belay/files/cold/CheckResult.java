@@ -7,19 +7,21 @@ import io.belay.files.segment.ObjectName;
 import io.belay.wire.Epoch;
 
 /**
- * What remains of a {@link MarketCheck} until the next one.
+ * The summary of a {@link MarketCheck}, retained until the next check.
  *
- * @param point       that the check found.
- * @param endPosition of the last entry in the store; 0 for none.
- * @param endEpoch    of that entry.
- * @param isComplete  whether the store had all that the writer had uploaded before the check.
+ * @param point       the recovery point that the check found.
+ * @param endPosition the position of the last entry in the object store; 0 if there is none.
+ * @param endEpoch    the epoch of that entry.
+ * @param isComplete  whether the object store reached the last position that the writer had uploaded before the check.
  */
 public record CheckResult(RecoveryPoint point, long endPosition, long endEpoch, boolean isComplete)
 {
     /**
-     * @param before    the writer's progress, taken before the listing.
-     * @param nodeEpoch that the node owns or follows now. The writer beside a standby reads the start of an epoch only once a
-     *                  frame follows it, so its own epoch may be older.
+     * Summarises a check.
+     *
+     * @param before    the writer's progress, sampled before the listing.
+     * @param nodeEpoch supplies the epoch that the node currently owns or follows. The writer on a standby reads the start of an
+     *                  epoch only once a frame follows it, so the writer's own epoch may be older.
      */
     public static CheckResult of(final MarketCheck check, final UploadProgress before, final LongSupplier nodeEpoch)
         throws IOException
@@ -46,7 +48,7 @@ public record CheckResult(RecoveryPoint point, long endPosition, long endEpoch, 
         return new CheckResult(RecoveryPoint.unknown(reason), 0, 0, false);
     }
 
-    /** Returns the result of a later check that has failed. It keeps the last known txid and time. */
+    /** Returns the result to report after a later check has failed. The result retains the last known txid and time. */
     public CheckResult afterFailure(final String reason, final UploadProgress progress)
     {
         final RecoveryPoint last = with(progress);
@@ -55,20 +57,22 @@ public record CheckResult(RecoveryPoint point, long endPosition, long endEpoch, 
             new RecoveryPoint(RecoveryPoint.State.UNKNOWN, last.txid(), last.timeMs(), 0, reason), 0, 0, false);
     }
 
-    /** Returns whether a writer's later uploads continue what the check found, so that no new check is needed. */
+    /** Returns whether the writer's uploads are contiguous with what the check found, so that no new check is needed. */
     public boolean isContinuedBy(final UploadProgress progress)
     {
         return RecoveryPoint.State.OK == point.state() && isComplete &&
             (endPosition >= progress.start() || 0 == progress.storedPosition());
     }
 
-    /** Returns whether the writer has started again at a later position, so that only a new check can tell. */
+    /**
+     * Returns whether the writer has restarted at a later position, so that only a new check can determine the recovery point.
+     */
     public boolean isOutdatedBy(final UploadProgress progress)
     {
         return RecoveryPoint.State.OK == point.state() && isComplete && !isContinuedBy(progress);
     }
 
-    /** Returns the recovery point after the writer's uploads since the check. */
+    /** Returns the recovery point, advanced by the writer's uploads since the check. */
     public RecoveryPoint with(final UploadProgress progress)
     {
         if (RecoveryPoint.State.OK != point.state())

@@ -9,20 +9,22 @@ import io.belay.files.segment.ObjectName;
 import io.belay.files.store.SegmentStore;
 import io.belay.wire.MarketId;
 
-/** A cold tier for readers that come too late for their node. */
+/** Serves entries from a cold tier to a reader whose node has already deleted them. */
 public final class ColdArchive implements Archive
 {
     private final SegmentStore store;
 
     /**
-     * @param store of one reader.
+     * Creates an archive.
+     *
+     * @param store an object store used by this archive's reader only.
      */
     public ColdArchive(final SegmentStore store)
     {
         this.store = store;
     }
 
-    /** From the beginning means from where there is no gap any more. */
+    /** Opens the entries from a position onward. A request to read from the beginning starts after the last gap. */
     @Override
     public Entries open(final String market, final ReadPosition from) throws IOException
     {

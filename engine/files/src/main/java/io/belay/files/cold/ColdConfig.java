@@ -1,33 +1,38 @@
 package io.belay.files.cold;
 
 /**
- * How markets are written into a cold tier.
+ * The settings for writing markets to a cold tier.
  *
- * @param segmentPositions a segment ends at each multiple of this. It and the next value are part of the format: tests alone
- *                         choose others.
- * @param segmentBytes     and between these with the entry that makes it so long.
- * @param restNs           within which a committed entry is written beside its owner; beside the standby twice that.
- * @param snapshotsKept    the newest ones of a market stay, with all behind them; 0 keeps all, and deletes nothing.
- * @param keepMs           for which a market can be rebuilt to any point in time, however many snapshots that takes; 0 for none.
+ * @param segmentPositions a segment ends at every position that is a multiple of this value. This value and {@code segmentBytes}
+ *                         are part of the storage format; only tests change them.
+ * @param segmentBytes     a segment also ends with the entry that brings it to this length.
+ * @param restNs           the time within which the owner's writer uploads a committed entry. The standby's writer waits twice as
+ *                         long.
+ * @param snapshotsKept    how many of a market's newest snapshots are retained, with all entries after them; 0 disables deletion.
+ * @param keepMs           the period within which a market can be rebuilt to any point in time, however many snapshots that
+ *                         requires; 0 for none.
  */
 public record ColdConfig(int segmentPositions, long segmentBytes, long restNs, int snapshotsKept, long keepMs)
 {
-    /** Of the format. */
+    /** The maximum number of entries in a segment, fixed by the storage format. */
     public static final int SEGMENT_POSITIONS = 65_536;
 
-    /** With the cuts of the format. */
+    /** Returns a configuration with the segment boundaries of the storage format. */
     public static ColdConfig of(final long restNs, final int snapshotsKept, final long keepMs)
     {
         return new ColdConfig(SEGMENT_POSITIONS, 64 << 20, restNs, snapshotsKept, keepMs);
     }
 
-    /** Returns whether the writers may delete objects. */
+    /** Returns whether writers may delete objects. */
     public boolean deletes()
     {
         return snapshotsKept > 0;
     }
 
-    /** Behind the last multiple before a position: no object that holds the position begins earlier. */
+    /**
+     * Returns the position just after the last multiple of {@code segmentPositions} that is below the given position. No object
+     * that contains the given position starts earlier.
+     */
     long stretchStart(final long position)
     {
         return position - (position - 1) % segmentPositions;

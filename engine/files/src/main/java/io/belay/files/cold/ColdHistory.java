@@ -18,41 +18,41 @@ import io.belay.wire.Entry;
 import org.agrona.DirectBuffer;
 
 /**
- * The live history of one market among the objects of a store, which may overlap, have gaps, and be of histories that an operator
- * has given up.
+ * The live history of one market, derived from its objects in the object store. The objects may overlap, leave gaps, or belong to
+ * histories that an operator has abandoned.
  * <p>
- * It is found from the end: the highest epoch is the one that goes on, and each object says which epoch stands before it. Names
- * mostly tell; heads are read where the epoch changes.
+ * The history is built backwards from the end. The highest epoch is the live one, and each object records the epoch of the entry
+ * before it. Object names are enough in most cases; headers are read where the epoch changes.
  */
 public final class ColdHistory
 {
-    /** In place of an index into {@link #byLast}. */
+    /** Means "no object" where an index into {@link #byLast} is expected. */
     private static final int NONE = -1;
     private static final Comparator<ObjectName> LATER = Comparator.comparingLong(ObjectName::epoch)
         .thenComparingLong(ObjectName::last).thenComparing(ObjectName::first, Comparator.reverseOrder());
 
     private final SegmentStore store;
     private final List<ObjectName> names;
-    /** The objects with entries, sorted by their last position. */
+    /** The objects that contain entries, sorted by last position. */
     private final List<ObjectName> byLast;
     /** The largest number of entries in any object. */
     private final long longest;
     private final List<Run> runs = new ArrayList<>();
 
     /**
-     * The entries of an object that count.
+     * The part of an object that belongs to the history.
      *
-     * @param name of the object.
-     * @param last position that counts; behind it the next piece goes on.
+     * @param name the name of the object.
+     * @param last the last position taken from this object. The next piece continues after it.
      */
     public record Piece(ObjectName name, long last)
     {
     }
 
     /**
-     * Entries without a hole.
+     * A contiguous range of entries.
      *
-     * @param pieces in their order.
+     * @param pieces the pieces of the range, in position order.
      */
     public record Run(List<Piece> pieces)
     {
@@ -66,7 +66,7 @@ public final class ColdHistory
             return pieces.get(pieces.size() - 1).last;
         }
 
-        /** From the piece on that holds a position. */
+        /** Returns the suffix of this run that starts with the piece containing the given position. */
         Run from(final long position)
         {
             return new Run(pieces.subList(firstAtOrAfter(pieces, Piece::last, Math.min(position, last())), pieces.size()));
@@ -74,16 +74,21 @@ public final class ColdHistory
     }
 
     /**
-     * @param store that is read.
-     * @param names of all objects of one market.
-     * @throws NoSuchFileException when one was deleted since: list them again.
+     * Derives the live history.
+     *
+     * @param store the object store to read.
+     * @param names the names of all objects of one market.
+     * @throws NoSuchFileException if an object was deleted after the listing. The caller should list the objects again.
      */
     public ColdHistory(final SegmentStore store, final List<ObjectName> names) throws IOException
     {
         this(store, names, Long.MAX_VALUE);
     }
 
-    /** The history that ends in the highest epoch up to a limit. Objects of later ones may hold the beginning that they share. */
+    /**
+     * Derives the history that ends in the highest epoch not above {@code epochMax}. Objects of later epochs may supply the
+     * prefix that the histories share.
+     */
     ColdHistory(final SegmentStore store, final List<ObjectName> names, final long epochMax) throws IOException
     {
         this.store = store;
@@ -119,7 +124,7 @@ public final class ColdHistory
         return low;
     }
 
-    /** Returns the indexes of the objects whose last position is at least {@code from} and below {@code to}. */
+    /** Returns the indexes of the objects whose last position is at least {@code from} and less than {@code to}. */
     private Stream<Integer> endingIn(final long from, final long to)
     {
         return IntStream.range(firstAtOrAfter(byLast, ObjectName::last, from), firstAtOrAfter(byLast, ObjectName::last, to))
@@ -147,7 +152,10 @@ public final class ColdHistory
             new Piece(chain.get(i), size - 1 == i ? chain.get(i).last() : chain.get(i + 1).first() - 1)));
     }
 
-    /** Returns the index of the longest object that holds the entry before another one's first. */
+    /**
+     * Returns the index of the earliest-starting object of this history that contains the entry just before {@code next}, or
+     * {@link #NONE}.
+     */
     private int before(final ObjectName next) throws IOException
     {
         final long position = next.first() - 1;
@@ -173,7 +181,10 @@ public final class ColdHistory
         return NONE;
     }
 
-    /** Of an epoch that had begun at that position, in some history. */
+    /**
+     * Returns whether the object's entry at the given position has the given epoch. That epoch must have started at or before the
+     * position in some history.
+     */
     private boolean has(final ObjectName holder, final long position, final long epoch) throws IOException
     {
         if (holder.epoch() <= epoch || holder.last() == position)
@@ -193,7 +204,10 @@ public final class ColdHistory
         }
     }
 
-    /** Returns whether an object is known to end in another history. One that ends in a gap of this history is not. */
+    /**
+     * Returns whether an object is known to end in a different history. Returns false for an object that ends in a gap of this
+     * history.
+     */
     boolean excludes(final ObjectName name) throws IOException
     {
         for (final Run run : runs)
@@ -207,20 +221,20 @@ public final class ColdHistory
         return true;
     }
 
-    /** The oldest first, with a gap between each two. */
+    /** Returns the runs, oldest first. Consecutive runs are separated by a gap. */
     public List<Run> runs()
     {
         return runs;
     }
 
-    /** Of any history. */
+    /** Returns the highest epoch of any history of the market. */
     public long highestEpoch()
     {
         return names.stream().filter((name) -> ObjectName.Kind.ORIGIN != name.kind())
             .mapToLong(ObjectName::epoch).max().orElse(0);
     }
 
-    /** Those of this history behind which the run goes on, the oldest first. */
+    /** Returns the snapshots of this history from which the run can be replayed, oldest first. */
     public List<ObjectName> snapshots(final Run run) throws IOException
     {
         final List<ObjectName> live = new ArrayList<>();
@@ -246,7 +260,10 @@ public final class ColdHistory
         return SegmentHead.of(store, name);
     }
 
-    /** The first piece whose head is so, of heads that stay so from there on; null when there is none. */
+    /**
+     * Returns the first piece whose header satisfies the predicate, or null if none does. This is a binary search: once the
+     * predicate is true for a piece, it must be true for all later ones.
+     */
     Piece firstPiece(final Run run, final Predicate<SegmentHead> isSo) throws IOException
     {
         int low = 0;
@@ -267,7 +284,7 @@ public final class ColdHistory
         return low < run.pieces.size() ? run.pieces.get(low) : null;
     }
 
-    /** The entries of a run from a position on. */
+    /** Opens a reader for the entries of a run, starting at the given position. */
     RunReader read(final Run run, final long from)
     {
         return new RunReader(store, run.from(from).pieces, from);

@@ -33,19 +33,27 @@ import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 
 /**
- * Writes one market into a cold tier: is given its committed entries, and sees to it that the store has them in time.
+ * Uploads one market to a cold tier. The caller supplies the committed entries, and this class ensures that they reach the object
+ * store within the upload interval.
  * <p>
- * It keeps no cursor. Before each write it lists what is there, and writes what is missing: so the other node's writer may do the
- * same at any time. Entries behind the last cut go out as <i>rests</i>, of which a new one takes in those before it that are no
- * longer. So there are few of them, and an entry is written only a few times.
+ * No cursor is persisted. Before each upload the writer lists the existing objects and writes only what is missing, so the other
+ * node's writer can safely do the same at any time. Entries after the last segment boundary are uploaded as <i>partial
+ * segments</i>, with the suffix {@code .rest}. A new partial segment absorbs the preceding ones of equal or smaller size, so few
+ * of them exist at a time and each entry is uploaded only a few times.
  * <p>
- * What a store throws leaves all as it was, to be tried again. Of one thread.
+ * If the object store throws, the writer's state remains consistent and the call can be retried. Not thread-safe.
  */
 public final class ColdMarket implements AutoCloseable
 {
-    /** Beyond these a standby waits no more: its disk is the node's. */
+    /**
+     * With more complete segments than this waiting, a standby uploads without waiting for the owner, because the spool files
+     * share the node's disk.
+     */
     private static final int WAITING_SEGMENTS_MAX = 16;
-    /** The time of entries is kept to that part of the interval, and writing begins as much before its end. */
+    /**
+     * Arrival times are tracked to one {@code STEPS}th of the upload interval, and the owner starts an upload that much before
+     * the interval ends.
+     */
     private static final int STEPS = 10;
 
     private final ColdTarget target;
@@ -55,14 +63,14 @@ public final class ColdMarket implements AutoCloseable
     private final long marketId;
     private final ColdSnapshots snapshots;
     private final Deque<Draft> finished = new ArrayDeque<>();
-    /** By the position from which on they are known to hold. */
+    /** The epochs, each keyed by the first position known to belong to it. */
     private final NavigableMap<Long, Long> epochs = new TreeMap<>();
-    /** By epoch: its last position, of those that had ended at the node as the market was resumed. */
+    /** The last position of each epoch that had already ended on the node when this writer was resumed. */
     private final Map<Long, Long> epochEnds = new HashMap<>();
     private long resumedEpoch;
     private final Supplier<ReadPosition> previous = this::position;
     private Draft open;
-    /** See {@link UploadProgress#start}. */
+    /** The position after which this writer started. See {@link UploadProgress#start}. */
     private long start;
     private long origin;
     private boolean isOriginStored;
@@ -70,15 +78,17 @@ public final class ColdMarket implements AutoCloseable
     private long epoch;
     private long txid;
     private long hlc;
-    /** Up to there the store was seen to have all. */
+    /** The position up to which the object store is known to contain all entries. */
     private long storedTo;
     private boolean isLookOwed;
     private boolean isOutdated;
     private boolean isRepair;
 
     /**
-     * @param target that is written.
-     * @param market name of it.
+     * Creates a writer, which must be resumed before it is given entries.
+     *
+     * @param target the cold tier to write to.
+     * @param market the name of the market.
      */
     public ColdMarket(final ColdTarget target, final String market)
     {
@@ -91,11 +101,13 @@ public final class ColdMarket implements AutoCloseable
     }
 
     /**
-     * Finds how far the store has the node's history, before the first entry. When that fails it may be tried again.
+     * Determines how much of the node's history the object store already contains. Call this before the first entry. The call can
+     * be retried if it fails.
      *
-     * @param node      what the node's journal holds of the market; null for nothing.
-     * @param isRetired whether the node has deleted what comes behind that: then it begins with whatever comes.
-     * @throws ForeignStoreException when the store has another market of this name.
+     * @param node      the market's history in the node's journal, or null if it has none.
+     * @param isRetired whether the node's retention has deleted the entries that follow the stored ones. If so, the writer starts
+     *                  with the first entry that it is given.
+     * @throws ForeignStoreException if the object store contains a different market of the same name.
      */
     public void resume(final MarketHistory node, final boolean isRetired, final long nowNs) throws IOException
     {
@@ -120,10 +132,11 @@ public final class ColdMarket implements AutoCloseable
     }
 
     /**
-     * Prepares to upload a {@link MarketCheck.Hole} beside the market's regular writer. Nothing is pruned.
+     * Prepares this writer to fill a {@link MarketCheck.Hole} while the market's regular writer keeps running. Nothing is pruned
+     * in this mode.
      *
-     * @param node  what the node's journal holds of the market.
-     * @param after the entry before the first one that it will be given.
+     * @param node  the market's history in the node's journal.
+     * @param after the entry before the first one that this writer will be given.
      */
     public void resumeAfter(final MarketHistory node, final ReadPosition after)
     {
@@ -133,7 +146,9 @@ public final class ColdMarket implements AutoCloseable
         storedTo = position;
     }
 
-    /** After {@link #resumeAfter}: uploads the market's origin and the node's newest snapshot, if the store lacks them. */
+    /**
+     * Uploads the market's origin object and the node's newest snapshot, if they are missing. Call {@link #resumeAfter} first.
+     */
     public void repairOriginAndSnapshot(final List<ObjectName> names, final long storedPosition) throws IOException
     {
         if (0 != origin)
@@ -143,7 +158,7 @@ public final class ColdMarket implements AutoCloseable
         }
     }
 
-    /** Returns false if the node has no history of the market yet. */
+    /** Resets this writer. Returns false if the node has no history of the market yet. */
     private boolean begin(final MarketHistory node)
     {
         close();
@@ -167,7 +182,10 @@ public final class ColdMarket implements AutoCloseable
         return true;
     }
 
-    /** Returns the id of the journal in which the market began, or that of its latest {@link Rehearsal}; 0 for none. */
+    /**
+     * Returns the id of the journal in which the market was created, or that of its latest {@link Rehearsal}. Returns 0 if the
+     * market has no history.
+     */
     public static long originOf(final MarketHistory node)
     {
         long origin = 0;
@@ -180,7 +198,10 @@ public final class ColdMarket implements AutoCloseable
         return origin;
     }
 
-    /** Deletes the rests that a killed writer has left, and returns the other objects in the order of their first positions. */
+    /**
+     * Deletes the superseded partial segments left by a writer that was killed. Returns the remaining objects, sorted by first
+     * position.
+     */
     private List<ObjectName> deleteSuperseded(final List<ObjectName> live) throws IOException
     {
         final List<ObjectName> needed = new ArrayList<>();
@@ -202,7 +223,10 @@ public final class ColdMarket implements AutoCloseable
         return needed;
     }
 
-    /** Those that a rebuild comes to, from the beginning or from a snapshot: a hole is filled while the node has its entries. */
+    /**
+     * Returns the objects that a rebuild can reach, from the first entry or from a snapshot. The writer resumes after these, so
+     * it fills a gap as long as the node still has the entries.
+     */
     private static List<ObjectName> usable(final List<ObjectName> live, final List<ObjectName> states)
     {
         final List<ObjectName> usable = new ArrayList<>();
@@ -229,14 +253,20 @@ public final class ColdMarket implements AutoCloseable
             name.last() <= (index == chain.size() - 1 ? node.lastPosition() : chain.position(index + 1) - 1);
     }
 
-    /** Of two objects of one history. A rest with the same range replaces a corrupt segment: see {@link GuardedStore}. */
+    /**
+     * Returns whether {@code larger} makes a partial segment of the same history redundant. A partial segment with an identical
+     * range is retained, because it stands in for a corrupt segment; see {@link GuardedStore}.
+     */
     private static boolean supersedes(final ObjectName larger, final ObjectName rest)
     {
         return ObjectName.Kind.REST == rest.kind() && larger.first() <= rest.first() && larger.last() >= rest.last() &&
             larger.last() - larger.first() > rest.last() - rest.first();
     }
 
-    /** The rests behind the last cut are taken in again: the segment needs them, and the node may have deleted them. */
+    /**
+     * Positions the writer after the stored objects. Partial segments after the last segment boundary are read back, because the
+     * complete segment will need their entries and the node may have deleted them.
+     */
     private void load(final List<ObjectName> live, final long nowNs) throws IOException
     {
         final ObjectName end = Collections.max(live, Comparator.comparingLong(ObjectName::last));
@@ -273,7 +303,7 @@ public final class ColdMarket implements AutoCloseable
             names.stream().filter((name) -> ObjectName.Kind.ORIGIN == name.kind()).map(ObjectName::epoch).toList();
         if (!Rehearsal.isMarked(origin) && origins.stream().anyMatch(Rehearsal::isMarked))
         {
-            // Not fatal: the rehearsal's standby has the older history until it has caught up.
+            // Not fatal: the standby of a rehearsal has the older history until it has caught up.
             throw new IOException(store + " holds a rehearsal of this market, and this node is not part of it. Unless this is " +
                 "its standby catching up, set belay.files.cold to another place");
         }
@@ -291,13 +321,13 @@ public final class ColdMarket implements AutoCloseable
         return new ObjectName(ObjectName.Kind.ORIGIN, marketId, 0, 0, origin).toString();
     }
 
-    /** Behind which the node is to be read. */
+    /** Returns the position after which the caller must continue reading the node. */
     public ReadPosition position()
     {
         return new ReadPosition(epoch, position, txid, hlc);
     }
 
-    /** Up to which the store was last seen to have all entries. */
+    /** Returns the position up to which the object store was last observed to contain all entries. */
     public long storedPosition()
     {
         return storedTo;
@@ -312,18 +342,19 @@ public final class ColdMarket implements AutoCloseable
             new UploadProgress(start, position, epoch, txid, Hlc.millis(hlc), 0, nodeEpoch);
     }
 
-    /** Returns whether so many segments wait for their upload that it should be given no more entries. */
+    /** Returns whether so many segments are waiting for upload that the caller should stop supplying entries. */
     public boolean isFull()
     {
         return finished.size() > WAITING_SEGMENTS_MAX;
     }
 
     /**
-     * Takes the next committed entry, from 0 to its capacity. One that it has had is passed over.
+     * Accepts the next committed entry, which spans the whole buffer. An entry that was already accepted is skipped.
      *
-     * @return false when the market had no history as it was resumed, and does not begin at its beginning; or when a
-     *         history is given up that may have deleted what this one needs. Resume another one then.
-     * @throws IOException when the entry was not taken.
+     * @return false if the caller must discard this writer and resume a new one. That is the case if the market had no history
+     *         when this writer was resumed and the entry is not its first, if the entry starts a rehearsal, or if the entry
+     *         abandons a history whose writer may have pruned objects that the new history needs.
+     * @throws IOException if the entry was not accepted.
      */
     public boolean onEntry(final DirectBuffer entry, final long nowNs) throws IOException
     {
@@ -333,7 +364,7 @@ public final class ColdMarket implements AutoCloseable
             return next <= position;
         }
 
-        isOutdated = isOutdated || isNewRehearsal(entry) || isGivingUpSnapshots(entry); // For the rest of a batch, too.
+        isOutdated = isOutdated || isNewRehearsal(entry) || isGivingUpSnapshots(entry); // Stays set for the rest of a batch.
         if (isOutdated)
         {
             return false;
@@ -372,7 +403,10 @@ public final class ColdMarket implements AutoCloseable
             Rehearsal.isMarked(Entry.firstWord(entry, 0)) && Entry.firstWord(entry, 0) != origin;
     }
 
-    /** Whoever has stored those may have deleted what lies before them. */
+    /**
+     * Returns whether the entry starts a forced epoch that abandons stored snapshots. The writer that uploaded those snapshots
+     * may have pruned the objects before them.
+     */
     private boolean isGivingUpSnapshots(final DirectBuffer entry) throws IOException
     {
         final long begun = Entry.epoch(entry, 0);
@@ -396,9 +430,10 @@ public final class ColdMarket implements AutoCloseable
     }
 
     /**
-     * Writes what is due.
+     * Uploads whatever is due.
      *
-     * @param isOwner whether the node owns the market. Else its writer leaves the owner's time to do so.
+     * @param isOwner whether the node owns the market. If not, uploads are delayed so that the owner's writer can make them
+     *                first.
      */
     public void doWork(final long nowNs, final boolean isOwner) throws IOException
     {
@@ -406,7 +441,7 @@ public final class ColdMarket implements AutoCloseable
         write(nowNs, isOwner ? 0 : restDelayNs, restDelayNs);
     }
 
-    /** Writes all that is missing, as before an end. */
+    /** Uploads everything that is missing without delay, for example before shutdown. */
     public void flush(final long nowNs) throws IOException
     {
         write(nowNs, 0, 0);
@@ -433,14 +468,17 @@ public final class ColdMarket implements AutoCloseable
         }
     }
 
-    /** Whether the first entry that the store was not seen to have is so old. */
+    /**
+     * Returns whether the first entry not known to be stored has waited at least {@code delayNs}, or too many segments are
+     * waiting.
+     */
     private boolean isLate(final Draft draft, final long nowNs, final long delayNs)
     {
         return isFull() ||
             nowNs - draft.arrivalNs(Math.min(draft.last, Math.max(draft.first, storedTo + 1))) >= delayNs;
     }
 
-    /** Answers whether it is there now. */
+    /** Uploads a complete segment if it is missing and due. Returns false if the segment is still waiting for upload. */
     private boolean writeSegment(final Draft draft, final long nowNs, final long delayNs) throws IOException
     {
         final ObjectName name = new ObjectName(ObjectName.Kind.SEGMENT, marketId, draft.first, draft.last, epochAt(draft.last));
@@ -488,7 +526,10 @@ public final class ColdMarket implements AutoCloseable
         open.keepMarksFor(stored, storedTo);
     }
 
-    /** Lists what may hold entries of a draft, and all behind; before the first time, says whose market it is. */
+    /**
+     * Lists the objects that may contain entries of the segment, and all later ones. The first call also writes the origin
+     * object, which identifies the market.
+     */
     private List<ObjectName> look(final Draft draft) throws IOException
     {
         storeOrigin();
@@ -507,14 +548,14 @@ public final class ColdMarket implements AutoCloseable
             }
             catch (final DamagedObjectException ignore)
             {
-                // A corrupt origin that cannot be replaced is reported by the check. The entries are uploaded regardless.
+                // The check reports a corrupt origin object that cannot be replaced. The entries are uploaded regardless.
             }
 
             isOriginStored = true;
         }
     }
 
-    /** Objects that hold a draft's entries from its first one on without a hole, in their order. */
+    /** Returns the objects that contain the segment's entries contiguously from its first one, in position order. */
     private List<ObjectName> storedOf(final Draft draft, final List<ObjectName> names)
     {
         final List<ObjectName> stored = new ArrayList<>();
@@ -533,7 +574,7 @@ public final class ColdMarket implements AutoCloseable
         return stored;
     }
 
-    /** Those of another history stay. */
+    /** Deletes the partial segments that {@code larger} supersedes. Those of other histories are retained. */
     private void deleteRests(final ObjectName larger, final List<ObjectName> names) throws IOException
     {
         for (final ObjectName name : names)
@@ -545,7 +586,10 @@ public final class ColdMarket implements AutoCloseable
         }
     }
 
-    /** Of an object that ends within a draft. */
+    /**
+     * Returns whether an object belongs to this writer's history. The object must end within the entries that this writer has
+     * accepted.
+     */
     private boolean isOwn(final ObjectName name)
     {
         return name.epoch() == epochAt(name.last());
@@ -556,7 +600,7 @@ public final class ColdMarket implements AutoCloseable
         return epochs.floorEntry(at).getValue();
     }
 
-    /** Forgets what is not written. */
+    /** Discards the entries that have not been uploaded. */
     @Override
     public void close()
     {

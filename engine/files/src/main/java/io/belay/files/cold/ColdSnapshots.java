@@ -8,12 +8,12 @@ import io.belay.clock.Hlc;
 import io.belay.files.segment.ObjectName;
 import io.belay.journal.StoredSnapshot;
 
-/** Writes a market's newest snapshot into the cold tier, and deletes there what nobody needs any more. */
+/** Uploads a market's newest snapshot to the cold tier, and prunes the objects that retention no longer requires. */
 final class ColdSnapshots
 {
     private final ColdTarget target;
     private final long marketId;
-    /** Position of the newest one that the market has told of, while that is not known to be stored. */
+    /** The position of the newest snapshot recorded in the market's log while it is not known to be uploaded; otherwise 0. */
     private long owedPosition;
     private long owedSinceNs;
     private long storedPosition;
@@ -35,11 +35,11 @@ final class ColdSnapshots
     }
 
     /**
-     * The one that is to be written now, or null. A standby gets the file some time after it has heard of it, or never when it
-     * is promoted before: the store is left alone meanwhile.
+     * Returns the snapshot to upload now, or null if none is due. A standby receives a snapshot file some time after the log
+     * records it, or never if it is promoted first. The object store is not accessed while the file is missing.
      *
-     * @param position of the writer's last entry.
-     * @param retryNs  after which a file that was not there is looked for again, at the soonest.
+     * @param position the position of the writer's last entry.
+     * @param retryNs  the minimum time before checking again for a missing file.
      */
     StoredSnapshot due(final long position, final long nowNs, final long delayNs, final long retryNs) throws IOException
     {
@@ -56,10 +56,11 @@ final class ColdSnapshots
     }
 
     /**
-     * While the store has all entries that the writer has.
+     * Uploads a snapshot unless it is already stored, and prunes old objects. All entries that the writer has accepted must
+     * already be stored.
      *
-     * @param epoch     of the writer's last entry.
-     * @param draftFrom first position that the writer still works on.
+     * @param epoch     the epoch of the writer's last entry.
+     * @param draftFrom the first position that the writer still needs.
      */
     void write(final StoredSnapshot newest, final long epoch, final long draftFrom, final long nowNs) throws IOException
     {
@@ -77,7 +78,7 @@ final class ColdSnapshots
         owedSinceNs = nowNs;
     }
 
-    /** Uploads the node's newest snapshot if the store lacks it. */
+    /** Uploads the node's newest snapshot if it is missing from the object store. */
     void repair(final List<ObjectName> names, final long storedTo) throws IOException
     {
         final StoredSnapshot newest = target.snapshots().newest(marketId);
@@ -92,7 +93,7 @@ final class ColdSnapshots
         return new ObjectName(ObjectName.Kind.SNAPSHOT, marketId, snapshot.position(), snapshot.position(), snapshot.epoch());
     }
 
-    /** Two snapshots as of one frame are equally good, so an existing object is accepted. */
+    /** Uploads a snapshot. An existing object is accepted, because two snapshots taken at the same frame are equivalent. */
     private void upload(final StoredSnapshot snapshot) throws IOException
     {
         try (NodeSnapshots.Opened file = target.snapshots().open(snapshot))
@@ -102,8 +103,8 @@ final class ColdSnapshots
     }
 
     /**
-     * Only the writer of the leading history deletes, and only while no other cluster writes another one: the histories share
-     * their beginning.
+     * Deletes expired objects. Only the writer of the history with the highest epoch deletes, and only while no other cluster is
+     * writing a competing history, because the histories share a prefix.
      */
     private void prune(final List<ObjectName> names, final long epoch, final long draftFrom) throws IOException
     {
@@ -128,7 +129,7 @@ final class ColdSnapshots
         final long length = MarketListing.of(target.store(), marketId).length(base);
         if (length >= 0)
         {
-            // Every rebuild will start from this snapshot.
+            // Every rebuild will depend on this snapshot, so check its length before deleting anything.
             ObjectCheck.requireSnapshotLength(target.store(), base, length);
             for (final ObjectName name : expired)
             {
@@ -138,10 +139,10 @@ final class ColdSnapshots
     }
 
     /**
-     * Returns the oldest snapshot that must stay, or null if everything must. Age is measured back from the newest snapshot, so
-     * the clock of this process cannot shorten the window.
+     * Returns the oldest snapshot that must be retained, or null if nothing may be deleted. Age is measured back from the newest
+     * snapshot, so this process's clock cannot shorten the retention period.
      *
-     * @param snapshots of one history, oldest first.
+     * @param snapshots the snapshots of one history, oldest first.
      */
     private ObjectName oldestKept(final List<ObjectName> snapshots) throws IOException
     {
@@ -173,9 +174,9 @@ final class ColdSnapshots
     }
 
     /**
-     * Whether a segment would be deleted at once, as it is older than the snapshots that are kept.
+     * Returns whether a segment would be pruned immediately because it is older than the retained snapshots.
      *
-     * @param epochEnd last position of the segment's epoch: snapshots behind it were given up.
+     * @param epochEnd the last position of the segment's epoch. Snapshots of that epoch after this position were abandoned.
      */
     boolean isPruned(final ObjectName segment, final List<ObjectName> later, final long epochEnd) throws IOException
     {

@@ -11,17 +11,20 @@ import io.belay.files.store.Pace;
 import io.belay.files.store.SegmentStore;
 
 /**
- * What all markets share that are written into one cold tier.
+ * The resources shared by the writers of all markets in one cold tier.
  *
- * @param config    of the writing.
- * @param store     that is written.
- * @param spools    makes an empty one.
- * @param snapshots of the node.
- * @param pace      of packing and uploading.
+ * @param config    the upload and retention settings.
+ * @param store     the object store to write to.
+ * @param spools    creates an empty spool.
+ * @param snapshots the snapshots of the node.
+ * @param pace      limits the rate of compression and upload.
  */
 public record ColdTarget(ColdConfig config, SegmentStore store, Supplier<Spool> spools, NodeSnapshots snapshots, Pace pace)
 {
-    /** One that is there already must be the same: it may be of an attempt whose answer was lost, or of the other node. */
+    /**
+     * Uploads a segment. If the object already exists, from the other node or from an attempt whose response was lost, its header
+     * must be identical.
+     */
     void write(final PackedSegment segment, final ObjectName.Kind kind) throws IOException
     {
         final ObjectName name = segment.head().name(kind);

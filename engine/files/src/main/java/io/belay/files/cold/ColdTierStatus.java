@@ -14,14 +14,15 @@ import java.util.Properties;
 import java.util.TreeMap;
 
 /**
- * The recovery points that {@code belay files run} publishes in a file in its node's directory, about once a second.
- * Nodes forward the file to {@code belay cluster status}, so other versions read it: add keys, and do not change existing ones.
+ * The recovery points that {@code belay files run} writes to a file in its node's directory about once a second. Nodes forward
+ * the file to {@code belay cluster status}, so other versions parse it: keys may be added, but existing ones must not change.
  *
- * @param writtenMs  Unix time at which the file was written. An old file means that the process has stopped or is stuck.
+ * @param writtenMs  Unix time in milliseconds at which the file was written. An old file means that the process has stopped or is
+ *                   stalled.
  * @param intervalMs the process's {@code belay.files.cold.interval}.
  * @param isRunning  false in the file that the process writes when it stops.
- * @param problem    why a market that is not in {@code markets} has no recovery point; may be empty.
- * @param markets    by name.
+ * @param problem    the reason why a market that is not in {@code markets} has no recovery point; may be empty.
+ * @param markets    the recovery points by market name.
  */
 public record ColdTierStatus(
     long writtenMs, long intervalMs, boolean isRunning, String problem, Map<String, RecoveryPoint> markets)
@@ -30,14 +31,18 @@ public record ColdTierStatus(
     public static final String FILE = "cold-tier.status";
 
     private static final String MARKET = "market.";
-    /** The file is not fsynced, so a power failure can truncate it. */
+    /** The end marker, which detects truncation. The file is not fsynced, so a power failure can truncate it. */
     private static final String END = "\n#end\n";
-    /** A server's error message may be long, and may be repeated for every market. */
+    /**
+     * Reasons are shortened to this length, because a server's error message may be long and may be repeated for every market.
+     */
     private static final int REASON_LENGTH_MAX = 600;
 
     /**
-     * @return null if there is no such file.
-     * @throws IOException if it cannot be read or parsed.
+     * Reads the status file in a node's directory.
+     *
+     * @return the status, or null if the file does not exist.
+     * @throws IOException if the file cannot be read or parsed.
      */
     public static ColdTierStatus read(final Path nodeDirectory) throws IOException
     {
@@ -57,7 +62,8 @@ public record ColdTierStatus(
     }
 
     /**
-     * Ignores unknown keys. A market whose line is invalid, or has a state of a later version, is {@code UNKNOWN}.
+     * Parses a status file, ignoring unknown keys. A market is {@code UNKNOWN} if its line is invalid or has a state from a later
+     * version.
      *
      * @param text the contents of the file.
      * @throws IllegalArgumentException if the text is corrupt or truncated.
@@ -106,7 +112,7 @@ public record ColdTierStatus(
         }
     }
 
-    /** Keeps both ends of a long reason, since the remedy comes last. */
+    /** Shortens a long reason by removing its middle, because the remedy comes last. */
     private static String shortened(final String reason)
     {
         final int half = REASON_LENGTH_MAX / 2;

@@ -21,10 +21,10 @@ import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** The entries of one segment as they come, and when they came. */
+/** A segment that has not been uploaded completely. Accumulates entries in a spool and tracks when they arrived. */
 final class Draft implements AutoCloseable
 {
-    /** An owner sets a ceiling between 1 s and this far ahead of its clock. */
+    /** An owner sets the timestamp upper bound between 1 s and this far ahead of its clock. */
     private static final long CEILING_AHEAD_MS_MAX = 3_000;
     private static final long UNDATED = -1;
 
@@ -33,13 +33,20 @@ final class Draft implements AutoCloseable
     long length;
 
     private final Spool spool;
-    /** By position, a few: from there on entries came at that time, and stand at that offset. */
+    /**
+     * A sparse index by position. Each index point gives the spool offset of its entry, and the arrival time used for all entries
+     * up to the next point.
+     */
     private final NavigableMap<Long, Mark> marks = new TreeMap<>();
     private boolean isMarkDue = true;
-    /** The position of the last entry whose time the log gives. */
+    /** The position of the last entry whose creation time can be derived from the log. */
     private long lastDated;
 
-    /** @param timeMs Unix time at which the entry was made, as far as that is known. */
+    /**
+     * An index point.
+     *
+     * @param timeMs Unix time in milliseconds at which the entry was created, as far as that is known.
+     */
     private record Mark(long offset, long ns, long timeMs, ReadPosition before)
     {
     }
@@ -51,8 +58,10 @@ final class Draft implements AutoCloseable
     }
 
     /**
-     * @param previous    gives the previous entry; its epoch is 0 if the writer has had none.
-     * @param precisionNs with which the time is kept.
+     * Appends an entry.
+     *
+     * @param previous    supplies the position of the previous entry, with epoch 0 if the writer has had none.
+     * @param precisionNs the resolution with which arrival times are tracked.
      */
     void add(final DirectBuffer entry, final Supplier<ReadPosition> previous, final long nowNs, final long precisionNs)
         throws IOException
@@ -61,7 +70,7 @@ final class Draft implements AutoCloseable
         last = Entry.position(entry, 0);
         final long datedMs = timeMsOf(entry, previous);
         final boolean isDated = UNDATED != datedMs;
-        // An undated entry was made before it is read, and before the next dated one.
+        // An entry without a usable timestamp was created no later than now, and no later than the next entry that has one.
         final long timeMs = isDated ? datedMs : System.currentTimeMillis();
         if (isDated && lastDated < last - 1)
         {
@@ -82,10 +91,11 @@ final class Draft implements AutoCloseable
     }
 
     /**
-     * Returns the Unix time at which an entry was made, or a little before; {@link #UNDATED} if the entry does not tell.
+     * Returns the Unix time in milliseconds at which an entry was created, or slightly earlier. Returns {@link #UNDATED} if the
+     * time cannot be derived from the entry.
      * <p>
-     * Once the ceiling of an idle market has expired, a control entry repeats the millisecond of the previous entry, however old
-     * that is. A later millisecond was read from the clock, and so was a new ceiling.
+     * Once the timestamp upper bound of an idle market has expired, a control entry repeats the millisecond of the previous
+     * entry, however old that is. A later millisecond must have come from the clock, and so must a new upper bound.
      */
     private static long timeMsOf(final DirectBuffer entry, final Supplier<ReadPosition> previous)
     {
@@ -100,13 +110,16 @@ final class Draft implements AutoCloseable
             Math.max(stampedMs, Entry.firstWord(entry, 0) - CEILING_AHEAD_MS_MAX) : UNDATED;
     }
 
-    /** When an entry came, or a little before. */
+    /** Returns the time at which an entry arrived, or slightly earlier. */
     long arrivalNs(final long position)
     {
         return marks.floorEntry(position).getValue().ns;
     }
 
-    /** For a writer whose first unstored entry is in this draft. The result may be a few entries too low. */
+    /**
+     * Returns the progress of a writer whose first pending entry is in this segment. The reported position may be a few entries
+     * too low.
+     */
     UploadProgress progress(final long start, final long storedTo, final long nodeEpoch)
     {
         final Map.Entry<Long, Mark> pending = marks.floorEntry(Math.min(last, Math.max(first, storedTo + 1)));
@@ -116,13 +129,16 @@ final class Draft implements AutoCloseable
             pending.getValue().timeMs, nodeEpoch);
     }
 
-    /** All entries so far are stored, so the next one must not share their time. */
+    /** Records that all entries so far are stored, so that the next entry gets its own arrival time. */
     void onStored()
     {
         isMarkDue = true;
     }
 
-    /** These rests are stored: only where one of them begins, or behind them, will another one begin. */
+    /**
+     * Drops the index points that are not needed once the given partial segments are stored. A future partial segment can start
+     * only where one of these starts, or after them.
+     */
     void keepMarksFor(final List<ObjectName> rests, final long storedTo)
     {
         final Set<Long> kept = new HashSet<>(List.of(first, marks.floorKey(storedTo + 1)));
@@ -131,7 +147,7 @@ final class Draft implements AutoCloseable
         isMarkDue = storedTo >= last;
     }
 
-    /** The entries from a position to the last one. */
+    /** Compresses the entries from the given position to the last one. */
     PackedSegment pack(final long from, final Pace pace) throws IOException
     {
         final PackedSegment.Builder segment = new PackedSegment.Builder(pace);

@@ -9,7 +9,7 @@ import io.belay.files.store.FileRange;
 import io.belay.journal.SnapshotFiles;
 import io.belay.journal.StoredSnapshot;
 
-/** The snapshots in a node's folder. */
+/** Reads the snapshots in a node's snapshot directory. */
 public final class FileSnapshots implements NodeSnapshots
 {
     private final SnapshotFiles files;

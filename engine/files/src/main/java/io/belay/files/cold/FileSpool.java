@@ -18,7 +18,10 @@ import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.IoUtil;
 
-/** A spool whose end is in memory. Its file is open only while it is written, for there may be thousands. */
+/**
+ * A spool in a file, with its tail buffered in memory. The file is open only during a write or a read, because there may be
+ * thousands of spools.
+ */
 public final class FileSpool implements Spool
 {
     private static final int HELD_LENGTH = 32 << 10;
@@ -30,7 +33,9 @@ public final class FileSpool implements Spool
     private long fileLength;
 
     /**
-     * @param file that is made only when it is needed.
+     * Creates a spool without a rate limit.
+     *
+     * @param file the spool file, which is created only when the buffer fills up.
      */
     public FileSpool(final Path file)
     {
@@ -38,8 +43,10 @@ public final class FileSpool implements Spool
     }
 
     /**
-     * @param file that is made only when it is needed.
-     * @param pace says how often to fsync. A spool need not be durable, but see {@link Pace#fsyncLength()}.
+     * Creates a spool.
+     *
+     * @param file the spool file, which is created only when the buffer fills up.
+     * @param pace determines how often to fsync. A spool need not be durable, but see {@link Pace#fsyncLength()}.
      */
     public FileSpool(final Path file, final Pace pace)
     {
@@ -62,7 +69,7 @@ public final class FileSpool implements Spool
         heldLength = length >= HELD_LENGTH ? 0 : length;
     }
 
-    /** What fails has changed nothing. */
+    /** Writes the buffer to the file. A failed write leaves the spool unchanged. */
     private void write(final int length) throws IOException
     {
         try (RandomAccessFile out = new RandomAccessFile(file.toFile(), "rw"))

@@ -4,7 +4,7 @@ import java.io.IOException;
 
 import io.belay.files.store.SegmentStore;
 
-/** A cold tier holds a market of the same name that is not this one. Nothing is written there. */
+/** Thrown when a cold tier contains a different market with the same name. Nothing is written to that cold tier. */
 public final class ForeignStoreException extends IOException
 {
     private static final long serialVersionUID = 1L;

@@ -11,19 +11,21 @@ import io.belay.wire.Entry;
 import org.agrona.DirectBuffer;
 
 /**
- * The start of an epoch that an operator forced with {@code --accept-loss}. Only there can a history leave another one.
+ * The start of an epoch that an operator forced with {@code --accept-loss}. Histories can diverge only at such a point.
  *
- * @param epoch         that starts.
- * @param previousEpoch of the entry before it.
- * @param journalId     of the epoch's owner.
- * @param hlc           of the start.
+ * @param epoch         the forced epoch.
+ * @param previousEpoch the epoch of the entry before the fork.
+ * @param journalId     the journal id of the forced epoch's owner.
+ * @param hlc           the timestamp of the epoch's first entry.
  */
 record Fork(long epoch, long previousEpoch, long journalId, long hlc)
 {
-    /** Earlier releases forced each market as it was finished, so the forks of one rebuild may be hours apart. */
+    /**
+     * Earlier releases forced the epoch of each market as soon as it was rebuilt, so the forks of one rebuild may be hours apart.
+     */
     private static final long SAME_OPERATION_MS = TimeUnit.DAYS.toMillis(1);
 
-    /** Returns the forks of a history above an epoch, oldest first. Reads the objects in which the epoch changes. */
+    /** Returns the forks of a history above the given epoch, oldest first. Reads the objects in which the epoch changes. */
     static List<Fork> above(final long lowEpoch, final ColdHistory history) throws IOException
     {
         final List<Fork> forks = new ArrayList<>();
@@ -42,7 +44,7 @@ record Fork(long epoch, long previousEpoch, long journalId, long hlc)
         return forks;
     }
 
-    /** Adds a piece's forks above an epoch, and returns the highest epoch seen. */
+    /** Adds the forks in a piece that are above the given epoch, and returns the highest epoch found. */
     private static long collect(
         final ColdHistory history, final ColdHistory.Piece piece, final long lowEpoch, final List<Fork> forks) throws IOException
     {
@@ -70,7 +72,7 @@ record Fork(long epoch, long previousEpoch, long journalId, long hlc)
         return new Fork(start.epoch(), start.previousEpoch(), start.ownerJournalId(), start.hlc());
     }
 
-    /** Whether the fork of another market was made by the same rebuild or promotion. */
+    /** Returns whether the fork of another market was created by the same rebuild or promotion. */
     boolean isOfSameOperation(final Fork other)
     {
         return journalId == other.journalId && (Math.abs(hlc - other.hlc) >>> HlcText.LOGICAL_BITS) <= SAME_OPERATION_MS;

@@ -16,8 +16,9 @@ import io.belay.files.store.SegmentStore;
 import io.belay.files.store.StoredObject;
 
 /**
- * A store as the cold tier's writers use it. Objects that are known to be corrupt are left out of listings, so that they are
- * written again. A delete that is not configured or is refused leaves the object and fails nothing. Of one thread.
+ * Wraps an object store for the cold tier's writers. Objects known to be corrupt are omitted from listings, so that they are
+ * uploaded again. If deletes are disabled or the object store refuses one, the object remains and no exception is thrown. Not
+ * thread-safe.
  */
 public final class GuardedStore implements SegmentStore
 {
@@ -25,12 +26,15 @@ public final class GuardedStore implements SegmentStore
     private final boolean mayDelete;
     private final Set<String> corrupt;
     private final Consumer<String> log;
-    /** Market folders in which a delete was refused since {@link #retryDeletes}. */
+    /** The market prefixes in which a delete has been refused since the last {@link #retryDeletes}. */
     private final Set<String> refusing = new HashSet<>();
     private boolean isRefusalLogged;
 
     /**
-     * @param corrupt names of corrupt objects; may be shared with other threads. A name is removed when its object is replaced.
+     * Wraps an object store.
+     *
+     * @param corrupt the names of corrupt objects; may be shared with other threads. A name is removed when its object is
+     *                replaced.
      */
     public GuardedStore(final SegmentStore store, final boolean mayDelete, final Set<String> corrupt, final Consumer<String> log)
     {
@@ -40,7 +44,10 @@ public final class GuardedStore implements SegmentStore
         this.log = log;
     }
 
-    /** After a refusal, deletes in that market are skipped until this is called: a lock may have expired by then. */
+    /**
+     * Enables deletes again. After a refusal, deletes in that market are skipped until this call, by which time an object lock
+     * may have expired.
+     */
     public void retryDeletes()
     {
         refusing.clear();
@@ -70,7 +77,10 @@ public final class GuardedStore implements SegmentStore
         return store.open(name, offset, length);
     }
 
-    /** A corrupt segment that cannot be deleted gets a second object, with the other suffix. */
+    /**
+     * Writes an object, replacing a corrupt one. If a corrupt segment cannot be deleted, its entries are written to a second
+     * object with the other suffix ({@code .rest} or {@code .segment}).
+     */
     @Override
     public boolean write(final String name, final Content content) throws IOException
     {

@@ -3,10 +3,10 @@ package io.belay.files.cold;
 import io.belay.wire.Epoch;
 
 /**
- * Which of a market's histories an operator wants.
+ * An operator's choice among the histories of a market.
  *
- * @param kind  of the choice.
- * @param epoch for {@code EPOCH}: the history's last epoch as it is listed, such as {@code 3.1}.
+ * @param kind  how the history is selected.
+ * @param epoch for {@code EPOCH}, the history's last epoch as the rebuild prints it, such as {@code 3.1}.
  */
 public record HistoryChoice(Kind kind, String epoch)
 {
@@ -14,20 +14,23 @@ public record HistoryChoice(Kind kind, String epoch)
     public static final HistoryChoice HIGHEST = new HistoryChoice(Kind.HIGHEST, "");
     public static final HistoryChoice OUTRANKED = new HistoryChoice(Kind.OUTRANKED, "");
 
-    /** How a history is named. */
+    /** How a history is selected. */
     public enum Kind
     {
-        /** The only one that is not abandoned. */
+        /** No explicit choice: selects the only history that is not abandoned. */
         NONE,
-        /** The one with the highest epoch. */
+        /** Selects the history with the highest epoch. */
         HIGHEST,
-        /** The one that was still written after another cluster had forced a higher epoch. */
+        /** Selects the history that was still being written after another cluster had forced a higher epoch. */
         OUTRANKED,
-        /** Any one, also an abandoned one. */
+        /** Selects any history, even an abandoned one, by its last epoch. */
         EPOCH
     }
 
-    /** Text lists an epoch as counter and node, JSON as one number. */
+    /**
+     * Returns whether this choice names the given epoch, either as counter and node id (text output) or as one number (JSON
+     * output).
+     */
     boolean names(final long other)
     {
         return Epoch.toString(other).equals(epoch) || Long.toString(other).equals(epoch);

@@ -11,8 +11,8 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /**
- * Unmodifiable lists that compute their elements on demand. A market may have millions of objects, and a view of them takes at
- * most four bytes for each. The source of a view must not change.
+ * Unmodifiable lists that compute their elements on demand. A market may have millions of objects, and a view uses at most four
+ * bytes per element. The source of a view must not change.
  */
 final class ListViews
 {
@@ -56,7 +56,7 @@ final class ListViews
         return indexes.length == source.size() ? source : select(source, indexes);
     }
 
-    /** Equal elements keep their order. */
+    /** Returns a sorted view. The sort is stable. */
     static <T> List<T> sort(final List<T> source, final Comparator<T> order)
     {
         if (IntStream.range(1, source.size()).allMatch((index) -> order.compare(source.get(index - 1), source.get(index)) <= 0))
@@ -75,7 +75,10 @@ final class ListViews
         return of(indexes.length, (index) -> source.get(indexes[index]));
     }
 
-    /** Sorts a range of {@code target}, which {@code spare} must hold too. The JDK cannot sort primitives with a comparator. */
+    /**
+     * Sorts a range of {@code target}; {@code spare} must contain the same range. The JDK cannot sort primitives with a
+     * comparator.
+     */
     private static void mergeSort(
         final int[] spare, final int[] target, final int from, final int to, final IntBinaryOperator order)
     {

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * A growing list of numbers that takes four bytes for each while neighbours are close in value, and eight otherwise. It grows in
- * small blocks, so it never needs room for a copy of itself.
+ * An append-only list of longs that uses four bytes per value while neighbouring values are close, and eight otherwise. The list
+ * grows in small blocks, so it never needs memory for a full copy of itself.
  */
 final class LongColumn
 {
@@ -16,7 +16,10 @@ final class LongColumn
     private final List<Block> blocks = new ArrayList<>();
     private int size;
 
-    /** The differences from the block's first value. Their upper halves are stored only if one needs them. */
+    /**
+     * Stores each value as its difference from the block's first value. The upper 32 bits are allocated only when a difference
+     * needs them.
+     */
     private static final class Block
     {
         private final long base;

@@ -16,8 +16,8 @@ import io.belay.files.store.SegmentStore;
 import io.belay.wire.Epoch;
 
 /**
- * Finds what a rebuild of one market would reach. It makes the rebuild's own plan from a listing and a few object headers, so it
- * does not see corruption inside a segment unless {@link Suspects} has it read that segment.
+ * Determines how far a rebuild of one market would get. The check builds the same plan as a rebuild, from a listing and a few
+ * object headers, so it detects corruption inside a segment only if {@link Suspects} reads that segment.
  */
 public final class MarketCheck
 {
@@ -32,11 +32,11 @@ public final class MarketCheck
     private List<Branch> branches;
     private MarketPlan plan;
 
-    /** Chooses the objects that are read completely. */
+    /** Decides which objects are read and verified in full. */
     @FunctionalInterface
     public interface Suspects
     {
-        /** Checks the listing alone. */
+        /** Verifies no object, so that the check relies on the listing and the headers. */
         Suspects NONE = (name, length) -> { };
 
         /** Throws {@link DamagedObjectException} if the object is corrupt. */
@@ -51,10 +51,10 @@ public final class MarketCheck
     }
 
     /**
-     * A writer may merge and prune objects meanwhile, and a listing is not atomic. So a defect counts only once a second listing
-     * shows it too.
+     * Checks a market. A writer may merge and prune objects during the check, and a listing is not atomic, so a problem is
+     * reported only when a second listing confirms it.
      *
-     * @param first a listing that the caller already has.
+     * @param first a listing that the caller has already made.
      */
     public static MarketCheck of(
         final SegmentStore store, final long marketId, final MarketListing first, final Suspects suspects) throws IOException
@@ -100,7 +100,7 @@ public final class MarketCheck
             }
             catch (final NoSuchFileException ignore)
             {
-                // A writer has merged or pruned it. If the plan needs it, the check starts again.
+                // A writer has merged or pruned the object. If the plan needs it, the check restarts.
             }
         }
 
@@ -128,7 +128,7 @@ public final class MarketCheck
         plan = new MarketPlan(store, marketId, branches.isEmpty() ? new ColdHistory(store, names) : leading(), ALL);
         final List<ObjectName> snapshots = runs().isEmpty() ? List.of() :
             leading().snapshots(runs().get(runs().size() - 1));
-        for (int i = 0; i < snapshots.size(); i += Math.max(1, snapshots.size() - 1)) // The oldest and the newest.
+        for (int i = 0; i < snapshots.size(); i += Math.max(1, snapshots.size() - 1)) // Only the oldest and the newest.
         {
             ObjectCheck.requireSnapshotLength(store, snapshots.get(i), listing.length(snapshots.get(i)));
         }
@@ -139,7 +139,7 @@ public final class MarketCheck
         return branches.get(0).history();
     }
 
-    /** Returns why a rebuild would fail, apart from a conflict; null if it would not. */
+    /** Returns the reason why a rebuild would fail, other than a conflict, or null if it would succeed. */
     private String refusal()
     {
         if (branches.isEmpty())
@@ -158,7 +158,7 @@ public final class MarketCheck
             "then 'belay files run' uploads them";
     }
 
-    /** Its {@code pendingSinceMs} is 0: only a writer knows what is pending. */
+    /** Returns the recovery point. Its {@code pendingSinceMs} is always 0, because only a writer knows what is pending. */
     public RecoveryPoint recoveryPoint()
     {
         final List<String> epochs = branches.stream().filter((branch) -> !branch.isAbandoned())
@@ -173,43 +173,48 @@ public final class MarketCheck
             new RecoveryPoint(RecoveryPoint.State.OK, plan.end().lastTxid(), Hlc.millis(plan.end().lastHlc()), 0, "");
     }
 
-    /** Returns whether the leading history has left a writer's epoch with {@code --accept-loss}. */
+    /**
+     * Returns whether the history with the highest epoch contains an epoch above the given one that was forced with
+     * {@code --accept-loss}.
+     */
     public boolean outranks(final long epoch) throws IOException
     {
         return !branches.isEmpty() && !Fork.above(epoch, leading()).isEmpty();
     }
 
-    /** The runs of the leading history, oldest first. */
+    /** Returns the runs of the history with the highest epoch, oldest first. */
     public List<ColdHistory.Run> runs()
     {
         return branches.isEmpty() ? List.of() : leading().runs();
     }
 
-    /** Returns the last object of the leading history; null if there is none. */
+    /** Returns the last object of the history with the highest epoch, or null if there is none. */
     public ObjectName end()
     {
         return branches.isEmpty() ? null : branches.get(0).end();
     }
 
-    /** The plan of a complete rebuild. Valid if the recovery point is {@code OK}. */
+    /** Returns the plan for a complete rebuild. Valid only if the recovery point is {@code OK}. */
     public MarketPlan plan()
     {
         return plan;
     }
 
-    /** Describes each gap between two runs, including those that a snapshot bridges. */
+    /** Returns a description of each gap between two runs, including gaps that a snapshot covers. */
     public List<String> gaps()
     {
         return plan.gaps();
     }
 
-    /** The error message of each corrupt object. The recovery point is computed without them. */
+    /** Returns the error message for each corrupt object. The recovery point is computed without these objects. */
     public Map<ObjectName, String> corrupt()
     {
         return corrupt;
     }
 
-    /** Returns the corrupt objects whose content sound objects hold too, or whose place a later snapshot has taken. */
+    /**
+     * Returns the corrupt objects that are redundant, because intact objects contain the same entries or a later snapshot exists.
+     */
     public List<ObjectName> replaced()
     {
         if (RecoveryPoint.State.OK != recoveryPoint().state())
@@ -222,7 +227,7 @@ public final class MarketCheck
             names.stream().anyMatch((other) -> other.kind() == name.kind() && other.last() > name.last())).toList();
     }
 
-    /** The objects that are not corrupt. */
+    /** Returns the names of the objects that were not found corrupt. */
     public List<ObjectName> names()
     {
         return names;
@@ -233,17 +238,17 @@ public final class MarketCheck
         return listing;
     }
 
-    /** Returns the txid of the oldest frame that a rebuild brings back. Valid if the recovery point is {@code OK}. */
+    /** Returns the txid of the oldest frame that a rebuild restores. Valid only if the recovery point is {@code OK}. */
     public long firstTxid()
     {
         return plan.txidBefore() + 1;
     }
 
     /**
-     * Returns the ranges that a writer should upload again if its node still has them. What precedes the oldest run is among them
-     * only if no snapshot covers it.
+     * Returns the ranges that a writer should upload again if its node still has them. The range before the oldest run is
+     * included only if no snapshot covers it.
      *
-     * @param storedPosition up to which the writer had stored the market before the listing.
+     * @param storedPosition the position up to which the writer had uploaded the market before the listing.
      */
     public List<Hole> holes(final long storedPosition) throws IOException
     {
@@ -269,10 +274,10 @@ public final class MarketCheck
     }
 
     /**
-     * Entries that the cold tier lacks.
+     * A range of entries that is missing from the cold tier.
      *
-     * @param after the entry before them.
-     * @param last  position of the last one.
+     * @param after the entry before the range.
+     * @param last  the position of the last missing entry.
      */
     public record Hole(ReadPosition after, long last)
     {

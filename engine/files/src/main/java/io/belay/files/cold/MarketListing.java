@@ -12,7 +12,7 @@ import io.belay.files.segment.ObjectName;
 import io.belay.files.store.SegmentStore;
 import io.belay.wire.MarketId;
 
-/** The objects of one market with their lengths, in about 20 bytes for each. */
+/** A compact listing of one market's objects and their lengths, which uses about 20 bytes per object. */
 public final class MarketListing
 {
     private static final List<ObjectName.Kind> KINDS = List.of(ObjectName.Kind.values());
@@ -24,7 +24,7 @@ public final class MarketListing
     {
     }
 
-    /** The objects in the order in which the store has listed them. */
+    /** The objects in columnar form, in the order in which the object store listed them. */
     private static final class Columns
     {
         private final LongColumn firsts = new LongColumn();
@@ -54,7 +54,7 @@ public final class MarketListing
         }
     }
 
-    /** Makes an empty listing. */
+    /** Creates an empty listing. */
     public MarketListing()
     {
         this(List.of());
@@ -70,7 +70,7 @@ public final class MarketListing
         return all(store, MarketId.toHex(marketId) + '/').getOrDefault(marketId, new MarketListing());
     }
 
-    /** Returns the listings of all markets below a prefix, by market id. */
+    /** Lists all markets under a prefix, and returns their listings by market id. */
     public static Map<Long, MarketListing> all(final SegmentStore store, final String prefix) throws IOException
     {
         final Map<Long, Columns> columns = new HashMap<>();
@@ -88,19 +88,19 @@ public final class MarketListing
         return markets;
     }
 
-    /** In the order of a listing. */
+    /** Returns the object names, sorted by {@link ObjectName#ORDER}. */
     public List<ObjectName> names()
     {
         return ListViews.of(objects.size(), (index) -> objects.get(index).name);
     }
 
-    /** Returns an object's index in {@link #names}; negative if it is not listed. */
+    /** Returns the index of an object in {@link #names}, or a negative number if it is not listed. */
     public int indexOf(final ObjectName name)
     {
         return Collections.binarySearch(objects, new Listed(name, 0), ORDER);
     }
 
-    /** Returns -1 for an object that is not listed. */
+    /** Returns the length of an object in bytes, or -1 if it is not listed. */
     public long length(final ObjectName name)
     {
         final int index = indexOf(name);

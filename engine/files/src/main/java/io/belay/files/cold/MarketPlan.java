@@ -27,8 +27,8 @@ import org.agrona.ExpandableArrayBuffer;
 import org.agrona.LangUtil;
 
 /**
- * How one market comes back from a cold tier: from its first entry or from a snapshot, over entries without a hole, up to a goal.
- * Making a plan reads names and some heads, and changes nothing.
+ * The plan for rebuilding one market from a cold tier: start at its first entry or at a snapshot, and replay contiguous entries
+ * up to a goal. Creating a plan reads object names and some headers, and modifies nothing.
  */
 public final class MarketPlan
 {
@@ -46,21 +46,23 @@ public final class MarketPlan
     private Point last;
 
     /**
-     * An entry of the market.
+     * Identifies an entry of the market.
      *
-     * @param position of the entry.
-     * @param txid     of the last frame up to the entry.
-     * @param hlc      of the entry.
+     * @param position the position of the entry.
+     * @param txid     the txid of the last frame at or before the entry.
+     * @param hlc      the timestamp of the entry.
      */
     public record Point(long position, long txid, long hlc)
     {
     }
 
     /**
-     * @param store    that is read.
-     * @param marketId of the market.
-     * @param names    of its objects.
-     * @param goal     of the rebuild.
+     * Plans the rebuild of a market's live history.
+     *
+     * @param store    the object store to read.
+     * @param marketId the id of the market.
+     * @param names    the names of the market's objects.
+     * @param goal     the part of the market to rebuild.
      */
     public MarketPlan(final SegmentStore store, final long marketId, final List<ObjectName> names, final RebuildGoal goal)
         throws IOException
@@ -116,7 +118,11 @@ public final class MarketPlan
         base = 1 == chosen.first() || snapshots.isEmpty() ? null : new StoredState(store, snapshots.get(0));
     }
 
-    /** @param newest head of the market's last object. */
+    /**
+     * Returns the reason why the goal cannot be reached, or null if it can.
+     *
+     * @param newest the header of the market's last object.
+     */
     private String check(final SegmentHead newest)
     {
         if (RebuildGoal.ALL != goal.txid() && goal.txid() > newest.lastTxid())
@@ -157,25 +163,30 @@ public final class MarketPlan
             "'belay rebuild --after-gap' starts after them" + (0 == index ? "" : ", and --to can end before them");
     }
 
-    /** Why it cannot be rebuilt, as the end of a sentence about the market; null when it can. */
+    /**
+     * Returns the reason why the market cannot be rebuilt, worded to follow "cannot be rebuilt: ", or null if it can be rebuilt.
+     */
     public String refusal()
     {
         return refusal;
     }
 
-    /** Whether the market was only begun after the time that is wanted. */
+    /** Returns whether the market was created after the requested point in time. */
     public boolean isBegunLater()
     {
         return null != run && 1 == run.first() && start.firstHlc() > goal.hlc();
     }
 
-    /** Each in words, also those that do not matter for this plan. */
+    /** Returns a description of each gap, including those that do not affect this plan. */
     public List<String> gaps()
     {
         return gaps;
     }
 
-    /** Txid of the last frame before those that are taken: of a snapshot, or 0. */
+    /**
+     * Returns the txid of the last frame before the replayed entries: that of the starting snapshot or of the last missing frame,
+     * or 0 if the plan starts at the beginning.
+     */
     public long txidBefore()
     {
         return null == base ? start.txidBefore() : base.head.numbers().txid();
@@ -186,19 +197,22 @@ public final class MarketPlan
         return null != base;
     }
 
-    /** Whether entries before the first one are missing, and no snapshot replaces them. */
+    /** Returns whether entries before the first replayed one are missing and no snapshot covers them. */
     public boolean lacksBeginning()
     {
         return null == base && 1 != run.first();
     }
 
-    /** Whether it begins with the placeholder of an earlier rebuild that lacked the beginning. */
+    /**
+     * Returns whether the plan starts at a placeholder snapshot, written by an earlier rebuild that lacked the market's
+     * beginning.
+     */
     public boolean beginsWithPlaceholder()
     {
         return null != base && PlaceholderSnapshot.is(base.head.sha256());
     }
 
-    /** Returns the last entry that a rebuild writes. Reads the object that contains the goal, if there is one. */
+    /** Returns the last entry that a rebuild writes. If the goal falls inside an object, the first call reads that object. */
     public Point last() throws IOException
     {
         if (null == last)
@@ -235,55 +249,58 @@ public final class MarketPlan
         return new Point(from() - 1, txidBefore(), null == base ? start.firstHlc() : base.head.numbers().lastHlc());
     }
 
-    /** Whether the goal is known to be reached, so that no later entry could belong to the result. */
+    /** Returns whether the plan is known to reach the goal, so that no later entry could belong to the result. */
     boolean reachesGoal() throws IOException
     {
         return last().txid() == goal.txid() || last().position() < end.lastPosition();
     }
 
-    /** Of the first object of the entries. */
+    /** Returns the header of the first object in the chosen run. */
     SegmentHead start()
     {
         return start;
     }
 
-    /** Of the last object that may be taken; the goal may lie before its end. */
+    /** Returns the header of the last object in the chosen run. The goal may come before the end of that object. */
     public SegmentHead end()
     {
         return end;
     }
 
-    /** That hold the entries. */
+    /** Returns the number of objects from the first replayed entry to the end of the chosen run. */
     public int objectCount()
     {
         return run.from(from()).pieces().size();
     }
 
-    /** Of any history of the market, also of one that is not taken. */
+    /** Returns the highest epoch of any history of the market, including histories that are not rebuilt. */
     public long highestEpoch()
     {
         return history.highestEpoch();
     }
 
-    /** Position of the first entry that is taken. */
+    /** Returns the position of the first replayed entry. */
     long from()
     {
         return null == base ? run.first() : base.head.numbers().position() + 1;
     }
 
-    /** Opens the state of the snapshot that the plan begins with. It is empty if there is none, and is not verified. */
+    /**
+     * Opens the application state in the starting snapshot, without verifying it. The stream is empty if the plan does not start
+     * at a snapshot.
+     */
     public InputStream openState() throws IOException
     {
         return null == base ? InputStream.nullInputStream() : base.openState();
     }
 
-    /** Opens the entries after that snapshot, up to the end of their run. */
+    /** Opens the entries from the first replayed one to the end of the chosen run. */
     public Archive.Entries openEntries()
     {
         return history.read(run, from());
     }
 
-    /** Whether this plan can continue what a journal already has of the market. */
+    /** Returns whether this plan can continue from the entries of the market that a journal already contains. */
     boolean continues(final MarketHistory present) throws IOException
     {
         final long position = present.lastPosition();
@@ -301,14 +318,14 @@ public final class MarketPlan
 
         try (RunReader reader = history.read(run, position))
         {
-            final DirectBuffer entry = reader.next(); // Two clusters use the same epochs, but not the same timestamps.
+            final DirectBuffer entry = reader.next(); // Two clusters can use the same epochs, but their timestamps differ.
 
             return present.lastEpoch() == Entry.epoch(entry, 0) && present.lastTxid() == Entry.lastTxid(entry, 0) &&
                 present.lastHlc() == Entry.hlc(entry, 0);
         }
     }
 
-    /** Whether a snapshot is one that this plan may copy. */
+    /** Returns whether the given snapshot is one of those that this plan may copy. */
     boolean includes(final StoredSnapshot snapshot) throws IOException
     {
         final ObjectName name =
@@ -319,17 +336,19 @@ public final class MarketPlan
     }
 
     /**
-     * Appends the market to a journal that has nothing of it. The caller syncs.
+     * Appends the market to a journal that contains none of its entries. The caller must fsync the journal.
      *
-     * @param journal of the caller.
-     * @param onEntry told behind each one.
+     * @param journal the journal to append to.
+     * @param onEntry called after each entry is appended.
      */
     public void appendTo(final Journal journal, final Runnable onEntry) throws IOException
     {
         appendTo(journal, onEntry, UnaryOperator.identity());
     }
 
-    /** Appends what the journal lacks. This plan must {@link #continues continue} what it has. */
+    /**
+     * Appends the entries that the journal lacks. This plan must {@link #continues continue} from those that it already contains.
+     */
     void appendTo(final Journal journal, final Runnable onEntry, final UnaryOperator<Archive.Entries> way) throws IOException
     {
         final MarketHistory present = journal.markets().get(marketId);
@@ -361,18 +380,21 @@ public final class MarketPlan
     }
 
     /**
-     * Copies the newest snapshots that a node would keep, and fails if one of them is corrupt.
+     * Copies as many of the newest snapshots as a node would retain. Fails if one of them is corrupt.
      *
-     * @param target       that has none of the market.
-     * @param lastPosition of the rebuilt market.
-     * @return txid of the newest one, 0 when there is none.
+     * @param target       a snapshot store that has no snapshots of the market.
+     * @param lastPosition the last position of the rebuilt market.
+     * @return the txid of the newest snapshot, or 0 if there is none.
      */
     public long copySnapshots(final SnapshotStore target, final long lastPosition) throws IOException
     {
         return copySnapshots(target, lastPosition, LangUtil::rethrowUnchecked);
     }
 
-    /** Takes an older snapshot in place of a corrupt one, and skips those that the target has. */
+    /**
+     * Copies snapshots, but passes a corrupt one to {@code onCorrupt} and copies an older one instead. Skips those that the
+     * target already has.
+     */
     long copySnapshots(final SnapshotStore target, final long lastPosition, final Consumer<DamagedObjectException> onCorrupt)
         throws IOException
     {
@@ -401,7 +423,7 @@ public final class MarketPlan
         return txid;
     }
 
-    /** Those that the taken entries continue, newest first. */
+    /** Returns the snapshots between the start of the plan and the given position, newest first. */
     private List<ObjectName> snapshotsUpTo(final long lastPosition)
     {
         return snapshots.stream().filter((name) -> name.last() >= from() - 1 && name.last() <= lastPosition)

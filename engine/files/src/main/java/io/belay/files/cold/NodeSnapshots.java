@@ -5,19 +5,19 @@ import java.io.IOException;
 import io.belay.files.store.Content;
 import io.belay.journal.StoredSnapshot;
 
-/** The snapshots of the node beside which a cold tier is written. */
+/** Read access to the snapshots of the node that is being backed up. */
 public interface NodeSnapshots
 {
-    /** A snapshot's file, open. */
+    /** An open snapshot file. */
     interface Opened extends Content, AutoCloseable
     {
         @Override
         void close() throws IOException;
     }
 
-    /** Null when there is none. */
+    /** Returns the market's newest snapshot, or null if it has none. */
     StoredSnapshot newest(long marketId) throws IOException;
 
-    /** Its bytes were compared with their digest. */
+    /** Verifies a snapshot against its digest, and opens its file. */
     Opened open(StoredSnapshot snapshot) throws IOException;
 }

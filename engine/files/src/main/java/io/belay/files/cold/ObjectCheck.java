@@ -15,7 +15,7 @@ import io.belay.journal.Sha256;
 import io.belay.journal.SnapshotHeadCodec;
 import io.belay.wire.MarketId;
 
-/** Checks single objects of a cold tier. Each method throws {@link DamagedObjectException} for a corrupt one. */
+/** Verifies individual objects in a cold tier. The checks throw {@link DamagedObjectException} if an object is corrupt. */
 public final class ObjectCheck
 {
     private static final int CHUNK_LENGTH = 256 << 10;
@@ -24,7 +24,7 @@ public final class ObjectCheck
     {
     }
 
-    /** Needs no request. */
+    /** Checks that an object is long enough for its kind, without accessing the object store. */
     static void requireMinimumLength(final SegmentStore store, final ObjectName name, final long length)
         throws DamagedObjectException
     {
@@ -40,7 +40,7 @@ public final class ObjectCheck
         }
     }
 
-    /** Reads a snapshot's header, and compares the length that it states. */
+    /** Reads a snapshot's header, and checks that the object is at least as long as the header states. */
     static void requireSnapshotLength(final SegmentStore store, final ObjectName name, final long length) throws IOException
     {
         final long expected = new StoredState(store, name).length();
@@ -82,7 +82,7 @@ public final class ObjectCheck
         }
     }
 
-    /** Returns the SHA-256 of a range of any object. */
+    /** Returns the SHA-256 digest of a byte range of any object. */
     public static Sha256 digest(final SegmentStore store, final String name, final long offset, final long length)
         throws IOException
     {
@@ -99,7 +99,7 @@ public final class ObjectCheck
         return digest.end(ByteBuffer.allocate(0));
     }
 
-    /** Returns the name of the market that an origin object holds. */
+    /** Returns the market name stored in an origin object. */
     public static String marketName(final SegmentStore store, final ObjectName origin) throws IOException
     {
         try (InputStream in = store.open(origin.toString(), 0, MarketId.NAME_LENGTH_MAX))
@@ -112,7 +112,7 @@ public final class ObjectCheck
         }
         catch (final IllegalArgumentException ignore)
         {
-            // Not a valid market name.
+            // The content is not a valid market name.
         }
 
         throw new DamagedObjectException(store, origin, "does not have the name of its market");

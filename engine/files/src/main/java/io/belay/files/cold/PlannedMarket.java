@@ -18,8 +18,8 @@ import io.belay.wire.Epoch;
 import io.belay.wire.MarketId;
 
 /**
- * One market of a rebuild: chooses among its histories, and keeps a {@link MarketPlan} that needs no corrupt or deleted object.
- * A plan without a corrupt object is accepted only if it loses nothing that the object held.
+ * One market in a rebuild. Chooses among the market's histories, and maintains a {@link MarketPlan} that uses no corrupt or
+ * deleted object. A plan that avoids a corrupt object is accepted only if it loses none of that object's data.
  */
 public final class PlannedMarket
 {
@@ -40,11 +40,11 @@ public final class PlannedMarket
     private String refusal;
 
     /**
-     * A history, for the operator.
+     * The description of a history for the operator.
      *
-     * @param end         head of its last object.
+     * @param end         the header of the history's last object.
      * @param isAbandoned see {@link Branch}.
-     * @param isChosen    whether the rebuild takes it.
+     * @param isChosen    whether the rebuild uses this history.
      */
     public record History(SegmentHead end, boolean isAbandoned, boolean isChosen)
     {
@@ -58,15 +58,17 @@ public final class PlannedMarket
         this.choice = choice;
     }
 
-    /** Lists the market's objects, and plans with them. */
+    /** Lists the market's objects and creates a new plan from them. */
     void update() throws IOException
     {
         update(ObjectName.list(store, MarketId.of(name), 0));
     }
 
     /**
-     * @param listed all objects of the market.
-     * @throws DamagedObjectException if a corrupt object is needed.
+     * Creates a new plan from a listing.
+     *
+     * @param listed the names of all objects of the market.
+     * @throws DamagedObjectException if the rebuild needs an object that is corrupt.
      */
     void update(final List<ObjectName> listed) throws IOException
     {
@@ -94,18 +96,18 @@ public final class PlannedMarket
                     throw ex;
                 }
 
-                objects = ObjectName.list(store, MarketId.of(name), 0); // A running writer has merged or pruned it.
+                objects = ObjectName.list(store, MarketId.of(name), 0); // A running writer has merged or pruned the object.
             }
         }
     }
 
-    /** The next update plans without the object. Returns false if it was known to be corrupt. */
+    /** Excludes a corrupt object from future plans. Returns false if the object was already known to be corrupt. */
     boolean noteCorrupt(final DamagedObjectException damage)
     {
         return null == corrupt.putIfAbsent(damage.name(), damage);
     }
 
-    /** Returns the forks at which the competing histories leave the chosen one. */
+    /** Returns the forks at which the competing histories diverge from the chosen one. */
     List<Fork> competingForks() throws IOException
     {
         final List<Fork> forks = new ArrayList<>();
@@ -121,8 +123,9 @@ public final class PlannedMarket
     }
 
     /**
-     * Plans without the history of the cluster that made these forks in other markets. A market shows no conflict if the
-     * outranked cluster has not written to it since, but its only history is the other cluster's all the same.
+     * Creates a new plan that excludes the history of the cluster that created the given forks in other markets. A market shows
+     * no conflict if the outranked cluster has not written to it since the fork, but its only history still belongs to the other
+     * cluster.
      */
     void reject(final List<Fork> forks) throws IOException
     {
@@ -171,7 +174,7 @@ public final class PlannedMarket
         return branches.stream().filter(Predicate.not(Branch::isAbandoned)).toList();
     }
 
-    /** Returns null if the choice does not name exactly one history. */
+    /** Returns the chosen history, or null if the choice does not identify exactly one. */
     private Branch choose() throws IOException
     {
         final List<Branch> active = active();
@@ -224,7 +227,7 @@ public final class PlannedMarket
             "--history " + name + "=EPOCH";
     }
 
-    /** Whether the present plan may lack something because it was made without this object. */
+    /** Returns whether the current plan may lose data because it was created without the given object. */
     private boolean isNeeded(final ObjectName object) throws IOException
     {
         if (null != refusal)
@@ -257,7 +260,7 @@ public final class PlannedMarket
             }
         }
 
-        return true; // It is the end of the chosen history, or of one that may compete with it.
+        return true; // The object is the end of the chosen history, or of one that may compete with it.
     }
 
     public String name()
@@ -265,57 +268,59 @@ public final class PlannedMarket
         return name;
     }
 
-    /** Why it cannot be rebuilt, as the end of a sentence about the market; null if it can. */
+    /**
+     * Returns the reason why the market cannot be rebuilt, worded to follow "cannot be rebuilt: ", or null if it can be rebuilt.
+     */
     public String refusal()
     {
         return refusal;
     }
 
-    /** Null if no history was chosen. */
+    /** Returns the plan, or null if no history was chosen. */
     public MarketPlan plan()
     {
         return plan;
     }
 
-    /** Highest epoch first; empty if there is only one. */
+    /** Returns the market's histories, highest epoch first. The list is empty if there is only one history. */
     public List<History> histories()
     {
         return histories;
     }
 
-    /** Whether more than one history is not abandoned. */
+    /** Returns whether more than one history is not abandoned. */
     boolean hasConflict()
     {
         return active().size() > 1;
     }
 
-    /** Whether it ends before the fork of a cluster that was rejected in other markets. */
+    /** Returns whether the plan stops before a fork created by a cluster whose history was rejected in other markets. */
     public boolean endsBeforeFork()
     {
         return null != cut;
     }
 
-    /** The objects that were found corrupt, and are not used. */
+    /** Returns the errors for the objects that were found corrupt and are not used. */
     public Collection<DamagedObjectException> corruptObjects()
     {
         return corrupt.values();
     }
 
-    /** Of all histories, including their corrupt objects. */
+    /** Returns the highest epoch of all histories, including their corrupt objects. */
     long highestEpoch()
     {
         return objects.stream().filter((object) -> ObjectName.Kind.ORIGIN != object.kind())
             .mapToLong(ObjectName::epoch).max().orElse(Epoch.NONE);
     }
 
-    /** Unix time of the newest entry of all histories. */
+    /** Returns the Unix time in milliseconds of the newest entry in any history. */
     long newestMs()
     {
         return histories.stream().mapToLong((history) -> history.end().lastHlc()).max().orElse(plan.end().lastHlc()) >>>
             HlcText.LOGICAL_BITS;
     }
 
-    /** Id of the journal in which the market was begun. */
+    /** Returns the id of the journal in which the market was created, or {@code ifUnknown} if there is no origin object. */
     long origin(final long ifUnknown)
     {
         return objects.stream().filter((object) -> ObjectName.Kind.ORIGIN == object.kind())

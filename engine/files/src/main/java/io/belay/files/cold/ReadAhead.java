@@ -13,7 +13,7 @@ import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Entries that another thread fetches, inflates and checks, while the caller waits for its disk. */
+/** Prefetches entries: a background thread downloads, decompresses and verifies them while the caller waits for its disk. */
 final class ReadAhead implements Archive.Entries
 {
     private static final int BATCH_LENGTH = 4 << 20;
@@ -25,7 +25,7 @@ final class ReadAhead implements Archive.Entries
     private Future<Batch> next;
     private int offset;
 
-    /** Entries behind their lengths, and what has ended them. */
+    /** A batch of length-prefixed entries, and the end of input or failure that ended it, if any. */
     private static final class Batch
     {
         private final ExpandableArrayBuffer bytes = new ExpandableArrayBuffer();
@@ -52,7 +52,7 @@ final class ReadAhead implements Archive.Entries
             }
             catch (final IOException ex)
             {
-                failure = ex; // It counts only for who wants more than came before it.
+                failure = ex; // Thrown only if the caller reads past the entries that precede the failure.
                 isLast = true;
             }
 
@@ -60,7 +60,7 @@ final class ReadAhead implements Archive.Entries
         }
     }
 
-    /** Nobody else uses the source, or its store, until this is closed. */
+    /** Starts prefetching. Nothing else may use the source or its object store until this reader is closed. */
     ReadAhead(final Archive.Entries source)
     {
         this.source = source;

@@ -42,17 +42,17 @@ import org.agrona.concurrent.SleepingIdleStrategy;
 import org.agrona.concurrent.SystemEpochClock;
 
 /**
- * Carries out a {@link RebuildPlan}: writes a new journal and its snapshots into a node's directory.
+ * Executes a {@link RebuildPlan} by writing a new journal and its snapshots to a node's directory.
  * <p>
- * An interrupted rebuild leaves its work. The next one keeps no record of the earlier options: it compares that journal with its
- * own plan, and continues it if it is a prefix of the result.
+ * An interrupted rebuild leaves its partial journal behind, but no record of its options. The next rebuild compares that journal
+ * with its own plan, and resumes if the journal is a prefix of the planned result.
  */
 public final class Rebuild
 {
-    /** The folder of a node's journal. */
+    /** The name of the journal directory within a node's directory. */
     public static final String JOURNAL = "journal";
 
-    /** The longest frame that any node takes, in its entry. */
+    /** The length of an entry with the largest frame that any node accepts. */
     private static final int ENTRY_BYTES_MAX = (1 << 20) + (64 << 10);
     private static final int SYNCED_AT_ONCE = 1 << 16;
     private static final int ATTEMPTS_WITHOUT_PROGRESS_MAX = 3;
@@ -63,7 +63,7 @@ public final class Rebuild
     private final Takeover takeover;
     private final Consumer<String> log;
     private final LongConsumer progress;
-    /** The plans that the journal is known to be a prefix of. */
+    /** The plans of which the journal is known to be a prefix. */
     private final Set<MarketPlan> verified = new HashSet<>();
     private ChronicleJournal journal;
     private SnapshotStore snapshots;
@@ -71,23 +71,23 @@ public final class Rebuild
     /** Makes a node the owner of the rebuilt markets. */
     public interface Takeover
     {
-        /** Whether the journal is marked as a {@link Rehearsal}. */
+        /** Returns whether the journal is to be marked as a {@link Rehearsal}. */
         boolean isRehearsal();
 
-        /** Returns the configured node that keeps a market together with the given one; 0 if there is none. */
+        /** Returns the id of the other node in the market's configured placement, or 0 if there is none. */
         int partnerOf(String market, int nodeId);
 
-        /** Appends an epoch that is above the given one, with a timestamp that is not before the given Unix time. */
+        /** Starts an epoch above {@code highestEpoch}, with a timestamp not before the Unix time {@code earliestMs}. */
         void append(Journal journal, long marketId, long highestEpoch, long earliestMs);
     }
 
     /**
-     * A market as it has come back.
+     * The result of rebuilding one market.
      *
-     * @param lastTxid     of its frames.
-     * @param lastHlc      of its entries.
-     * @param snapshotTxid of its newest snapshot; 0 for none.
-     * @param hasStandby   whether its last epoch names a second node.
+     * @param lastTxid     the txid of the last rebuilt frame.
+     * @param lastHlc      the timestamp of the last rebuilt entry.
+     * @param snapshotTxid the txid of the newest snapshot, or 0 if there is none.
+     * @param hasStandby   whether the last epoch names a standby.
      */
     public record Rebuilt(long lastTxid, long lastHlc, long snapshotTxid, boolean hasStandby)
     {
@@ -99,11 +99,13 @@ public final class Rebuild
     }
 
     /**
-     * @param plan      in which no market is refused.
-     * @param directory that is empty, not there, or left by an interrupted rebuild.
-     * @param takeover  null for a journal that is only read.
+     * Prepares a rebuild.
+     *
+     * @param plan      a plan in which every market can be rebuilt.
+     * @param directory a directory that is empty, does not exist, or was left by an interrupted rebuild.
+     * @param takeover  makes a node the owner; null if the journal will only be read.
      * @param log       receives messages for the operator.
-     * @param progress  told now and then how many entries were written.
+     * @param progress  periodically receives the number of entries written.
      */
     public Rebuild(
         final RebuildPlan plan,
@@ -119,7 +121,7 @@ public final class Rebuild
         this.progress = progress;
     }
 
-    /** Returns the result by market. The journal appears in the directory only when it is complete. */
+    /** Runs the rebuild and returns the result for each market. The journal appears in the directory only when it is complete. */
     public Map<String, Rebuilt> run() throws IOException
     {
         directory.prepare();
@@ -136,7 +138,7 @@ public final class Rebuild
         return rebuilt;
     }
 
-    /** Returns null if the unfinished work is of no use. */
+    /** Resumes an interrupted rebuild. Returns null if its partial journal cannot be reused. */
     private Map<String, Rebuilt> resume() throws IOException
     {
         try
@@ -151,7 +153,7 @@ public final class Rebuild
         }
     }
 
-    @SuppressWarnings("try") // The runner only has to run.
+    @SuppressWarnings("try") // The runner is never referenced; it only has to run.
     private Map<String, Rebuilt> write(final boolean isResumed) throws IOException
     {
         final JournalConfig config = JournalConfig.of(directory.work().resolve(JOURNAL)).withEntryBytesMax(ENTRY_BYTES_MAX);
@@ -197,7 +199,10 @@ public final class Rebuild
         return directory.work().resolve(SnapshotFiles.FOLDER);
     }
 
-    /** A housekeeping error also fails the journal, so the next append reports it. */
+    /**
+     * Starts the journal's housekeeping thread. Its errors are ignored here because they also fail the journal, so the next
+     * append reports them.
+     */
     private static AgentRunner keepHouse(final ChronicleJournal journal)
     {
         final AgentRunner runner =
@@ -256,8 +261,8 @@ public final class Rebuild
     }
 
     /**
-     * Repeats a step with a new plan while objects turn out to be corrupt, or are deleted by a writer that still runs. The new
-     * plan must reach as far as the first one.
+     * Runs a step, and repeats it with a new plan whenever an object turns out to be corrupt or has been deleted by a running
+     * writer. The new plan must reach as far as the original one.
      */
     private boolean replanning(final PlannedMarket market, final Step step) throws IOException
     {
@@ -294,7 +299,10 @@ public final class Rebuild
         }
     }
 
-    /** Snapshots come first: whether one is intact decides where the entries begin. */
+    /**
+     * Writes one market. Snapshots are copied first, because a corrupt snapshot changes the position at which the entries must
+     * start.
+     */
     private boolean writeMarket(final PlannedMarket market) throws IOException
     {
         final MarketPlan current = market.plan();
@@ -324,8 +332,9 @@ public final class Rebuild
     }
 
     /**
-     * Begins the market after its lost entries. Their epochs are unknown, so the chain has a single one: the last lost entry's,
-     * with the market's origin, by which the cold tier recognises the market.
+     * Starts the market after its lost entries, with a placeholder snapshot. The epochs of the lost entries are unknown, so the
+     * epoch chain has a single element: the epoch of the last lost entry, with the market's origin id, by which the cold tier
+     * recognises the market.
      */
     private void writePlaceholder(final PlannedMarket market, final boolean lacksBase)
     {
@@ -346,7 +355,7 @@ public final class Rebuild
             journal.sync();
         }
 
-        // With txid 0 only control entries are lost, and a standby needs no snapshot.
+        // If the txid is 0, only control entries were lost, and a standby needs no snapshot.
         if (txid > 0 && null == snapshots.newest(start.marketId(), txid))
         {
             PlaceholderSnapshot.store(snapshots, head);
@@ -362,7 +371,10 @@ public final class Rebuild
         }
     }
 
-    /** The new epoch is later than every history, which marks all the others as abandoned. */
+    /**
+     * Starts the new epoch. Its number and timestamp are above those of every history, which marks all other histories as
+     * abandoned.
+     */
     private Rebuilt finish(final PlannedMarket market)
     {
         final long marketId = market.plan().marketId();

@@ -15,18 +15,23 @@ import io.belay.journal.SnapshotFiles;
 import io.belay.support.file.DurableFiles;
 import org.agrona.IoUtil;
 
-/** The directory of a rebuilt node. A rebuild works in a hidden subdirectory, and moves the journal out of it last. */
+/**
+ * The data directory of a node that is being rebuilt. A rebuild writes to a hidden subdirectory, and moves the journal out of it
+ * as the last step.
+ */
 public final class RebuildDirectory
 {
     private static final String WORK = ".rebuilding";
-    /** What a rebuild moves before the journal. */
+    /** The files that a rebuild moves into place before the journal. */
     private static final List<String> MOVED_FIRST = List.of(SnapshotFiles.FOLDER, KeptNames.FILE);
 
     private final Path directory;
     private final Path work;
 
     /**
-     * @param directory that is to be a node's.
+     * Creates a handle without accessing the disk.
+     *
+     * @param directory the future data directory of the node.
      */
     public RebuildDirectory(final Path directory)
     {
@@ -34,19 +39,22 @@ public final class RebuildDirectory
         work = directory.resolve(WORK);
     }
 
-    /** Where the unfinished rebuild is. */
+    /** Returns the subdirectory that contains the unfinished rebuild. */
     public Path work()
     {
         return work;
     }
 
-    /** Whether a rebuild has begun here, and has not finished. */
+    /** Returns whether a rebuild was started in this directory and has not finished. */
     public boolean isUnfinished()
     {
         return Files.isDirectory(work.resolve(Rebuild.JOURNAL)) && Files.notExists(directory.resolve(Rebuild.JOURNAL));
     }
 
-    /** Fails if the directory has anything but the files of an interrupted rebuild. */
+    /**
+     * Throws if the directory contains anything other than the files of an interrupted rebuild, or if another rebuild is using
+     * it.
+     */
     public void requireEmpty() throws IOException
     {
         if (Files.notExists(directory))
@@ -74,7 +82,7 @@ public final class RebuildDirectory
             Files.notExists(work.resolve(file.getFileName()));
     }
 
-    /** Creates the work directory, or takes back into it what an interrupted {@link #publish} has moved. */
+    /** Creates the work directory, and moves back into it any files that an interrupted {@link #publish} had moved out. */
     void prepare() throws IOException
     {
         requireEmpty();

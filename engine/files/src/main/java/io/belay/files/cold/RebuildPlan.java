@@ -20,8 +20,8 @@ import io.belay.files.store.StoredObject;
 import io.belay.wire.MarketId;
 
 /**
- * What a rebuild would do with each market that is stored, configured or named. Every such market is planned, failed, begun later
- * or left out on request. Making it changes nothing.
+ * Describes what a rebuild would do with each market that is stored, configured or named. Each such market is in exactly one
+ * group: planned, failed, created after the requested time, or left out on request. Creating the plan modifies nothing.
  */
 public final class RebuildPlan
 {
@@ -37,13 +37,13 @@ public final class RebuildPlan
     private long lastWriteMs;
 
     /**
-     * What the operator asks for.
+     * The operator's request.
      *
      * @param only       the markets to rebuild; empty for all that are stored or configured.
-     * @param excluded   markets to leave out, by name or by id.
-     * @param configured the markets of the configuration; empty if it is unknown.
-     * @param goals      by market.
-     * @param choices    by market.
+     * @param excluded   the markets to leave out, by name or by id.
+     * @param configured the markets in the configuration; empty if the configuration is unknown.
+     * @param goals      returns the goal for a market name.
+     * @param choices    returns the choice of history for a market name.
      */
     public record Request(
         List<String> only,
@@ -60,8 +60,10 @@ public final class RebuildPlan
     }
 
     /**
-     * @param findsLeftOut whether to list the whole store even if the request names its markets.
-     * @throws IOException if the store is unavailable, or no market is known and it cannot be listed.
+     * Plans a rebuild.
+     *
+     * @param findsLeftOut whether to list the whole object store even if the request names its markets.
+     * @throws IOException if the object store is unavailable, or if it cannot be listed and no market is named or configured.
      */
     public RebuildPlan(final SegmentStore store, final Request request, final boolean findsLeftOut) throws IOException
     {
@@ -126,7 +128,7 @@ public final class RebuildPlan
                 throw new IOException(ex.getMessage() + ". To rebuild the readable markets, name them with --market", ex);
             }
 
-            listingFailure = ex; // Listing the known markets one by one tells which of them is affected.
+            listingFailure = ex; // Listing the known markets one by one will show which of them are affected.
         }
     }
 
@@ -159,7 +161,7 @@ public final class RebuildPlan
             !request.excluded.contains(MarketId.toHex(MarketId.of(name)));
     }
 
-    /** An origin sorts first. */
+    /** Reads a market's name from its first listed object. The origin object sorts first, if it exists. */
     private String nameIn(final ObjectName origin) throws IOException
     {
         if (ObjectName.Kind.ORIGIN != origin.kind())
@@ -194,7 +196,7 @@ public final class RebuildPlan
         }
     }
 
-    /** The failure of one market does not keep the others from being planned. */
+    /** Runs a step and records its failure, so that one failing market does not prevent the others from being planned. */
     private void attempt(final String market, final Step step) throws IOException
     {
         try
@@ -212,19 +214,22 @@ public final class RebuildPlan
         }
     }
 
-    /** The markets that could be read, by name. Some may have a refusal. */
+    /**
+     * Returns the markets that could be read, by name. Some of them may still be impossible to rebuild; see
+     * {@link PlannedMarket#refusal}.
+     */
     public SortedMap<String, PlannedMarket> markets()
     {
         return markets;
     }
 
-    /** The markets that could not be read, by name, or by id if the name is unknown. */
+    /** Returns the errors of the markets that could not be read, by name, or by id if the name is unknown. */
     public SortedMap<String, IOException> failures()
     {
         return failures;
     }
 
-    /** The markets that failed or have a refusal. */
+    /** Returns the markets that could not be read or cannot be rebuilt. */
     public SortedSet<String> refused()
     {
         final SortedSet<String> refused = new TreeSet<>(failures.keySet());
@@ -233,31 +238,34 @@ public final class RebuildPlan
         return refused;
     }
 
-    /** The markets that did not yet exist at the time that is wanted. */
+    /** Returns the markets that did not exist yet at the requested time. */
     public SortedSet<String> begunLater()
     {
         return begunLater;
     }
 
-    /** The stored or configured markets that the request leaves out. */
+    /** Returns the stored or configured markets that the request leaves out. */
     public SortedSet<String> leftOut()
     {
         return leftOut;
     }
 
-    /** Why the store could not be listed as a whole, so that it may have further markets; otherwise null. */
+    /**
+     * Returns the error from listing the whole object store, or null if there was none. After such an error, the object store may
+     * contain further markets.
+     */
     public IOException listingFailure()
     {
         return listingFailure;
     }
 
-    /** Whether any market has competing histories. */
+    /** Returns whether any market has competing histories. */
     public boolean hasConflict()
     {
         return markets.values().stream().anyMatch(PlannedMarket::hasConflict);
     }
 
-    /** Unix time of the newest object or entry that was seen. */
+    /** Returns the Unix time in milliseconds of the newest object or entry that planning found. */
     public long lastWriteMs()
     {
         return lastWriteMs;

@@ -1,10 +1,11 @@
 package io.belay.files.cold;
 
 /**
- * Marks the journal that {@code rebuild --rehearsal} makes, by the upper half of its id.
+ * Marks a journal created by {@code rebuild --rehearsal}, using a fixed value in the upper 32 bits of the journal id.
  * <p>
- * Every epoch records the id of its owner's journal, so the mark reaches the standby and outlasts retention. A market with such
- * an epoch is a different market for a cold tier: its origin is that id, so the place that it came from refuses it.
+ * Every epoch records the id of its owner's journal, so the marker reaches the standby and survives retention. The cold tier
+ * treats a market with such an epoch as a different market whose origin is that id. As a result, the rehearsal cannot write to
+ * the cold tier from which it was rebuilt.
  */
 public final class Rehearsal
 {
@@ -15,7 +16,7 @@ public final class Rehearsal
     {
     }
 
-    /** Returns a marked journal id that keeps the lower half of a random number. */
+    /** Returns a marked journal id whose lower 32 bits come from the given random number. */
     public static long journalId(final long random)
     {
         return MARK | (random & RANDOM_BITS);

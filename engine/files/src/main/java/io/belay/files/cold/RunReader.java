@@ -13,7 +13,7 @@ import io.belay.wire.Epoch;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 
-/** Reads pieces one after the other, and sees that each entry goes on where the one before has ended. */
+/** Reads the pieces of a run in order, and checks that each entry continues the previous one in epoch, txid and timestamp. */
 final class RunReader implements Archive.Entries
 {
     private final SegmentStore store;

@@ -6,17 +6,18 @@ import java.io.InputStream;
 import org.agrona.DirectBuffer;
 
 /**
- * Holds the entries of a segment until it is packed: they would not fit into memory for all markets. Nothing of it is durable.
+ * Temporary storage for the entries of a segment until it is compressed. The open segments of all markets would not fit in
+ * memory. A spool is not durable.
  */
 public interface Spool extends AutoCloseable
 {
-    /** An entry from 0 to its capacity, behind its length. */
+    /** Appends an entry, which spans the whole buffer, with a length prefix. */
     void append(DirectBuffer entry) throws IOException;
 
-    /** The bytes from an offset on. */
+    /** Opens the spooled bytes from the given offset onward. */
     InputStream open(long offset) throws IOException;
 
-    /** Deletes it. */
+    /** Deletes the spooled data. */
     @Override
     void close();
 }

@@ -17,7 +17,7 @@ import io.belay.journal.SnapshotReceipt;
 import io.belay.journal.SnapshotStore;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** A snapshot in a cold tier, on its way back. */
+/** Reads a snapshot object from a cold tier. */
 final class StoredState
 {
     private static final int CHUNK_LENGTH = 256 << 10;
@@ -27,7 +27,7 @@ final class StoredState
     private final ObjectName name;
     private final byte[] headBytes;
 
-    /** Reads its head. */
+    /** Reads and validates the snapshot's header. */
     StoredState(final SegmentStore store, final ObjectName name) throws IOException
     {
         this.store = store;
@@ -43,7 +43,7 @@ final class StoredState
         }
     }
 
-    /** Of the whole object, as its header states it. */
+    /** Returns the length of the whole object according to its header. */
     long length()
     {
         return headBytes.length + head.bytesLength();
@@ -69,13 +69,16 @@ final class StoredState
         return store.open(name.toString(), headBytes.length, head.bytesLength());
     }
 
-    /** Identifies the snapshot in any store. */
+    /** Returns the digest of the header, which identifies the snapshot wherever it is stored. */
     Sha256 headSha256()
     {
         return Sha256.digest(ByteBuffer.wrap(headBytes));
     }
 
-    /** As a node takes the snapshot of another one: compared, then durable. */
+    /**
+     * Copies the snapshot into a snapshot store the way a node receives one from a peer: it is verified first, and then made
+     * durable.
+     */
     void copyInto(final SnapshotStore snapshots) throws IOException
     {
         final long length = headBytes.length + head.bytesLength();

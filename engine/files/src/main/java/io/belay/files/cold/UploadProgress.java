@@ -1,22 +1,24 @@
 package io.belay.files.cold;
 
 /**
- * How far a writer has uploaded one market. It has seen the store hold every entry after {@code start} up to {@code position}.
+ * How far a writer has uploaded one market. The writer has observed that the object store contains every entry after
+ * {@code start} up to {@code position}.
  *
- * @param start          position after which the writer began. Earlier entries may be missing.
- * @param position       of the last entry that needs no upload any more.
- * @param epoch          of that entry; 0 if unknown.
- * @param txid           of the last frame up to there.
- * @param timeMs         Unix time of that entry.
- * @param pendingSinceMs Unix time of the oldest entry that the writer has read and not stored; 0 for none.
- * @param nodeEpoch      the latest epoch that the writer knows its node to have; 0 for none.
+ * @param start          the position after which the writer started. Earlier entries may be missing.
+ * @param position       the position of the last entry that needs no further upload.
+ * @param epoch          the epoch of that entry; 0 if unknown.
+ * @param txid           the txid of the last frame at or before that entry.
+ * @param timeMs         Unix time in milliseconds of that entry.
+ * @param pendingSinceMs Unix time in milliseconds of the oldest entry that the writer has read but not uploaded; 0 if there is
+ *                       none.
+ * @param nodeEpoch      the latest epoch of the node that the writer knows of; 0 if there is none.
  */
 public record UploadProgress(long start, long position, long epoch, long txid, long timeMs, long pendingSinceMs, long nodeEpoch)
 {
-    /** Of a market whose objects have not been listed yet. */
+    /** The progress of a market whose objects have not been listed yet. */
     public static final UploadProgress NONE = new UploadProgress(0, 0, 0, 0, 0, 0, 0);
 
-    /** Returns the last position that the writer has seen in the store; 0 for none. */
+    /** Returns the last position that the writer has observed in the object store, or 0 if there is none. */
     public long storedPosition()
     {
         return 0 == epoch ? 0 : position;

@@ -1,8 +1,10 @@
 /**
- * Writes markets into a store, and reads them back. The store's names are the cursor: nothing is handed over when a market
- * changes its owner, and a writer that is late, or of a history that was given up, does no harm.
+ * Backs up markets to an object store, and rebuilds journals from it. Writers derive their progress from the names of the stored
+ * objects and keep no other cursor. So no state is transferred when a market changes owner, and a writer that is late, or that
+ * writes an abandoned history, does no harm.
  * <p>
- * Where to begin: {@link io.belay.files.cold.ColdMarket} writes, {@link io.belay.files.cold.ColdHistory} finds the live history
- * among the names, {@link io.belay.files.cold.MarketPlan} rebuilds. All are told the time, and run in the simulator.
+ * Start reading at {@link io.belay.files.cold.ColdMarket}, which uploads one market. {@link io.belay.files.cold.ColdHistory}
+ * finds the live history among the objects, and {@link io.belay.files.cold.MarketPlan} plans the rebuild of a market. Callers
+ * pass in the time for all scheduling decisions, so these classes also run in the simulator.
  */
 package io.belay.files.cold;

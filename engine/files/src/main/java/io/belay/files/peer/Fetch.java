@@ -10,7 +10,7 @@ import io.belay.transfer.IncomingFile;
 import io.belay.transfer.ReceiverConfig;
 import org.agrona.DirectBuffer;
 
-/** Fetches one file after the other, each from one peer. */
+/** Downloads files one at a time, each from a single peer. */
 public final class Fetch extends FileReceiver<Fetch.Copy>
 {
     private final long asker;
@@ -22,32 +22,37 @@ public final class Fetch extends FileReceiver<Fetch.Copy>
     private Ending refusal;
     private int badOffsetCount;
 
-    /** A file on its way here. What its disk refuses is an {@link UncheckedIOException}. */
+    /** A file that is being received. Disk errors are thrown as {@link UncheckedIOException}. */
     public interface Copy extends IncomingFile
     {
-        /** All is there: compares it, and only then makes it durable and shows it. False when it is something else. */
+        /**
+         * Verifies the completely received file, and only then makes it durable and visible. Returns false if its digest does not
+         * match.
+         */
         boolean commit();
     }
 
-    /** Where a file goes. */
+    /** The destination of a download. */
     public interface Target
     {
-        /** What an earlier attempt has left; null for nothing. */
+        /** Returns the partial file left by an earlier attempt, or null if there is none. */
         Copy resume();
 
-        /** An empty one. */
+        /** Creates an empty file. */
         Copy create(long totalLength);
     }
 
-    /** How a fetch has ended. */
+    /** The result of a download. */
     public enum Ending
     {
         STORED, NOT_HERE, WRONG_DIGEST, FAILED
     }
 
     /**
-     * @param config of the transfer.
-     * @param asker  random number.
+     * Creates an idle instance.
+     *
+     * @param config the transfer settings.
+     * @param asker  a random number that identifies this client to servers.
      */
     public Fetch(final ReceiverConfig config, final long asker)
     {
@@ -55,7 +60,7 @@ public final class Fetch extends FileReceiver<Fetch.Copy>
         this.asker = asker;
     }
 
-    /** Gives up what was fetched before. */
+    /** Starts a download, and abandons any download in progress. */
     public void start(final Peer from, final Wanted what, final Target to, final long nowNs)
     {
         peer = from;
@@ -67,19 +72,19 @@ public final class Fetch extends FileReceiver<Fetch.Copy>
         begin("peer " + from, nowNs);
     }
 
-    /** Null while it goes on. */
+    /** Returns the result, or null while the download is in progress. */
     public Ending ending()
     {
         return !state().isEnd() ? null : FetchState.STORED == state() ? Ending.STORED : refusal;
     }
 
-    /** How often the peer has had it begin from zero. */
+    /** Returns how many times the peer has made the current download restart from offset 0. */
     public int badOffsetCount()
     {
         return badOffsetCount;
     }
 
-    /** Whether nothing else was started since. */
+    /** Returns whether the most recently started download is the one for the given target. */
     boolean isFor(final Target to)
     {
         return to.equals(target);
@@ -152,7 +157,7 @@ public final class Fetch extends FileReceiver<Fetch.Copy>
     {
         if (file.totalLength() > 0)
         {
-            ask(file.totalLength()); // So that the peer closes it; else that does so a little later.
+            ask(file.totalLength()); // Lets the peer close the file now instead of after a timeout.
         }
 
         if (file.commit())
@@ -166,7 +171,7 @@ public final class Fetch extends FileReceiver<Fetch.Copy>
         }
     }
 
-    /** Whoever fetches decides whether to try again. */
+    /** Treats every disk error as final, because the caller decides whether to retry. */
     @Override
     protected boolean isFinal(final RuntimeException failure)
     {

@@ -24,10 +24,10 @@ import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Answers peers who ask for files. Of one thread, which waits for the disk. */
+/** Serves file requests from peers. Not thread-safe. Calls block on disk reads. */
 public final class FileServer extends FileSender<PullRequest>
 {
-    /** Sixteen machines with four fetches each. */
+    /** Allows for sixteen machines with four concurrent downloads each. */
     private static final SenderConfig CONFIG = new SenderConfig(64 << 10, 4 << 20, 64, 8, TimeUnit.SECONDS.toNanos(30));
     private static final int REQUESTS_AT_ONCE = 16;
     private static final int HEADER_LENGTH =
@@ -38,27 +38,33 @@ public final class FileServer extends FileSender<PullRequest>
     private final Source source;
     private final Pace pace;
     private final Consumer<String> troubles;
-    /** A session outlasts the transfers that use its stream. */
+    /** Sessions expire later than transfers, so that a session outlives the transfers that use its stream. */
     private final SessionTable<ServerSession> sessions =
         new SessionTable<>(CONFIG.transfersMax(), CONFIG.silenceNs() + 1, this::onBadEndpoint);
     private final UnsafeBuffer message = new UnsafeBuffer(new byte[HEADER_LENGTH + CONFIG.chunkLengthMax()]);
     private final PullResponseEncoder response = new PullResponseEncoder();
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
 
-    /** What is served. */
+    /** Provides the content to serve. */
     @FunctionalInterface
     public interface Source
     {
-        /** @throws NoSuchFileException when it is not here. */
+        /**
+         * Opens the requested content.
+         *
+         * @throws NoSuchFileException if this machine does not have it.
+         */
         Served open(Wanted wanted) throws IOException;
     }
 
     /**
-     * @param requests of all peers.
-     * @param streams  opens one to an asker's endpoint, without waiting.
-     * @param source   of what is asked for.
-     * @param pace     of sending.
-     * @param troubles told of what cannot be read.
+     * Creates a server.
+     *
+     * @param requests the stream on which requests from all peers arrive.
+     * @param streams  opens a response stream to a client's endpoint, without blocking.
+     * @param source   provides the requested content.
+     * @param pace     limits the send rate.
+     * @param troubles receives messages about unreadable content and unusable client endpoints.
      */
     public FileServer(
         final InboundStream requests,
@@ -75,7 +81,7 @@ public final class FileServer extends FileSender<PullRequest>
         opener = streams.andThen(ServerSession::new);
     }
 
-    /** Takes requests and sends what is owed; answers how much there was. */
+    /** Polls for requests and sends pending data. Returns the amount of work done. */
     public int serve(final long nowNs)
     {
         final int count = requests.poll((buffer, offset, length, sourceId) ->
@@ -112,7 +118,7 @@ public final class FileServer extends FileSender<PullRequest>
         return new Transfer();
     }
 
-    /** With the streams to askers. */
+    /** Closes all transfers and the response streams to clients. */
     public void end()
     {
         close();
@@ -125,7 +131,10 @@ public final class FileServer extends FileSender<PullRequest>
         private long servedFetch;
         private PullCode code = PullCode.OK;
 
-        /** A new session of the same fetch goes on with the same bytes, though a listing has changed since. */
+        /**
+         * Opens the content. A new session of the same download continues with the same bytes, even if the listing being served
+         * has changed since.
+         */
         @Override
         protected boolean begin()
         {

@@ -11,7 +11,7 @@ import io.belay.wire.MessageGuard;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** The streams to one other process's server and back. Of one thread. */
+/** The request and response streams between this process and the file server of another. Not thread-safe. */
 public final class Peer implements AutoCloseable
 {
     private final String name;
@@ -21,14 +21,18 @@ public final class Peer implements AutoCloseable
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final UnsafeBuffer chunk = new UnsafeBuffer(0, 0);
 
-    /** @param name of its node, or else its address. */
+    /**
+     * Wraps a connection.
+     *
+     * @param name the name of the peer's node, or else its address.
+     */
     public Peer(final String name, final ServerConnection connection)
     {
         this.name = name;
         this.connection = connection;
     }
 
-    /** Whether its server listens, or did some seconds ago. */
+    /** Returns whether the peer's server is listening, or was until a few seconds ago. */
     public boolean isThere()
     {
         return connection.requests().isConnected();
@@ -44,7 +48,9 @@ public final class Peer implements AutoCloseable
         return connection.requests().offer(message, 0, request.encode(message));
     }
 
-    /** Gives some answers to those fetches that wait for them; answers how many there were. */
+    /**
+     * Polls up to {@code limit} responses and passes them to the downloads that are waiting for them. Returns the number polled.
+     */
     public int poll(final List<Fetch> fetches, final int limit, final long nowNs)
     {
         return connection.replies().poll((buffer, offset, length, sourceId) ->

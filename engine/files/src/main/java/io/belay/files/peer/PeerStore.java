@@ -18,7 +18,7 @@ import io.belay.sbe.files.PullKind;
 import io.belay.transfer.ReceiverConfig;
 import io.belay.transport.Connector;
 
-/** The cold tier that a peer keeps in a folder. It is only read, one object at a time. */
+/** Read-only access to a cold tier that a peer stores in a directory. Only one object can be open at a time. */
 public final class PeerStore implements SegmentStore
 {
     private final Peer peer;
@@ -27,8 +27,10 @@ public final class PeerStore implements SegmentStore
     private boolean isClosed;
 
     /**
-     * @param peer that has it.
-     * @param idle waits a moment for what may come.
+     * Creates a client.
+     *
+     * @param peer the peer that stores the cold tier.
+     * @param idle waits briefly for responses.
      */
     public PeerStore(final Peer peer, final Runnable idle)
     {
@@ -36,7 +38,7 @@ public final class PeerStore implements SegmentStore
         this.idle = idle;
     }
 
-    /** The server's side of it. */
+    /** Implements the server side: opens the object range or the listing that a client has requested. */
     public static Served serve(final FolderStore store, final Wanted wanted) throws IOException
     {
         if (PullKind.OBJECT == wanted.kind())
@@ -75,7 +77,7 @@ public final class PeerStore implements SegmentStore
                 "belay.node.NAME.files, and let UDP through, both ways. Where links are sealed, name the secret");
         }
 
-        list("", "~"); // Behind all names.
+        list("", "~"); // "~" sorts after all names, so the listing is empty.
     }
 
     @Override

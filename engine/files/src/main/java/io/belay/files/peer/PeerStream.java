@@ -10,7 +10,7 @@ import java.util.List;
 
 import org.agrona.DirectBuffer;
 
-/** What a peer sends, as a stream: the fetch moves on only while somebody reads, and holds one chunk. */
+/** Exposes a download from a peer as an input stream. The download advances only during reads, and buffers one chunk. */
 public final class PeerStream extends InputStream
 {
     private final Peer peer;
@@ -18,10 +18,10 @@ public final class PeerStream extends InputStream
     private final Wanted wanted;
     private final Runnable idle;
     private final Chunk chunk = new Chunk();
-    /** Stands still while nobody reads, which is no silence of the peer. */
+    /** A clock that advances only during reads, so that a slow consumer does not make the peer appear unresponsive. */
     private long timeNs;
 
-    /** Takes the place of a file. */
+    /** A single-chunk buffer that stands in for the destination file. */
     private static final class Chunk implements Fetch.Copy, Fetch.Target
     {
         private ByteBuffer bytes = ByteBuffer.allocate(0);
@@ -75,7 +75,7 @@ public final class PeerStream extends InputStream
             throw new UncheckedIOException("the peer's file has changed while it was read", new EOFException());
         }
 
-        /** Who reads it checks it. */
+        /** Accepts any content, because the consumer of the stream verifies it. */
         @Override
         public boolean commit()
         {
@@ -89,13 +89,13 @@ public final class PeerStream extends InputStream
     }
 
     /**
-     * Waits for the first bytes.
+     * Starts the download and blocks until the first bytes arrive.
      *
-     * @param peer   that is asked.
-     * @param fetch  that nobody else uses while this is read.
-     * @param wanted of the peer.
-     * @param idle   waits a moment for what may come.
-     * @throws NoSuchFileException when the peer does not have it.
+     * @param peer   the peer to download from.
+     * @param fetch  performs the download; nothing else may use it while this stream is being read.
+     * @param wanted the content to request.
+     * @param idle   waits briefly for responses.
+     * @throws NoSuchFileException if the peer does not have the content.
      */
     public PeerStream(final Peer peer, final Fetch fetch, final Wanted wanted, final Runnable idle) throws IOException
     {

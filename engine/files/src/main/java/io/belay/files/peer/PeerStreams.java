@@ -20,13 +20,13 @@ import io.belay.wake.WakeIdleStrategy;
 import org.agrona.CloseHelper;
 import org.agrona.ErrorHandler;
 
-/** The streams of one thread that pulls or serves, over the media driver of its machine, and its sleep. */
+/** The Aeron streams and the idle strategy of one thread that downloads or serves files through the local media driver. */
 public final class PeerStreams implements AutoCloseable
 {
     private static final long MOMENT_NS = TimeUnit.MILLISECONDS.toNanos(2);
     private static final int REQUEST_STREAM_ID = 1201;
     private static final int ANSWER_STREAM_ID = 1202;
-    /** Half of it is on the way to one machine at the most. */
+    /** The term length of a response stream. At most half of it is in flight to one machine. */
     private static final int ANSWER_TERM_BYTES = 2 << 20;
 
     private final AeronStreams aeron;
@@ -36,9 +36,11 @@ public final class PeerStreams implements AutoCloseable
     private final ErrorHandler errors;
 
     /**
-     * @param directory of the driver.
-     * @param errors    of Aeron.
-     * @throws TransportException when no driver runs there.
+     * Connects to the media driver.
+     *
+     * @param directory the media driver's directory.
+     * @param errors    receives Aeron errors.
+     * @throws TransportException if no media driver is running in that directory.
      */
     public PeerStreams(final String directory, final ErrorHandler errors)
     {
@@ -50,9 +52,11 @@ public final class PeerStreams implements AutoCloseable
     }
 
     /**
-     * @param name     of the peer.
-     * @param endpoint address and port of its server.
-     * @throws IOException when there is no way to it.
+     * Opens the streams to a peer.
+     *
+     * @param name     the name of the peer.
+     * @param endpoint the address and port of the peer's server.
+     * @throws IOException if the address cannot be resolved or there is no route to it.
      */
     public Peer connect(final String name, final String endpoint) throws IOException
     {
@@ -61,8 +65,10 @@ public final class PeerStreams implements AutoCloseable
     }
 
     /**
-     * @param endpoint where it listens.
-     * @param mtuBytes of its datagrams.
+     * Opens a file server.
+     *
+     * @param endpoint the address and port to listen on.
+     * @param mtuBytes the maximum length of the datagrams that the server sends.
      */
     public FileServer listen(
         final String endpoint,
@@ -82,11 +88,11 @@ public final class PeerStreams implements AutoCloseable
     }
 
     /**
-     * Behind each duty cycle.
+     * Idles after a duty cycle.
      *
-     * @param work      that it has done.
-     * @param timeoutNs for which it may sleep when that was none.
-     * @throws TransportException when the driver is gone.
+     * @param work      the amount of work done in the duty cycle.
+     * @param timeoutNs the maximum time to sleep if no work was done.
+     * @throws TransportException if the media driver has stopped.
      */
     public void idle(final int work, final long timeoutNs)
     {
@@ -105,7 +111,7 @@ public final class PeerStreams implements AutoCloseable
         }
     }
 
-    /** For who waits for one answer, and has nothing else to do. */
+    /** Idles briefly. For callers that have nothing to do but wait for a response. */
     public void awaitAnswer()
     {
         idle(0, MOMENT_NS);

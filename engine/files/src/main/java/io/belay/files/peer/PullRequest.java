@@ -12,12 +12,12 @@ import io.belay.wire.MessageGuard;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
-/** A message of that name. */
+/** The decoded form of the {@code PullRequest} wire message. */
 record PullRequest(
     long asker, long fetch, long session, long offset, long chunkLengthMax, long windowLength, String endpoint, Wanted wanted)
     implements FileRequest
 {
-    /** Null when the bytes are something else. */
+    /** Decodes a request. Returns null if the bytes are not a valid {@code PullRequest} message. */
     static PullRequest decode(final DirectBuffer buffer, final int offset, final int length)
     {
         if (Defect.NONE != MessageGuard.check(buffer, offset, length) ||
@@ -34,7 +34,7 @@ record PullRequest(
             in.endpoint(), new Wanted(in.kind(), in.name(), in.rangeOffset(), in.length(), Sha256.of(sha256)));
     }
 
-    /** Answers its length. */
+    /** Encodes this request at offset 0, and returns the encoded length. */
     int encode(final MutableDirectBuffer buffer)
     {
         return new PullRequestEncoder().wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder())

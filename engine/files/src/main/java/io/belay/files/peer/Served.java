@@ -7,19 +7,19 @@ import java.nio.channels.FileChannel;
 
 import org.agrona.CloseHelper;
 
-/** What a server sends to one asker. It stays as it is while it is open. */
+/** The content that a server sends to one client. The content does not change while it is open. */
 public interface Served extends AutoCloseable
 {
-    /** In bytes. */
+    /** Returns the length in bytes. */
     long length();
 
-    /** Fills a buffer with the bytes from an offset on. */
+    /** Fills the buffer with the bytes that start at the given offset. */
     void read(long offset, ByteBuffer target) throws IOException;
 
     @Override
     void close();
 
-    /** Of an array, which is not copied. */
+    /** Wraps an array without copying it. */
     static Served of(final byte[] bytes)
     {
         return new Served()
@@ -43,7 +43,7 @@ public interface Served extends AutoCloseable
         };
     }
 
-    /** Of a part of a file, which is closed with this. */
+    /** Wraps a range of a file. Closing the result closes the file. */
     static Served of(final FileChannel file, final long from, final long lengthMax) throws IOException
     {
         final long length = Math.max(0, Math.min(lengthMax, file.size() - from));

@@ -4,20 +4,20 @@ import io.belay.journal.Sha256;
 import io.belay.sbe.files.PullKind;
 
 /**
- * What a peer is asked for.
+ * Identifies the content that is requested from a peer.
  *
- * @param kind   of it.
- * @param name   of a file or an object; of a listing the prefix, a blank, and the name behind which it begins.
- * @param offset where the wanted part of an object begins.
- * @param length of a file; of an object's part the most.
- * @param sha256 of a file.
+ * @param kind   the kind of content.
+ * @param name   the name of a file or an object. For a listing: the prefix, a space, and the name after which the listing starts.
+ * @param offset the start of the requested range of an object.
+ * @param length the length of a file, or the maximum length of an object range.
+ * @param sha256 the digest of a file.
  */
 public record Wanted(PullKind kind, String name, long offset, long length, Sha256 sha256)
 {
-    /** The peer's log of announcements. */
+    /** Identifies the peer's announcement log. */
     public static final Wanted ANNOUNCEMENTS = of(PullKind.ANNOUNCEMENTS, "", 0, Long.MAX_VALUE);
 
-    /** Of what has no digest. */
+    /** Identifies content that has no digest. */
     public static Wanted of(final PullKind kind, final String name, final long offset, final long length)
     {
         return new Wanted(kind, name, offset, length, Sha256.OF_NOTHING);

@@ -1,8 +1,8 @@
 /**
- * Files between two processes, by the transfer that snapshots take between nodes. Links are sealed below, so there is no
- * handshake.
+ * Transfers files between two processes, using the same protocol as snapshot transfer between nodes. The media driver provides
+ * link encryption, so the protocol has no handshake.
  * <p>
- * Where to begin: a {@link io.belay.files.peer.Fetch} asks a {@link io.belay.files.peer.Peer}, and its
- * {@link io.belay.files.peer.FileServer} answers. None of them knows Aeron; {@link io.belay.files.peer.PeerStreams} does.
+ * Start reading at {@link io.belay.files.peer.Fetch}, which sends requests to a {@link io.belay.files.peer.Peer}, and at
+ * {@link io.belay.files.peer.FileServer}, which responds to them. Only {@link io.belay.files.peer.PeerStreams} depends on Aeron.
  */
 package io.belay.files.peer;

@@ -7,8 +7,8 @@ import java.util.Set;
 import io.belay.journal.Sha256;
 
 /**
- * Tracks which announced files the cold tier holds. The puller supplies the files, and the {@link Uploader} what is stored.
- * Thread-safe.
+ * Tracks which published files are in the cold tier. The downloader supplies the list of files, and the {@link Uploader} reports
+ * which are stored. Thread-safe.
  */
 public final class AnnouncedBackup
 {
@@ -16,16 +16,17 @@ public final class AnnouncedBackup
     private boolean isComplete;
     private Set<Sha256> stored;
     private String error = "";
-    /** Caches the files that are not stored; null after a change. */
+    /** Caches the files that have not been uploaded; null after a change. */
     private List<Announcement> pending;
 
     /**
-     * The state of the backup.
+     * The backup status of the published files.
      *
-     * @param isKnown        false until the announcements are read and the cold tier is listed, and while either fails.
-     * @param pendingCount   how many announced files the cold tier lacks. Valid only if known.
-     * @param pendingSinceMs Unix time at which the oldest of them was announced; 0 if there is none.
-     * @param error          why the state is unknown, or why a pending file is not stored; otherwise empty.
+     * @param isKnown        false until the announcements have been read and the cold tier has been listed, and while either is
+     *                       failing.
+     * @param pendingCount   the number of published files missing from the cold tier. Valid only if the status is known.
+     * @param pendingSinceMs Unix time in milliseconds at which the oldest of them was published; 0 if there is none.
+     * @param error          why the status is unknown, or why a pending file has not been uploaded; otherwise empty.
      */
     public record Status(boolean isKnown, long pendingCount, long pendingSinceMs, String error)
     {
@@ -47,7 +48,9 @@ public final class AnnouncedBackup
     }
 
     /**
-     * @param announced an immutable list; null while the announcements are being read.
+     * Replaces the list of published files.
+     *
+     * @param announced an immutable list, or null while the announcements are being read.
      * @param isAll     false if retention has deleted announcements that this machine lacks. The known files are still uploaded.
      */
     public synchronized void onFiles(final List<Announcement> announced, final boolean isAll)
@@ -57,13 +60,13 @@ public final class AnnouncedBackup
         pending = null;
     }
 
-    /** Null while they are unknown. */
+    /** Returns the published files, or null while they are unknown. */
     synchronized List<Announcement> files()
     {
         return files;
     }
 
-    /** Replaces what is known to be stored; null if the listing has failed. */
+    /** Replaces the set of stored digests. Null means that the listing failed. */
     synchronized void onListing(final Set<Sha256> digests)
     {
         stored = null == digests ? null : new HashSet<>(digests);
@@ -86,7 +89,7 @@ public final class AnnouncedBackup
         error = text;
     }
 
-    /** Empty while the state is unknown. */
+    /** Returns the files that have not been uploaded. The list is empty while the files or the stored digests are unknown. */
     synchronized List<Announcement> pending()
     {
         if (null == pending)

@@ -7,8 +7,8 @@ import java.util.regex.Pattern;
 import io.belay.journal.Sha256;
 
 /**
- * The names of announced files in a cold tier: {@code announced/SHA256}. These objects are never deleted or overwritten, so the
- * replacement of a truncated one gets the suffix {@code .1} or {@code .2}. An empty file has no object.
+ * Names the objects that store published files in a cold tier: {@code announced/SHA256}. These objects are never deleted or
+ * overwritten, so the replacement for a truncated one gets the suffix {@code .1} or {@code .2}. An empty file has no object.
  */
 public final class AnnouncedObjects
 {
@@ -29,7 +29,7 @@ public final class AnnouncedObjects
         return List.of(name, name + ".1", name + ".2");
     }
 
-    /** Returns the digest that an object's content must have, or null if the object is not an announced file. */
+    /** Returns the digest that an object's content must have, or null if the object does not store a published file. */
     public static Sha256 digestOf(final String objectName)
     {
         final Matcher parts = FORM.matcher(objectName);

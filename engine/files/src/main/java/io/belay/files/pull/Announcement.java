@@ -23,27 +23,31 @@ import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * That all machines are to hold a file, or to hold it no more.
+ * A record in the files market that publishes a file to all machines, or removes it from them. This is the decoded form of the
+ * {@code FileAnnouncement} message.
  *
- * @param name      below the folder of files, with slashes.
- * @param length    in bytes.
- * @param sha256    of the bytes.
- * @param origin    name of the node beside which it was added; may be empty.
- * @param isRemoved whether the name stands for nothing from now on.
- * @param timeMs    of its frame; 0 before that is made.
- * @param mode      permission bits, or {@link FileMode#DEFAULT}.
+ * @param name      the path relative to the files directory, separated by slashes.
+ * @param length    the length of the file in bytes.
+ * @param sha256    the digest of the file's content.
+ * @param origin    the name of the node on whose machine the file was added; may be empty.
+ * @param isRemoved whether this announcement removes the file.
+ * @param timeMs    Unix time in milliseconds of the announcement's frame; 0 until the frame has been appended.
+ * @param mode      the permission bits, or {@link FileMode#DEFAULT}.
  */
 public record Announcement(String name, long length, Sha256 sha256, String origin, boolean isRemoved, long timeMs, int mode)
 {
-    /** In the folder of files: what is not for its users. */
+    /** The subdirectory of the files directory that is reserved for Belay's own state. */
     public static final String OWN_FOLDER = ".belay";
 
     private static final int NAME_BYTES_MAX = 1_024;
     private static final int PART_BYTES_MAX = 255;
-    /** Earlier versions refuse a message with a new field. So the mode is a suffix of the origin, which is only a hint. */
+    /**
+     * Earlier versions reject a message with an unknown field, so the mode is encoded as a suffix of the origin, which is only a
+     * hint.
+     */
     private static final Pattern ORIGIN_WITH_MODE = Pattern.compile("(.*);mode=([0-7]{3})");
 
-    /** With the default mode. */
+    /** Creates an announcement with the default mode. */
     public Announcement(
         final String name,
         final long length,
@@ -55,13 +59,13 @@ public record Announcement(String name, long length, Sha256 sha256, String origi
         this(name, length, sha256, origin, isRemoved, timeMs, FileMode.DEFAULT);
     }
 
-    /** That a name stands for nothing any more. */
+    /** Returns an announcement that removes the named file. */
     public static Announcement removal(final String name, final String origin)
     {
         return new Announcement(name, 0, Sha256.OF_NOTHING, origin, true, 0);
     }
 
-    /** Why no file can have a name, as the end of a sentence about it; null when one can. */
+    /** Returns the reason why a file name is invalid, worded to follow the name in a sentence, or null if the name is valid. */
     public static String refusalOf(final String name)
     {
         final List<String> parts = List.of(name.split("/", -1));
@@ -84,7 +88,10 @@ public record Announcement(String name, long length, Sha256 sha256, String origi
         return OWN_FOLDER.equalsIgnoreCase(parts.get(0)) ? "lies in " + OWN_FOLDER + ", which is Belay's own" : null;
     }
 
-    /** Of a whole entry; null when that is no frame with an announcement. Its name is not checked. */
+    /**
+     * Decodes the announcement in a complete entry. Returns null if the entry is not a frame with an announcement. The file name
+     * is not validated.
+     */
     public static Announcement of(final DirectBuffer entry)
     {
         final int offset = Entry.FRAME_BYTES_OFFSET;
@@ -110,7 +117,7 @@ public record Announcement(String name, long length, Sha256 sha256, String origi
             hasMode ? FileMode.announced(Integer.parseInt(parts.group(2), 8)) : FileMode.DEFAULT);
     }
 
-    /** As the bytes of a frame. */
+    /** Encodes this announcement as the payload of a frame. */
     public DirectBuffer encode()
     {
         final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
@@ -121,7 +128,7 @@ public record Announcement(String name, long length, Sha256 sha256, String origi
         return new UnsafeBuffer(buffer.byteArray(), 0, end);
     }
 
-    /** What a peer is asked for. */
+    /** Returns the identification with which this file is requested from a peer. */
     public Wanted wanted()
     {
         return new Wanted(PullKind.FILE, name, 0, length, sha256);

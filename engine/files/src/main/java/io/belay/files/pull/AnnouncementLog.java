@@ -26,8 +26,9 @@ import org.agrona.collections.MutableLong;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * The frames of the market of files, each behind its length, in a file. So a machine knows them whatever the node's retention has
- * deleted, and can give them to one that is new. It is not forced: what is lost is read again.
+ * A local file that contains the frames of the files market, each with a length prefix. The log lets a machine know all
+ * announcements regardless of the node's retention, and serve them to a new machine. The file is not fsynced, because lost frames
+ * are read from the market again.
  */
 public final class AnnouncementLog implements AutoCloseable
 {
@@ -38,10 +39,10 @@ public final class AnnouncementLog implements AutoCloseable
     private long length;
 
     /**
-     * Opens it to be written, by who holds the folder's lock.
+     * Opens the log for writing. The caller must hold the lock on the files directory.
      *
-     * @param folder  of files.
-     * @param entries told of those that are there.
+     * @param folder  the files directory.
+     * @param entries receives each frame that is already in the log.
      */
     public AnnouncementLog(final Path folder, final Consumer<DirectBuffer> entries) throws IOException
     {
@@ -54,13 +55,15 @@ public final class AnnouncementLog implements AutoCloseable
         channel.truncate(length);
     }
 
-    /** Where it is. */
+    /** Returns the path of the log in a files directory. */
     public static Path fileIn(final Path folder)
     {
         return folder.resolve(Announcement.OWN_FOLDER).resolve("announcements");
     }
 
-    /** What the log in a folder comes to; for other processes. */
+    /**
+     * Replays the log in a files directory and returns the resulting manifest. Processes that do not hold the lock may call this.
+     */
     public static Manifest manifestIn(final Path folder) throws IOException
     {
         final Manifest manifest = new Manifest();
@@ -70,16 +73,17 @@ public final class AnnouncementLog implements AutoCloseable
         }
         catch (final NoSuchFileException ignore)
         {
-            // No puller has run there yet.
+            // No downloader has run in this directory yet.
         }
 
         return manifest;
     }
 
     /**
-     * Copies the log in a folder while it may be written. The copy may end with an incomplete frame, which readers ignore.
+     * Copies the log in a files directory, which may be written concurrently. The copy may end with an incomplete frame, which
+     * readers ignore.
      *
-     * @return the txid of the last complete frame in the copy; 0 for none.
+     * @return the txid of the last complete frame in the copy, or 0 if there is none.
      */
     public static long copy(final Path folder, final Path target) throws IOException
     {
@@ -93,7 +97,7 @@ public final class AnnouncementLog implements AutoCloseable
         return txid.get();
     }
 
-    /** Hands over the frames of such a log, up to the first one that is not whole. */
+    /** Passes each frame of a log to the consumer, and stops at the first incomplete or corrupt frame. */
     public static void read(final InputStream log, final Consumer<DirectBuffer> entries) throws IOException
     {
         final InputStream in = new BufferedInputStream(log);
@@ -111,13 +115,13 @@ public final class AnnouncementLog implements AutoCloseable
         }
     }
 
-    /** Of the last frame here. */
+    /** Returns the position of the last frame in the log. */
     public ReadPosition position()
     {
         return position;
     }
 
-    /** A whole frame, from 0 to its capacity. What fails has changed nothing. */
+    /** Appends a complete frame entry, which spans the whole buffer. A failed append leaves the log's position unchanged. */
     public void append(final DirectBuffer entry) throws IOException
     {
         final ByteBuffer bytes = ByteBuffer.allocate(Integer.BYTES + entry.capacity()).order(LITTLE_ENDIAN);
@@ -136,7 +140,7 @@ public final class AnnouncementLog implements AutoCloseable
         position = new ReadPosition(Entry.epoch(entry, 0), Entry.position(entry, 0), Entry.txid(entry, 0), Entry.hlc(entry, 0));
     }
 
-    /** The market has gone on in another way. */
+    /** Empties the log, for example because the market's history has diverged from it. */
     public void clear() throws IOException
     {
         channel.truncate(0);

@@ -13,7 +13,9 @@ import java.util.function.Supplier;
 import io.belay.files.store.SegmentStore;
 import io.belay.support.thread.Daemons;
 
-/** Downloads announced files from a cold tier, on threads of its own so that a slow store never blocks the puller. */
+/**
+ * Downloads published files from a cold tier. Uses its own threads, so that a slow object store never blocks the {@link Puller}.
+ */
 public final class ColdSource implements Puller.Fallback, AutoCloseable
 {
     private final Supplier<SegmentStore> stores;
@@ -22,8 +24,10 @@ public final class ColdSource implements Puller.Fallback, AutoCloseable
     private final ExecutorService threads = Executors.newCachedThreadPool(Daemons.factory("belay-files download"));
 
     /**
-     * @param stores opens the cold tier, once for each concurrent download.
-     * @param shelf  that receives the files as candidates.
+     * Creates a source.
+     *
+     * @param stores opens a client of the cold tier; called once for each concurrent download.
+     * @param shelf  receives the downloaded files as candidates.
      */
     public ColdSource(final Supplier<SegmentStore> stores, final FolderShelf shelf)
     {

@@ -7,13 +7,13 @@ import java.util.Set;
 /** The permission bits that an announcement carries, as a number such as {@code 0755}. */
 public final class FileMode
 {
-    /** No mode is announced: the umask of each machine decides. */
+    /** Means that the announcement has no mode, so the umask of each machine applies. */
     public static final int DEFAULT = 0;
 
     static final int OWNER_WRITE = 0b010_000_000;
 
     private static final int OWNER_READ = 0b100_000_000;
-    /** Only the owner may write to an announced file. */
+    /** The permission bits that are preserved. Only the owner may write to a published file. */
     private static final int KEPT = 0b111_101_101;
     private static final int ORDINARY = 0b110_100_100;
 
@@ -21,7 +21,10 @@ public final class FileMode
     {
     }
 
-    /** Returns the mode to announce for a file with these bits. The owner can always read, or it could not serve the file. */
+    /**
+     * Returns the mode to publish for a file with the given permission bits. The owner always gets read permission, which is
+     * needed to serve the file.
+     */
     static int announced(final int bits)
     {
         final int mode = (bits & KEPT) | OWNER_READ;

@@ -32,10 +32,12 @@ import org.agrona.DirectBuffer;
 import org.agrona.IoUtil;
 
 /**
- * Announced files in a folder. One on its way lies in {@code .belay/parts}, named by its name and digest, until it is whole.
+ * Stores published files in a directory. A file that is being downloaded stays in {@code .belay/parts}, under a name derived from
+ * its own name and digest, until it is complete.
  * <p>
- * A file that was compared with its digest is given the time of its announcement, with nanoseconds made of that digest. So no
- * list is kept of what is good, a restart reads nothing, and whoever writes into a file has it compared again.
+ * Once a file has been verified against its digest, its modification time is set to the time of its announcement, with a
+ * sub-millisecond part derived from the digest. So no list of verified files is needed, a restart reads no file content, and any
+ * write to a file causes it to be verified again.
  */
 public final class FolderShelf implements Shelf
 {
@@ -46,8 +48,10 @@ public final class FolderShelf implements Shelf
     private final Pace pace;
 
     /**
-     * @param folder of the files.
-     * @param pace   of reading and writing them.
+     * Creates a file store.
+     *
+     * @param folder the files directory.
+     * @param pace   limits the rate at which files are read and written.
      */
     public FolderShelf(final Path folder, final Pace pace)
     {
@@ -66,13 +70,16 @@ public final class FolderShelf implements Shelf
         return HexFormat.fromHexDigitsToLong(sha256.hex(), 0, 8) % NANOS_A_MILLISECOND;
     }
 
-    /** Else it was never announced, or has other bytes. */
+    /**
+     * Returns whether a file's modification time matches the digest. If not, the file was never published or has different
+     * content.
+     */
     private static boolean isStamped(final Path path, final Sha256 sha256) throws IOException
     {
         return nanosOf(sha256) == Files.getLastModifiedTime(path).to(TimeUnit.NANOSECONDS) % NANOS_A_MILLISECOND;
     }
 
-    /** Where a file belongs. */
+    /** Returns the final path of the named file. */
     public Path placeOf(final String name) throws NoSuchFileException
     {
         if (null != Announcement.refusalOf(name))
@@ -90,7 +97,7 @@ public final class FolderShelf implements Shelf
         }
     }
 
-    /** Null when no ordinary file is there. */
+    /** Returns the attributes of the named file, or null if it is not an accessible regular file. */
     private PosixFileAttributes attributesOf(final String name)
     {
         try
@@ -101,7 +108,7 @@ public final class FolderShelf implements Shelf
         }
         catch (final IOException ex)
         {
-            return null; // Whoever tries to put it there is told why that fails.
+            return null; // Any error is reported when the file is written.
         }
     }
 
@@ -121,7 +128,7 @@ public final class FolderShelf implements Shelf
         final PosixFileAttributes here = attributesOf(file.name());
         if (part.toFile().length() == file.length())
         {
-            return new FileCopy(file, part, true); // An empty file needs no peer.
+            return new FileCopy(file, part, true); // An empty file always takes this branch, and needs no peer.
         }
 
         return null != here && here.size() == file.length() ? new FileCopy(file, folder.resolve(file.name()), false) : null;
@@ -169,7 +176,7 @@ public final class FolderShelf implements Shelf
             }
 
             Path path = place.getParent();
-            while (!folder.equals(path) && path.toFile().delete()) // With the folders that are empty then.
+            while (!folder.equals(path) && path.toFile().delete()) // Also deletes the parent directories that have become empty.
             {
                 path = path.getParent();
             }
@@ -177,10 +184,11 @@ public final class FolderShelf implements Shelf
     }
 
     /**
-     * Copies a file to where this machine's puller finds it, and its server. It is durable on return, and shown only once it is
-     * announced: else the puller would take it for damage to the version before.
+     * Copies a file into the parts directory, where this machine's downloader and file server find it. The copy is durable on
+     * return. It moves to its final path only after it has been published, because until then the downloader would treat it as a
+     * corrupt copy of the previous version.
      *
-     * @return what is to be announced.
+     * @return the announcement to append to the files market.
      */
     public Announcement stage(final Path source, final String name, final String origin) throws IOException
     {
@@ -194,13 +202,19 @@ public final class FolderShelf implements Shelf
         }
     }
 
-    /** Makes the content of a stream the {@link #candidate} of a file. Returns false if it has another digest. Thread-safe. */
+    /**
+     * Stores the content of a stream as the {@link #candidate} for a file. Returns false if the digest does not match.
+     * Thread-safe.
+     */
     boolean restore(final InputStream in, final Announcement file) throws IOException
     {
         return parts.restore(in, file);
     }
 
-    /** Reads all of a file; one that is damaged is pulled again with the next walk. Null when it is not here. */
+    /**
+     * Reads a whole file and returns whether it matches its digest, or null if it does not exist. A corrupt file is marked, so
+     * that the next scan downloads it again.
+     */
     public Boolean verify(final Announcement file) throws IOException
     {
         if (null == attributesOf(file.name()))
@@ -218,7 +232,10 @@ public final class FolderShelf implements Shelf
         return isGood;
     }
 
-    /** For a peer, which compares the digest. A part is looked for first, since it becomes the file. */
+    /**
+     * Opens a file for a peer, which verifies the digest itself. The part file is tried first, because it may be renamed to the
+     * final path at any moment.
+     */
     public Served open(final Wanted wanted) throws IOException
     {
         for (final Path path : List.of(parts.partOf(wanted.name(), wanted.sha256()), placeOf(wanted.name())))
@@ -233,20 +250,20 @@ public final class FolderShelf implements Shelf
             }
             catch (final NoSuchFileException ignore)
             {
-                // It has just been renamed.
+                // The file has just been renamed.
             }
         }
 
         throw new NoSuchFileException(wanted.name());
     }
 
-    /** Deletes parts that nobody has written for a day, and that no announcement names. */
+    /** Deletes the part files that have not been written for a day, except those of the given missing files. */
     public void sweep(final Stream<Announcement> missing) throws IOException
     {
         parts.sweep(missing);
     }
 
-    /** A part, or a file in its place that is only compared. */
+    /** A part file, or a file at its final path that only needs to be verified. */
     private final class FileCopy implements Fetch.Copy
     {
         private final Announcement file;
@@ -257,7 +274,7 @@ public final class FolderShelf implements Shelf
         private ByteBuffer bytes = ByteBuffer.allocate(0);
         private long length;
         private long hashedLength;
-        /** From here on it looks for room again: other files grow too. */
+        /** The length at which free space is checked again, because other files grow too. */
         private long roomLength;
 
         FileCopy(final Announcement file, final Path path, final boolean isPart)
@@ -309,7 +326,7 @@ public final class FolderShelf implements Shelf
             {
                 final int count = channel.read(room((int)Math.min(lengthMax, length - hashedLength)), hashedLength);
                 digest.update(bytes.flip());
-                hashedLength = count < 0 ? length : hashedLength + count; // What was cut meanwhile has another digest.
+                hashedLength = count < 0 ? length : hashedLength + count; // A file truncated meanwhile fails the digest check.
                 pace.take(bytes.limit());
 
                 return length - hashedLength;

@@ -7,14 +7,16 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * The files that all machines are to hold: a function of the announcements in their order. No two names differ by case alone, and
- * none is the folder of another one, so that they fit on any disk.
+ * The set of published files, derived deterministically from the announcements in their order. No two names differ only by case,
+ * and no name is a parent directory of another, so the files can be stored on any file system.
  */
 public final class Manifest
 {
     private final NavigableMap<String, Announcement> files = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
 
-    /** Why an announcement changes nothing, as the end of a sentence about its name; null when it does. */
+    /**
+     * Returns the reason why an announcement is rejected, worded to follow the file name in a sentence, or null if it is valid.
+     */
     public String refusalOf(final Announcement next)
     {
         final String name = next.name();
@@ -49,7 +51,7 @@ public final class Manifest
         return null != below && below.regionMatches(true, 0, name + '/', 0, name.length() + 1) ? below : null;
     }
 
-    /** Takes the next one, unless it is refused; answers whether it has. */
+    /** Applies the next announcement unless it is rejected. Returns whether it was applied. */
     public boolean apply(final Announcement next)
     {
         final boolean isTaken = null == refusalOf(next);
@@ -65,7 +67,7 @@ public final class Manifest
         return isTaken;
     }
 
-    /** Null when there is none of exactly that name. */
+    /** Returns the file with exactly this name, or null if there is none. */
     public Announcement get(final String name)
     {
         final Announcement file = files.get(name);
@@ -73,7 +75,7 @@ public final class Manifest
         return null != file && file.name().equals(name) ? file : null;
     }
 
-    /** The one whose name sorts behind a text; null at the end. */
+    /** Returns the first file whose name sorts after the given one, or null if there is none. */
     Announcement after(final String name)
     {
         final Map.Entry<String, Announcement> next = files.higherEntry(name);
@@ -81,7 +83,7 @@ public final class Manifest
         return null == next ? null : next.getValue();
     }
 
-    /** By name. */
+    /** Returns all files, sorted by name without regard to case. */
     public Collection<Announcement> all()
     {
         return Collections.unmodifiableCollection(files.values());

@@ -18,7 +18,7 @@ public final class NameSpellings
     private final Set<String> known = new HashSet<>();
     private final Map<String, String> byFolded = new HashMap<>();
 
-    /** Starts with the announced names. */
+    /** Starts with the names of the published files. */
     public NameSpellings(final Manifest manifest)
     {
         manifest.all().forEach((file) -> add(file.name()));
@@ -30,7 +30,10 @@ public final class NameSpellings
         return Normalizer.normalize(name, Normalizer.Form.NFC);
     }
 
-    /** Records a name and its directories. Returns the conflict as the end of a sentence about the name, or null if none. */
+    /**
+     * Records a name and its parent directories. Returns a description of the conflict, worded to follow the name in a sentence,
+     * or null if there is none.
+     */
     public String add(final String name)
     {
         String conflict = null;

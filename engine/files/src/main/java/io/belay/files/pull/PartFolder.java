@@ -26,8 +26,8 @@ import io.belay.journal.Sha256;
 import io.belay.support.file.DurableFiles;
 
 /**
- * The directory {@code .belay/parts}, which holds files until the puller has verified them and moved them into place. A part is
- * named after the name and the digest of its file. Thread-safe.
+ * The directory {@code .belay/parts}, where files stay until the downloader has verified them and moved them to their final
+ * paths. The name of a part file is derived from the name and the digest of the published file. Thread-safe.
  */
 final class PartFolder
 {
@@ -41,14 +41,14 @@ final class PartFolder
     private final Pace pace;
     private volatile Set<PosixFilePermission> defaultPermissions;
 
-    /** Receives each piece that is read. */
+    /** Receives each chunk that is read. */
     @FunctionalInterface
     interface Sink
     {
         void accept(ByteBuffer piece) throws IOException;
     }
 
-    /** A complete copy of a file that is not yet its part. */
+    /** A complete copy of a file under a temporary name, before it is renamed to the part file. */
     record Copy(Announcement file, Path temporary, Path part) implements AutoCloseable
     {
         void sync() throws IOException
@@ -56,13 +56,16 @@ final class PartFolder
             DurableFiles.force(temporary);
         }
 
-        /** Only after {@link #sync}: it may replace the part of a file that is already announced. */
+        /**
+         * Renames the copy to the part file. Call {@link #sync} first, because this may replace the part file of an already
+         * published file.
+         */
         void publish() throws IOException
         {
             Files.move(temporary, part, StandardCopyOption.ATOMIC_MOVE);
         }
 
-        /** Deletes the copy unless it was published. */
+        /** Deletes the copy unless it has been renamed. */
         @Override
         public void close() throws IOException
         {
@@ -86,7 +89,7 @@ final class PartFolder
         return path.resolve(Sha256.digest(ByteBuffer.wrap((sha256.hex() + name).getBytes(UTF_8))).hex());
     }
 
-    /** Opens or creates a part. The part of a private file is private from its first byte on. */
+    /** Opens or creates a part file. If the mode restricts access, the restriction applies before the first byte is written. */
     FileChannel openToWrite(final Path part, final int mode) throws IOException
     {
         Folders.make(path);
@@ -113,7 +116,7 @@ final class PartFolder
         }
     }
 
-    /** Those of a new file, which depend on the umask or on a default ACL. */
+    /** Returns the permissions of a newly created file, which depend on the umask or on a default ACL. */
     private Set<PosixFilePermission> defaultPermissions() throws IOException
     {
         if (null == defaultPermissions)
@@ -133,10 +136,10 @@ final class PartFolder
     }
 
     /**
-     * Copies a file to a temporary one. The caller then syncs, publishes and closes the copy, and calls {@link #force}.
+     * Copies a file to a temporary file. The caller must then fsync, rename and close the copy, and call {@link #force}.
      *
-     * @param progress receives the length of each piece.
-     * @throws IOException also if the source changes meanwhile.
+     * @param progress receives the length of each chunk.
+     * @throws IOException if the copy fails, or the source changes while it is being copied.
      */
     Copy copy(final Path source, final String name, final String origin, final IntConsumer progress) throws IOException
     {
@@ -168,7 +171,9 @@ final class PartFolder
         }
     }
 
-    /** Copies a stream into the part of a file. Returns false, and keeps nothing, if the stream has other content. */
+    /**
+     * Copies a stream into the part file of a published file. Returns false, and stores nothing, if the digest does not match.
+     */
     boolean restore(final InputStream in, final Announcement file) throws IOException
     {
         final Path copy = temporary();
@@ -211,7 +216,10 @@ final class PartFolder
         }
     }
 
-    /** Reads a stream to its end. The sink is called at least once, and once after the last read. */
+    /**
+     * Reads a stream to its end and returns its digest. The sink is called after every read, including the last one, and so at
+     * least once.
+     */
     private static Sha256 digest(final InputStream in, final long expectedLength, final Pace pace, final Sink sink)
         throws IOException
     {
@@ -222,20 +230,20 @@ final class PartFolder
         {
             count = in.readNBytes(bytes, 0, bytes.length);
             digest.update(ByteBuffer.wrap(bytes, 0, count));
-            pace.take(count); // First, so that reported progress includes the wait.
+            pace.take(count); // Throttle first, so that the reported progress includes the wait.
             sink.accept(ByteBuffer.wrap(bytes, 0, count));
         }
 
         return digest.end(ByteBuffer.allocate(0));
     }
 
-    /** Makes the names of all parts durable. */
+    /** Fsyncs the directory, which makes the names of all part files durable. */
     void force() throws IOException
     {
         DurableFiles.force(path);
     }
 
-    /** Deletes the parts that were not written for a day, except those of missing files. */
+    /** Deletes the part files that have not been written for a day, except those of the given missing files. */
     void sweep(final Stream<Announcement> missing) throws IOException
     {
         Folders.make(path);

@@ -18,7 +18,10 @@ import io.belay.files.peer.Fetch;
 import io.belay.files.peer.Peer;
 import org.agrona.CloseHelper;
 
-/** Pulls one file at a time. It checks a local copy first. Each attempt then asks the peers, and after them the cold tier. */
+/**
+ * Downloads one file at a time. A local candidate is verified first. Each attempt then tries the peers, and finally the cold
+ * tier.
+ */
 final class Pull implements AutoCloseable
 {
     private static final int COMPARED_AT_ONCE = 1 << 20;
@@ -30,7 +33,10 @@ final class Pull implements AutoCloseable
     private final Puller.Fallback fallback;
     private final Consumer<PullCount> counts;
     private final Deque<Peer> untried = new ArrayDeque<>();
-    /** Those that have sent something else are asked last: else a damaged origin would keep the file from all. */
+    /**
+     * The peers that sent data with a wrong digest. They are tried last, because otherwise a corrupt copy at the origin would
+     * prevent every machine from getting the file.
+     */
     private final Set<Peer> suspects = new HashSet<>();
     private Announcement file;
     private Fetch.Copy candidate;
@@ -43,7 +49,7 @@ final class Pull implements AutoCloseable
     private String downloadTrouble;
     private Ending ending;
 
-    /** How it has ended. */
+    /** The result of a download. */
     enum Ending
     {
         FOUND, PULLED, RESTORED, FAILED
@@ -65,7 +71,7 @@ final class Pull implements AutoCloseable
         this.counts = counts;
     }
 
-    /** Null while it is free. */
+    /** Returns the current file, or null if this worker is idle. */
     Announcement file()
     {
         return file;
@@ -76,13 +82,13 @@ final class Pull implements AutoCloseable
         return null != file && file.name().equals(name);
     }
 
-    /** Null while it goes on. */
+    /** Returns the result, or null while the download is in progress. */
     Ending ending()
     {
         return ending;
     }
 
-    /** Why it has failed. */
+    /** Returns the reason why the download failed. */
     String trouble()
     {
         return (null == trouble ? "no peer answers (belay.node.NAME.files)" : trouble) +
@@ -107,7 +113,7 @@ final class Pull implements AutoCloseable
         }
         catch (final UncheckedIOException ignore)
         {
-            // What cannot be opened is replaced; a disk that refuses that, too, is heard of then.
+            // A file that cannot be opened is downloaded again. If the disk rejects that too, the error is reported then.
         }
     }
 
@@ -144,7 +150,7 @@ final class Pull implements AutoCloseable
         }
         catch (final UncheckedIOException ex)
         {
-            candidate.close(); // What cannot be read is damaged, and peers have it.
+            candidate.close(); // An unreadable file counts as corrupt, and is downloaded again.
             candidate = null;
         }
     }
@@ -170,12 +176,12 @@ final class Pull implements AutoCloseable
         }
     }
 
-    /** The origin first. One that does not listen is not waited for. */
+    /** Starts an attempt, trying the file's origin first. Peers that are not connected are skipped. */
     private int attempt(final long nowNs)
     {
         if (config.attempts() == attempts)
         {
-            ending = Ending.FAILED; // The last download was lost before it was committed.
+            ending = Ending.FAILED; // The last download was lost before it could be committed.
 
             return 1;
         }
@@ -270,7 +276,8 @@ final class Pull implements AutoCloseable
             return 1;
         }
 
-        trouble = null != trouble && Fetch.Ending.NOT_HERE == how ? trouble : fetch.words(); // That says the least.
+        // NOT_HERE is the least informative error.
+        trouble = null != trouble && Fetch.Ending.NOT_HERE == how ? trouble : fetch.words();
         if (Fetch.Ending.WRONG_DIGEST == how)
         {
             counts.accept(PullCount.CHECKSUM_MISMATCH);
@@ -281,7 +288,7 @@ final class Pull implements AutoCloseable
         return askNext(nowNs);
     }
 
-    /** It is free then; what has come stays, to be gone on with. */
+    /** Makes this worker idle. Data received so far is retained, so that a later download can resume. */
     @Override
     public void close()
     {

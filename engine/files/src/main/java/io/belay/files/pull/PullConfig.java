@@ -5,23 +5,23 @@ import java.util.concurrent.TimeUnit;
 import io.belay.transfer.ReceiverConfig;
 
 /**
- * The settings {@code belay.files.pull.*}.
+ * The {@code belay.files.pull.*} settings.
  *
- * @param workers     how many files are pulled concurrently.
- * @param queueLength how many files wait for a worker; a later walk finds those that did not fit.
- * @param attempts    how often all sources are tried before a file counts as failed.
- * @param backoffNs   the pause after the first attempt; it doubles after each further one.
+ * @param workers     the number of files that are downloaded concurrently.
+ * @param queueLength the maximum number of files that wait for a worker. A later scan finds those that did not fit.
+ * @param attempts    how many times all sources are tried before a file counts as failed.
+ * @param backoffNs   the pause after the first attempt, which doubles after each further attempt.
  * @param timeoutNs   the time without progress after which a transfer from a peer is abandoned.
  */
 public record PullConfig(int workers, int queueLength, int attempts, long backoffNs, long timeoutNs)
 {
     /** The longest pause between two attempts. */
     public static final long BACKOFF_NS_MAX = TimeUnit.MINUTES.toNanos(5);
-    /** As without any setting. */
+    /** The default values of the settings. */
     public static final PullConfig DEFAULT =
         new PullConfig(4, 1_024, 3, TimeUnit.MILLISECONDS.toNanos(500), TimeUnit.SECONDS.toNanos(20));
 
-    /** Returns the pause after an attempt, counted from 1. */
+    /** Returns the pause after the given attempt. Attempts are numbered from 1. */
     long backoffNsAfter(final int attempt)
     {
         return (long)Math.min((double)BACKOFF_NS_MAX, Math.scalb((double)backoffNs, attempt - 1));

@@ -2,7 +2,10 @@ package io.belay.files.pull;
 
 import java.util.Locale;
 
-/** What a puller has counted since its start. Each is a key of {@code files list} and a metric. */
+/**
+ * The counters of the {@link Puller}, which start at zero when it is created. Each is a key in the output of {@code files list},
+ * and a metric.
+ */
 public enum PullCount
 {
     ENQUEUED("files that were put into the queue"),
@@ -28,7 +31,7 @@ public enum PullCount
         this.help = help;
     }
 
-    /** Its name in JSON and in the puller's state file. */
+    /** Returns the counter's name in JSON output and in the downloader's state file. */
     public String key()
     {
         return name().toLowerCase(Locale.ROOT);

@@ -19,9 +19,10 @@ import io.belay.files.peer.Peer;
 import org.agrona.CloseHelper;
 
 /**
- * Sees to it that a shelf holds each announced file. Announcements go into a queue that never blocks, and several files are
- * pulled at once. A walk over all announced files finds what was dropped, has failed, or was changed here: when the
- * announcements are caught up with, and then each five minutes. Of one thread.
+ * Ensures that the local file store contains every published file. Announced files enter a bounded queue that never blocks, and
+ * several are downloaded concurrently. A scan of all published files finds those that did not fit in the queue, failed to
+ * download, or were modified locally. A scan runs once the reader of announcements has caught up, and then every five minutes.
+ * Not thread-safe.
  */
 public final class Puller implements AutoCloseable
 {
@@ -29,11 +30,11 @@ public final class Puller implements AutoCloseable
 
     private static final int WALKED_AT_ONCE = 64;
     private static final int ANSWERS_AT_ONCE = 8;
-    /** After a failure the next walk comes so soon, and each further one twice as late. */
+    /** The delay of the first scan after a failure. The delay doubles with each further scan that has failures. */
     private static final long RETRY_NS = TimeUnit.SECONDS.toNanos(5);
 
     private final int queueLengthMax;
-    /** A walk leaves the rest of the queue to new announcements. */
+    /** A scan fills the queue only to this length, which leaves capacity for new announcements. */
     private final int walkQueueLength;
     private final Manifest manifest;
     private final Shelf shelf;
@@ -44,45 +45,47 @@ public final class Puller implements AutoCloseable
     private final List<Fetch> fetches = new ArrayList<>();
     private final Set<String> queue = new LinkedHashSet<>();
     private final Map<PullCount, Long> counts = new EnumMap<>(PullCount.class);
-    /** Of the files that were dropped or have failed, and are not in the queue again. */
+    /** The names of the files that did not fit in the queue or failed to download, and have not been queued again. */
     private final Set<String> missed = new HashSet<>();
     private boolean isFollowing;
     private boolean isCaughtUp;
     private boolean hasDropped;
-    /** Since the last walk began. */
+    /** Whether a download has failed since the last scan started. */
     private boolean hasFailed;
-    /** The name behind which the walk goes on; null while there is none. */
+    /** The name after which the current scan continues, or null if no scan is running. */
     private String walked;
     private long walkCount;
     private long walkNs;
     private long retryNs = RETRY_NS;
 
-    /** The source of files that no peer delivers. */
+    /** The source for files that no peer delivers. */
     @FunctionalInterface
     public interface Fallback
     {
-        /** Starts a download and returns at once. After a success the shelf has a candidate for the file. */
+        /** Starts a download without blocking. After a successful download, the local file store has a candidate for the file. */
         Future<?> fetch(Announcement file);
     }
 
     /**
-     * Where files come from, and how they are pulled.
+     * The sources of files, and the settings for downloading from them.
      *
-     * @param config   of the transfers.
-     * @param peers    as they are now.
-     * @param fallback asked after the peers; null for none.
+     * @param config   the download settings.
+     * @param peers    supplies the current peers.
+     * @param fallback the source that is tried after the peers; null for none.
      */
     public record Sources(PullConfig config, Supplier<List<Peer>> peers, Fallback fallback)
     {
     }
 
     /**
-     * @param manifest that is kept up from now on.
-     * @param shelf    of this machine.
-     * @param self     name of its node; may be empty.
-     * @param sources  of the files.
-     * @param askers   random numbers.
-     * @param troubles told of each file that has failed.
+     * Creates a downloader.
+     *
+     * @param manifest the published files; this instance updates it from now on.
+     * @param shelf    the local file store.
+     * @param self     the name of the local node; may be empty.
+     * @param sources  the sources of files.
+     * @param askers   supplies a random client id for each worker.
+     * @param troubles receives a message for each file that could not be downloaded or removed.
      */
     public Puller(
         final Manifest manifest,
@@ -107,7 +110,10 @@ public final class Puller implements AutoCloseable
         }
     }
 
-    /** The next frame of the market; null for one that is no announcement. Never waits. */
+    /**
+     * Handles the next frame of the files market, without waiting for a download. {@code next} is null for a frame that is not an
+     * announcement.
+     */
     public void onAnnouncement(final Announcement next)
     {
         if (null == next || !manifest.apply(next))
@@ -117,7 +123,8 @@ public final class Puller implements AutoCloseable
             return;
         }
 
-        pulls.stream().filter((pull) -> pull.isOf(next.name())).forEach(Pull::close); // What has come of the same bytes stays.
+        // Partial data is retained, and is reused if the content is unchanged.
+        pulls.stream().filter((pull) -> pull.isOf(next.name())).forEach(Pull::close);
         missed.remove(next.name());
         if (next.isRemoved())
         {
@@ -142,7 +149,7 @@ public final class Puller implements AutoCloseable
         }
     }
 
-    /** Answers whether it was put into the queue. */
+    /** Queues a file if it needs to be downloaded and the queue has capacity. Returns whether it was queued. */
     private boolean enqueue(final Announcement file)
     {
         final String name = file.name();
@@ -160,7 +167,10 @@ public final class Puller implements AutoCloseable
         return PullCount.ENQUEUED == outcome && queue.add(name);
     }
 
-    /** Begins a walk. Before the first one nothing is pulled: older versions of files would be, which nobody has any more. */
+    /**
+     * Starts a scan. Nothing is downloaded before the first scan, because replaying old announcements would request file versions
+     * that no machine has any more.
+     */
     public void walk()
     {
         isFollowing = true;
@@ -170,7 +180,7 @@ public final class Puller implements AutoCloseable
         walked = "";
     }
 
-    /** Answers how much there was to do. */
+    /** Runs one duty cycle, and returns the amount of work done. */
     public int doWork(final long nowNs)
     {
         int work = 0;
@@ -192,7 +202,7 @@ public final class Puller implements AutoCloseable
         return work + (null == walked ? 0 : goOnWalking(nowNs));
     }
 
-    /** Notes how a pull has ended, and gives it the next file. */
+    /** Records the result of a worker that has finished, and gives an idle worker the next queued file. */
     private int turn(final Pull pull, final long nowNs)
     {
         if (null != pull.ending())
@@ -282,26 +292,26 @@ public final class Puller implements AutoCloseable
         return queue.size();
     }
 
-    /** How many have ended. */
+    /** Returns the number of completed scans. */
     public long walkCount()
     {
         return walkCount;
     }
 
-    /** Whether all that was announced before the start has been looked at. It may not be here yet. */
+    /** Returns whether the first scan has checked every file published before startup. Some downloads may still be pending. */
     public boolean isCaughtUp()
     {
         return isCaughtUp;
     }
 
-    /** Whether nothing more happens before the next announcement, or the next walk that is due by time. */
+    /** Returns whether there is no work until the next announcement or the next scheduled scan. */
     public boolean isSettled()
     {
         return isCaughtUp && null == walked && !hasDropped && queue.isEmpty() &&
             pulls.stream().allMatch((pull) -> null == pull.file());
     }
 
-    /** Whether each announced file is here, as far as is known. */
+    /** Returns whether every published file is present locally, as far as is known. */
     public boolean isComplete()
     {
         return isSettled() && missed.isEmpty();

@@ -4,21 +4,26 @@ import java.io.UncheckedIOException;
 
 import io.belay.files.peer.Fetch;
 
-/** Where announced files are kept: the storage seam of a puller. What a disk refuses is an {@link UncheckedIOException}. */
+/**
+ * The local storage for published files, as the {@link Puller} uses it. Disk errors are thrown as {@link UncheckedIOException}.
+ */
 public interface Shelf
 {
-    /** Whether a file is here, was compared with its digest, and has not changed since. Reads none of its bytes. */
+    /**
+     * Returns whether a file is present, has been verified against its digest, and has not changed since. Does not read the
+     * file's content.
+     */
     boolean has(Announcement file);
 
     /**
-     * Bytes on this machine that may be the file, all of them, to be compared: as it was added here, or as somebody has put it
-     * in its place. Null when there are none.
+     * Returns local data of the full length that may be the file and still has to be verified, or null if there is none. The data
+     * was either staged on this machine or put at the file's final path by a user.
      */
     Fetch.Copy candidate(Announcement file);
 
-    /** For a fetch. */
+    /** Returns the destination for downloading a file from a peer. */
     Fetch.Target target(Announcement file);
 
-    /** Deletes a file, unless it is newer than its removal. */
+    /** Deletes a file, unless it was modified after the removal was announced. */
     void remove(Announcement removal);
 }

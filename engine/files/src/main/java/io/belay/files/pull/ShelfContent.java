@@ -7,7 +7,9 @@ import java.nio.channels.FileChannel;
 
 import io.belay.files.store.Content;
 
-/** An announced file as the content of an upload. If the file has changed, its last bytes are withheld and the upload fails. */
+/**
+ * A published file as the content of an upload. If the file has changed, its last bytes are withheld so that the upload fails.
+ */
 record ShelfContent(Shelf shelf, Announcement file, FileChannel channel) implements Content
 {
     @Override

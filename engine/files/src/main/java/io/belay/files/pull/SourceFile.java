@@ -7,10 +7,10 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.Map;
 
-/** The state of a file before it is copied, to detect a change during the copy. */
+/** The attributes of a file before it is copied, used to detect a change during the copy. */
 final class SourceFile
 {
-    /** With ctime, because a writer can restore the modification time. */
+    /** Includes ctime, because a writer can restore the modification time. */
     private static final String ATTRIBUTES = "unix:size,lastModifiedTime,ctime,ino,mode";
     private static final long RECENT_MS = 60_000;
 
@@ -36,8 +36,8 @@ final class SourceFile
     }
 
     /**
-     * Whether the file may change without a new timestamp. Timestamps move once per clock tick, at the start of a write, and for
-     * a mapped page only when it is first written after its writeback.
+     * Returns whether the file was written so recently that it may change without a new timestamp. Timestamps advance once per
+     * clock tick and at the start of a write, and for a mapped page only on the first write after a writeback.
      */
     boolean isRecentlyWritten()
     {

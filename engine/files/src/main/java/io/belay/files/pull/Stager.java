@@ -15,14 +15,14 @@ import io.belay.files.store.Pace;
 import org.agrona.CloseHelper;
 
 /**
- * Does what {@link FolderShelf#stage} does for a batch of files. It copies all of them first and then syncs them concurrently, so
- * that they share the file system's metadata writes and flushes. The directory is synced once per batch. Not thread-safe.
+ * Stages a batch of files, like {@link FolderShelf#stage} does for one. All files are copied first and then fsynced concurrently,
+ * so that they share the file system's metadata writes and flushes. The directory is fsynced once per batch. Not thread-safe.
  */
 public final class Stager implements AutoCloseable
 {
     private static final int THREADS = 32;
     private static final int BATCH_FILES = 10_000;
-    /** Also bounds the data that is synced at once. A longer file is a batch of its own. */
+    /** The maximum length of a batch, which also bounds the data fsynced at once. A longer file forms a batch of its own. */
     private static final long BATCH_BYTES = 16 << 20;
 
     private final PartFolder parts;
@@ -34,15 +34,15 @@ public final class Stager implements AutoCloseable
     /**
      * A file to add.
      *
-     * @param name   under which it is announced.
-     * @param path   from which it is read.
-     * @param length in bytes, as an estimate.
+     * @param name   the name under which the file is published.
+     * @param path   the path from which the file is read.
+     * @param length the estimated length in bytes.
      */
     public record Source(String name, Path path, long length)
     {
     }
 
-    /** Receives the totals so far. */
+    /** Receives the number of files and bytes copied so far. */
     @FunctionalInterface
     public interface Listener
     {
@@ -50,9 +50,11 @@ public final class Stager implements AutoCloseable
     }
 
     /**
-     * @param folder of the announced files.
-     * @param pace   that limits the copying.
-     * @param origin name of this machine.
+     * Creates a stager.
+     *
+     * @param folder the files directory.
+     * @param pace   limits the copy rate.
+     * @param origin the name of this machine.
      */
     public Stager(final Path folder, final Pace pace, final String origin)
     {
@@ -60,7 +62,7 @@ public final class Stager implements AutoCloseable
         parts = new PartFolder(folder, pace);
     }
 
-    /** Splits files into batches, and keeps their order. */
+    /** Splits files into batches, preserving their order. */
     public static List<List<Source>> batches(final List<Source> sources)
     {
         final List<List<Source>> batches = new ArrayList<>();
@@ -80,7 +82,7 @@ public final class Stager implements AutoCloseable
         return batches;
     }
 
-    /** Returns the announcements to send, in the order of the batch. All copies are durable. */
+    /** Stages a batch, and returns the announcements to append in the same order. All copies are durable on return. */
     public List<Announcement> stage(final List<Source> batch, final Listener listener) throws IOException
     {
         final List<PartFolder.Copy> copies = new ArrayList<>();

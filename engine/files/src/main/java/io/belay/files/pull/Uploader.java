@@ -21,15 +21,15 @@ import io.belay.files.store.StoredObject;
 import io.belay.journal.Sha256;
 
 /**
- * Uploads the announced files that the cold tier lacks, and never deletes there. A file that was added on this machine is
- * uploaded at once. Any other is uploaded if it is still missing an interval later, so normally only one machine sends it.
- * Not thread-safe.
+ * Uploads the published files that are missing from the cold tier, and never deletes objects. A file that was added on this
+ * machine is uploaded immediately. Any other file is uploaded only if it is still missing one interval later, so normally a
+ * single machine uploads each file. Not thread-safe.
  */
 public final class Uploader
 {
     /** While no file is pending, the cold tier is listed once in this many intervals. */
     static final int IDLE_LISTING_INTERVALS = 10;
-    /** This many consecutive failures suggest that the store refuses all uploads. */
+    /** This many consecutive failures suggest that the object store is rejecting all uploads. */
     private static final int FAILURES_MAX = 8;
 
     private final AnnouncedBackup backup;
@@ -37,33 +37,35 @@ public final class Uploader
     private final FolderShelf shelf;
     private final Config config;
     private final Consumer<String> log;
-    /** When the upload of pending content last failed. */
+    /** For each pending digest, the time of its last failed upload. */
     private final Map<Sha256, Long> failedNs = new HashMap<>();
-    /** Content that the last listing lacked. */
+    /** The digests that were missing from the last listing. */
     private Set<Sha256> missing = Set.of();
-    /** Content that the last two listings lacked. */
+    /** The digests that were missing from both of the last two listings. */
     private Set<Sha256> overdue = Set.of();
     private boolean isListed;
     private long listedNs;
 
     /**
-     * How files are uploaded.
+     * The upload settings.
      *
-     * @param self       name of this machine.
-     * @param intervalNs {@code belay.files.cold.interval}.
-     * @param pace       that limits the uploads.
-     * @param mayWrite   asked before each upload; false for a cluster that must not write to this cold tier.
+     * @param self       the name of this machine.
+     * @param intervalNs the value of {@code belay.files.cold.interval}.
+     * @param pace       limits the upload rate.
+     * @param mayWrite   checked before each upload; returns false if this cluster must not write to the cold tier.
      */
     public record Config(String self, long intervalNs, Pace pace, BooleanSupplier mayWrite)
     {
     }
 
     /**
-     * @param backup that supplies the files and receives the results.
+     * Creates an uploader.
+     *
+     * @param backup supplies the files and receives the results.
      * @param store  the cold tier.
-     * @param shelf  that holds the files.
-     * @param config of the uploads.
-     * @param log    receives problems with single files.
+     * @param shelf  the local file store.
+     * @param config the upload settings.
+     * @param log    receives messages about problems with individual files.
      */
     public Uploader(
         final AnnouncedBackup backup,
@@ -80,10 +82,11 @@ public final class Uploader
     }
 
     /**
-     * Lists the cold tier if that is due, and uploads the files that are due.
+     * Lists the cold tier if a listing is due, and uploads the files that are due.
      *
-     * @param isToStop asked between files.
-     * @throws IOException if the whole store fails. The failure of one file is logged, and retried after an interval.
+     * @param isToStop checked between files.
+     * @throws IOException if the whole object store is failing. The failure of a single file is logged and retried after an
+     *         interval.
      */
     public void doWork(final long nowNs, final BooleanSupplier isToStop) throws IOException
     {
@@ -182,7 +185,7 @@ public final class Uploader
         }
         else if (backup.isStored(file.sha256()))
         {
-            failedNs.remove(file.sha256()); // Another name has the same content.
+            failedNs.remove(file.sha256()); // A file with another name has the same content.
         }
         else if (shelf.has(file))
         {
@@ -202,7 +205,7 @@ public final class Uploader
         }
     }
 
-    /** An object is permanent, so the file is verified before any of it is sent. */
+    /** Verifies a file and uploads it. Objects are permanent, so nothing is sent until the whole file has been verified. */
     private void write(final Announcement file) throws IOException
     {
         if (!Boolean.TRUE.equals(shelf.verify(file)))

@@ -1,7 +1,8 @@
 /**
- * Brings each announced file to this machine. Announcements are frames of a market, so all machines have them in one order.
+ * Distributes published files to this machine. A file is published or removed by an <i>announcement</i>, which is a frame in the
+ * files market, so all machines see the announcements in the same order.
  * <p>
- * Where to begin: the {@link io.belay.files.pull.Puller} decides what is fetched, a {@code Pull} from whom. Both are told the
- * time, and run in the simulator. {@link io.belay.files.pull.FolderShelf} has the files.
+ * Start reading at {@link io.belay.files.pull.Puller}, which decides what to download; its workers decide from which source.
+ * Callers pass in the time, so both also run in the simulator. {@link io.belay.files.pull.FolderShelf} stores the files.
  */
 package io.belay.files.pull;

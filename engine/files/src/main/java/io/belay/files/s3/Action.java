@@ -1,6 +1,6 @@
 package io.belay.files.s3;
 
-/** What a request does, and the permission that it needs. */
+/** The kind of an S3 request, and the IAM permission that it needs. */
 enum Action
 {
     LIST("list", "s3:ListBucket"),

@@ -12,8 +12,8 @@ import software.amazon.awssdk.profiles.Profile;
 import software.amazon.awssdk.profiles.ProfileFile;
 
 /**
- * Looks up a value in Belay's settings, then in the environment, then in the profile of the AWS CLI's files. It uses no network.
- * Errors do not quote values, since a key may have been pasted into one.
+ * Looks up configuration values in Belay's settings, then in the environment, then in the AWS CLI profile. Never uses the
+ * network. Error messages do not quote values, because a secret key may have been pasted into one.
  */
 final class AwsEnvironment
 {
@@ -31,7 +31,7 @@ final class AwsEnvironment
     private final Map<String, String> variables;
     private final ProfileFile profiles;
 
-    /** Reads the AWS CLI's files, unless static keys are given and no profile is named. */
+    /** Reads the AWS CLI's configuration files, unless static keys are given and no profile is named. */
     AwsEnvironment(final Map<String, String> settings, final Map<String, String> variables)
     {
         this.settings = Map.copyOf(settings);
@@ -63,19 +63,19 @@ final class AwsEnvironment
         }
     }
 
-    /** With the files as they are now. */
+    /** Returns a new instance with the current content of the configuration files. */
     AwsEnvironment reread()
     {
         return new AwsEnvironment(settings, variables);
     }
 
-    /** Empty if it is not set. */
+    /** Returns the value of a Belay setting, or an empty string if it is not set. */
     String setting(final String key)
     {
         return first(settings.get(key));
     }
 
-    /** The first of these environment variables that is set, or else empty. */
+    /** Returns the value of the first of these environment variables that is set, or an empty string. */
     String variable(final String... names)
     {
         for (final String name : names)
@@ -89,13 +89,13 @@ final class AwsEnvironment
         return "";
     }
 
-    /** A property of the selected profile; empty if it is not set. */
+    /** Returns a property of the selected profile, or an empty string if it is not set. */
     String property(final String name)
     {
         return profiles.profile(profileName()).flatMap((profile) -> profile.property(name)).orElse("");
     }
 
-    /** Empty if none is named. */
+    /** Returns the name of the explicitly selected profile, or an empty string if there is none. */
     String namedProfile()
     {
         return first(setting(PROFILE), variable("AWS_PROFILE", "AWS_DEFAULT_PROFILE"));
@@ -123,8 +123,10 @@ final class AwsEnvironment
     }
 
     /**
-     * @param service s3 or sts.
-     * @return null for that of AWS in the region.
+     * Returns the configured endpoint of a service.
+     *
+     * @param service {@code s3} or {@code sts}.
+     * @return the endpoint, or null to use the regional AWS endpoint.
      */
     URI endpoint(final String service)
     {
@@ -148,7 +150,7 @@ final class AwsEnvironment
         return uri;
     }
 
-    /** Null if it is malformed. */
+    /** Parses a URI. Returns null if it is malformed. */
     static URI parse(final String text)
     {
         try
@@ -168,7 +170,7 @@ final class AwsEnvironment
             null == uri.getRawUserInfo() && null == uri.getRawQuery() && null == uri.getRawFragment();
     }
 
-    /** The first value that is neither null nor blank, or else empty. */
+    /** Returns the first value that is neither null nor blank, stripped of white space, or an empty string. */
     static String first(final String... values)
     {
         for (final String value : values)

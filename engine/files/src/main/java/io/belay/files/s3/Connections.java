@@ -11,7 +11,7 @@ import javax.net.ssl.HttpsURLConnection;
 
 import software.amazon.awssdk.http.urlconnection.UrlConnectionFactory;
 
-/** Opens the connections to S3 and STS, with the proxy, the trusted CAs and the timeouts. */
+/** Opens HTTP connections to S3 and STS with the configured proxy, trusted CAs and timeouts. */
 final class Connections implements UrlConnectionFactory
 {
     private static final int CONNECT_TIMEOUT_MS_MAX = 10_000;
@@ -65,7 +65,10 @@ final class Connections implements UrlConnectionFactory
         }
     }
 
-    /** With a plain HTTP endpoint only STS may need it, so an unusable CA file is reported only then. */
+    /**
+     * Returns the TLS socket factory. With a plain HTTP endpoint only STS may need it, so it is created lazily and an unusable CA
+     * file is reported only on first use.
+     */
     private synchronized TlsSockets tls()
     {
         if (null == tls)
@@ -76,7 +79,7 @@ final class Connections implements UrlConnectionFactory
         return tls;
     }
 
-    /** Null where the environment names none. Java's own proxy properties then apply. */
+    /** Returns the proxy for a URI, or null if the environment specifies none. Java's own proxy properties then apply. */
     private HttpProxy proxyFor(final URI uri)
     {
         final HttpProxy proxy = "https".equals(uri.getScheme()) ? httpsProxy : httpProxy;
@@ -88,9 +91,9 @@ final class Connections implements UrlConnectionFactory
     }
 
     /**
-     * The server and the proxy, if there is one, for messages.
+     * Describes the server and the proxy, if any, for error messages.
      *
-     * @throws IllegalArgumentException when the variable that names the proxy is invalid.
+     * @throws IllegalArgumentException if the proxy variable is invalid.
      */
     String route(final URI server)
     {

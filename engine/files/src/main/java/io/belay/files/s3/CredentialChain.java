@@ -27,26 +27,28 @@ import software.amazon.awssdk.services.sts.model.AssumeRoleRequest;
 import software.amazon.awssdk.services.sts.model.AssumeRoleWithWebIdentityRequest;
 
 /**
- * Selects the source of credentials, in the order of the AWS CLI. Only the first configured source is used: its failure
- * never leads to another identity. Profiles are resolved here, because the SDK would give their STS clients the default region
- * chain, and would follow {@code credential_source} to a metadata service that no setting has allowed.
+ * Selects the source of credentials, in the same order as the AWS CLI. Only the first configured source is used, so a failure
+ * never falls back to another identity. Profiles are resolved here because the SDK would give their STS clients the default
+ * region chain, and would follow {@code credential_source} to a metadata service that no setting has allowed.
  */
 record CredentialChain(AwsEnvironment environment, SdkClients clients)
 {
     private static final String SESSION_NAME = "belay";
 
     /**
-     * @param provider    of the credentials.
-     * @param description for messages, in the plural.
+     * A source of credentials.
+     *
+     * @param provider    supplies the credentials.
+     * @param description a plural noun phrase for error messages, such as "the keys in FILE".
      */
     record Source(AwsCredentialsProvider provider, String description)
     {
     }
 
     /**
-     * Reads local files, but sends no request.
+     * Selects the source. Reads local files, but sends no request.
      *
-     * @throws IllegalArgumentException that says what is wrong, and what to do.
+     * @throws IllegalArgumentException if the configuration is invalid or has no credentials. The message states the remedy.
      */
     Source select()
     {
@@ -110,7 +112,7 @@ record CredentialChain(AwsEnvironment environment, SdkClients clients)
             "AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY or AWS_SESSION_TOKEN"));
     }
 
-    /** Null if the profile has no credentials. */
+    /** Returns the credentials provider for a profile, or null if the profile has no credentials. */
     private AwsCredentialsProvider profile(final String name, final Set<String> visited)
     {
         final String what = "the AWS profile " + name;
@@ -198,7 +200,10 @@ record CredentialChain(AwsEnvironment environment, SdkClients clients)
             .profileFile(environment.profiles()).profileName(environment.profileName()).build();
     }
 
-    /** The token is read for each refresh, because Kubernetes rotates it. */
+    /**
+     * Returns a provider that assumes a role with a web identity token. The token is read on each refresh, because Kubernetes
+     * rotates it.
+     */
     private AwsCredentialsProvider webIdentity(final String arn, final String tokenFile, final String sessionName)
     {
         final Path file = environment.path(tokenFile);

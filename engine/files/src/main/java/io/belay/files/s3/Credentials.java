@@ -3,7 +3,10 @@ package io.belay.files.s3;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 
-/** The credentials of a bucket, which the stores of several threads share. Temporary ones are refreshed before they expire. */
+/**
+ * The credentials for a bucket, shared by the {@link S3Store} instances of several threads. Temporary credentials are refreshed
+ * before they expire.
+ */
 final class Credentials
 {
     private final AwsEnvironment environment;
@@ -11,7 +14,9 @@ final class Credentials
     private volatile CredentialChain.Source source;
 
     /**
-     * @throws IllegalArgumentException when none are configured.
+     * Selects the source of the credentials.
+     *
+     * @throws IllegalArgumentException if no credentials are configured.
      */
     Credentials(final AwsEnvironment environment, final SdkClients clients)
     {
@@ -20,29 +25,29 @@ final class Credentials
         source = new CredentialChain(environment, clients).select();
     }
 
-    /** May send a request to STS or to the metadata service, or run a process. */
+    /** Returns the current credentials. May send a request to STS or to the metadata service, or run a process. */
     AwsCredentials resolve()
     {
         return source.provider().resolveCredentials();
     }
 
-    /** Whether they are read from a file or the environment, so that reloading them costs no request. */
+    /** Returns whether the credentials come from a file or the environment, so that reloading them needs no request. */
     boolean areStatic()
     {
         return source.provider() instanceof StaticCredentialsProvider;
     }
 
     /**
-     * Reads the files again, and discards temporary credentials.
+     * Reads the configuration files again, and discards temporary credentials.
      *
-     * @throws IllegalArgumentException when a file cannot be used; the credentials then stay as they were.
+     * @throws IllegalArgumentException if a file is unusable. The credentials then remain unchanged.
      */
     void reload()
     {
         source = new CredentialChain(environment.reread(), clients).select();
     }
 
-    /** Where they come from. It shows no key. */
+    /** Describes the source of the credentials without revealing any key. */
     @Override
     public String toString()
     {

@@ -11,7 +11,7 @@ import software.amazon.awssdk.core.ResponseInputStream;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 
-/** A range of an object. The download resumes at its position when a response is cut off or stalls. */
+/** Streams a byte range of an object. If a response is cut off or stalls, the download resumes at the current position. */
 final class Download extends InputStream
 {
     private static final Pattern CONTENT_RANGE = Pattern.compile("bytes (\\d{1,18})-\\d+/(\\d{1,18})");
@@ -22,7 +22,9 @@ final class Download extends InputStream
     private final Retries retries;
     private long position;
     private long end;
-    /** Else only the last chunk of an answer tells where the object ends. */
+    /**
+     * Whether a response header gave the object's length. If not, only the last chunk of a response marks the end of the object.
+     */
     private boolean isEndKnown;
     private String etag;
     private ResponseInputStream<GetObjectResponse> body;
@@ -44,7 +46,10 @@ final class Download extends InputStream
         });
     }
 
-    /** A range cannot be empty, and a caller that wants no bytes still learns whether the object exists. */
+    /**
+     * Returns the value of the Range header. It requests at least one byte, because HTTP has no empty ranges and a caller that
+     * wants no bytes must still learn whether the object exists.
+     */
     private String range()
     {
         return "bytes=" + position + '-' + (UNBOUNDED == end ? "" : Long.toString(Math.max(position, end - 1)));
@@ -80,7 +85,7 @@ final class Download extends InputStream
         return body.response().sdkHttpResponse().firstMatchingHeader(name).orElse("");
     }
 
-    /** A server may send more than the requested range. */
+    /** Determines which bytes the response contains, because a server may send more than the requested range. */
     private void locate() throws IOException
     {
         final Matcher range = CONTENT_RANGE.matcher(header("content-range"));
@@ -149,7 +154,7 @@ final class Download extends InputStream
         return 0 == length ? 0 : -1;
     }
 
-    /** How many wanted bytes have come, which may be none. */
+    /** Connects or reads once. Returns the number of requested bytes received, which may be 0. */
     private int step(final byte[] bytes, final int offset, final int length) throws IOException
     {
         if (null == body)

@@ -14,16 +14,21 @@ import java.util.Collections;
 import java.util.Set;
 import java.util.WeakHashMap;
 
-/** The proxy in one environment variable. An invalid value is an error only when the proxy is needed. */
+/** The proxy specified by one environment variable. An invalid value causes an error only when the proxy is needed. */
 final class HttpProxy extends Authenticator
 {
     private final String variable;
     private final boolean isSet;
     private final URI uri;
-    /** Java would repeat a rejected password 20 times for each request, which can lock the account. */
+    /**
+     * The threads that have already supplied the password for their current request. Java would otherwise retry a rejected
+     * password 20 times per request, which can lock the account.
+     */
     private final Set<Thread> answered = Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
 
     /**
+     * Parses the value of a proxy variable.
+     *
      * @param value {@code [http://][user:password@]host[:port]}, or empty.
      */
     HttpProxy(final String variable, final String value)
@@ -38,7 +43,7 @@ final class HttpProxy extends Authenticator
         return isSet;
     }
 
-    /** Host and port. */
+    /** Returns the proxy's address as {@code host:port}. */
     String address()
     {
         final int port = port();
@@ -64,7 +69,7 @@ final class HttpProxy extends Authenticator
         if (null != uri.getUserInfo() && "https".equals(server.getScheme()))
         {
             answered.remove(Thread.currentThread());
-            connection.setAuthenticator(this); // A header would go through the tunnel to the server.
+            connection.setAuthenticator(this); // A header would be sent through the tunnel to the server.
         }
         else if (null != uri.getUserInfo())
         {

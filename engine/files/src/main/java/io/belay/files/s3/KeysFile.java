@@ -18,7 +18,10 @@ import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
 import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
 
-/** Reads keys in the form of {@code ~/.aws/credentials}, or of shell variables. An error never quotes a line. */
+/**
+ * Reads access keys from a file in the format of {@code ~/.aws/credentials} or of shell variable assignments. Error messages
+ * never quote a line of the file.
+ */
 final class KeysFile
 {
     private static final int LENGTH_MAX = 1 << 20;
@@ -30,7 +33,9 @@ final class KeysFile
     }
 
     /**
-     * @param profile the section to read if the file has sections; empty for the only one, or else {@code [default]}.
+     * Reads the credentials in a file.
+     *
+     * @param profile the section to read if the file has sections. If empty, the only section is read, or else {@code [default]}.
      */
     static AwsCredentials read(final Path file, final String profile)
     {
@@ -47,7 +52,10 @@ final class KeysFile
             AwsEnvironment.KEYS_FILE + ": " + file);
     }
 
-    /** Refuses characters that cannot be sent in a header, since the HTTP client's own error would quote the key. */
+    /**
+     * Creates credentials. Rejects characters that cannot be sent in a header, because the HTTP client's own error message would
+     * quote the key.
+     */
     static AwsCredentials keys(final String id, final String secret, final String token, final String origin)
     {
         AwsEnvironment.require((id + secret + token).matches("[!-~]*"),

@@ -14,7 +14,7 @@ import software.amazon.awssdk.services.s3.model.EncodingType;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
 import software.amazon.awssdk.services.s3.model.S3Object;
 
-/** Lists the objects below a prefix, page by page. */
+/** Lists the objects under a prefix, page by page. */
 record Listing(Requests requests, String prefix, int pageKeys)
 {
     List<StoredObject> after(final String after) throws IOException
@@ -25,7 +25,7 @@ record Listing(Requests requests, String prefix, int pageKeys)
         return List.copyOf(found.values());
     }
 
-    /** Holds one page at a time. */
+    /** Passes each object to the consumer, with only one page in memory at a time. */
     void scan(final String after, final Consumer<StoredObject> found) throws IOException
     {
         final Set<String> visited = new HashSet<>();
@@ -45,7 +45,7 @@ record Listing(Requests requests, String prefix, int pageKeys)
                 return;
             }
 
-            // Among many deleted versions a page may be empty, and still not be the last.
+            // In a bucket with many deleted versions, a page may be empty without being the last.
             startAfter = objects.isEmpty() ? null : objects.get(objects.size() - 1).key();
             token = objects.isEmpty() ? page.nextContinuationToken() : null;
         }
@@ -53,7 +53,10 @@ record Listing(Requests requests, String prefix, int pageKeys)
         throw failure("the server sends the same page repeatedly");
     }
 
-    /** Keys are URL-encoded, since that of another program may have a character that XML cannot hold. */
+    /**
+     * Requests one page. Keys are URL-encoded, because a key written by another program may contain a character that XML cannot
+     * represent.
+     */
     ListObjectsV2Response page(final String startAfter, final String token) throws IOException
     {
         final S3Config config = requests.config();
@@ -64,7 +67,7 @@ record Listing(Requests requests, String prefix, int pageKeys)
                 s3.listObjectsV2((request) -> request.bucket(config.bucket()).prefix(config.key(prefix)).maxKeys(pageKeys)
                     .encodingType(EncodingType.URL).startAfter(startAfter).continuationToken(token))).response();
 
-            // The SDK reads an empty body, or any other XML document, as an empty listing.
+            // The SDK parses an empty body, or any other XML document, as an empty listing.
             if (null == page.isTruncated() && null == page.name() && page.contents().isEmpty())
             {
                 throw new RetryableException("the server does not answer as S3 does");

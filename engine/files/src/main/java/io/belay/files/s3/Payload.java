@@ -10,8 +10,9 @@ import io.belay.files.store.Content;
 import software.amazon.awssdk.core.sync.RequestBody;
 
 /**
- * The body of a request: a range of a content, which is read once for its checksum and once for each attempt (twice
- * without TLS, where the SDK signs it). It remembers a failure of the content, which the SDK would report as one of the network.
+ * The body of a request: a range of a {@link Content}. The range is read once for its checksum and once per attempt, or twice per
+ * attempt without TLS, where the SDK signs the body. A failure to read the content is recorded, because the SDK would report it
+ * as a network failure.
  */
 final class Payload implements AutoCloseable
 {
@@ -30,7 +31,7 @@ final class Payload implements AutoCloseable
         this.length = length;
     }
 
-    /** The value of Content-MD5. The server verifies it, and Object Lock requires it. */
+    /** Returns the value of the Content-MD5 header. The server verifies it, and Object Lock requires it. */
     String md5() throws IOException
     {
         try
@@ -61,7 +62,10 @@ final class Payload implements AutoCloseable
         return RequestBody.fromContentProvider(Range::new, length, "application/octet-stream");
     }
 
-    /** Runs an attempt that sends this payload. If reading the content has failed, that is thrown and not retried. */
+    /**
+     * Runs an attempt that sends this payload. If reading the content failed, that exception is thrown and the attempt is not
+     * retried.
+     */
     <T> T sentBy(final Retries.Attempt<T> attempt) throws IOException
     {
         try
@@ -84,7 +88,7 @@ final class Payload implements AutoCloseable
         }
     }
 
-    /** Only the newest one is read. It opens the content at its first read. */
+    /** A stream over the range, which opens the content on the first read. Only the most recently created stream may be read. */
     private final class Range extends InputStream
     {
         private long leftBytes = length;

@@ -14,10 +14,10 @@ import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
 
 /**
- * An error response of S3 or STS.
+ * An error response from S3 or STS.
  *
- * @param error       as the SDK reports it.
- * @param credentials of the request, which no message may show; null if unknown.
+ * @param error       the error as the SDK reports it.
+ * @param credentials the credentials of the request, which are redacted from all messages; null if unknown.
  */
 record Refusal(AwsServiceException error, AwsCredentials credentials)
 {
@@ -46,7 +46,10 @@ record Refusal(AwsServiceException error, AwsCredentials credentials)
         return 403 == error.statusCode();
     }
 
-    /** A 404 with any other code, such as that of a missing bucket or of a proxy, says nothing about the object. */
+    /**
+     * Returns whether the object does not exist. A 404 with any other code, such as for a missing bucket or from a proxy, says
+     * nothing about the object.
+     */
     boolean isMissing()
     {
         return "NoSuchKey".equals(code());
@@ -62,19 +65,22 @@ record Refusal(AwsServiceException error, AwsCredentials credentials)
         return 412 == error.statusCode() || "PreconditionFailed".equals(code());
     }
 
-    /** Whether a multipart upload can no longer be completed. */
+    /** Returns whether a multipart upload can no longer be completed. */
     boolean isUploadGone()
     {
         return "ConditionalRequestConflict".equals(code()) || "NoSuchUpload".equals(code());
     }
 
-    /** The status, the code and the message of the server. */
+    /** Returns the HTTP status, the error code and the server's message. */
     String reason()
     {
         return (error.statusCode() + " " + quote(code())).strip() + (message().isEmpty() ? "" : " (" + quote(message()) + ')');
     }
 
-    /** What to do, beginning with punctuation; empty where the server's message is all that is known. */
+    /**
+     * Returns a remedy to append to a message, starting with punctuation. Returns an empty string if nothing is known beyond the
+     * server's message.
+     */
     String advice(final S3Config config, final Action action)
     {
         if (isOfCredentials())
@@ -91,7 +97,7 @@ record Refusal(AwsServiceException error, AwsCredentials credentials)
         };
     }
 
-    /** A 403 has many causes. Only a server that names none gets a guess. */
+    /** Suggests a remedy for a 403. That status has many causes, so a guess is offered only if the server names none. */
     private String permissionAdvice(final S3Config config, final Action action)
     {
         return !message().matches("(?i)(access ?denied|forbidden)?\\.?") ? "" :
@@ -141,13 +147,16 @@ record Refusal(AwsServiceException error, AwsCredentials credentials)
         return first(details().errorCode());
     }
 
-    /** Without a code the response had no error document, and the SDK has filled in the status line. */
+    /**
+     * Returns the server's message. A response without an error code had no error document, and the SDK's message is then only
+     * the status line.
+     */
     private String message()
     {
         return code().isEmpty() ? "" : first(details().errorMessage());
     }
 
-    /** Some servers repeat the request, with its keys. */
+    /** Redacts and shortens text from the server. Some servers echo the request, including its keys. */
     private String quote(final String text)
     {
         String hidden = credentials instanceof AwsSessionCredentials session ? text.replace(session.sessionToken(), "***") : text;

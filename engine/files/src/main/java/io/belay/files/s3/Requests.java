@@ -21,19 +21,21 @@ import software.amazon.awssdk.core.sync.ResponseTransformer;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 
-/** Sends the requests of one store through the SDK, and translates the SDK's exceptions. */
+/** Sends the requests of one {@link S3Store} through the SDK, and translates the SDK's exceptions. */
 final class Requests
 {
     private final S3Config config;
     private S3Client s3;
-    /** Where the last request went, for messages. */
+    /** The destination of the last request, for error messages. */
     private String route = "";
     private AwsCredentials credentials;
     private boolean isClosed;
 
     /**
-     * @param response null if the request was refused.
-     * @param refusal  one that the caller expects, or null.
+     * The result of one attempt.
+     *
+     * @param response the response, or null if the server returned an error.
+     * @param refusal  an error that the caller expects, or null on success.
      */
     record Result<T>(T response, Refusal refusal)
     {
@@ -67,13 +69,13 @@ final class Requests
         return new Retries(() -> failed(action, key) + route, config.limits().backOffMs());
     }
 
-    /** Sends a request until it succeeds, is refused, or has used up its retries. */
+    /** Sends a request, and retries it until it succeeds, fails permanently, or has exhausted its retries. */
     <T> T call(final Action action, final String key, final Function<S3Client, T> request) throws IOException
     {
         return retries(action, key).run(() -> attempt(action, key, (refusal) -> false, request).response());
     }
 
-    /** One attempt to read a range. It is refused if the object is missing or ends before the range. */
+    /** Makes one attempt to read a range. The result is an error response if the object is missing or ends before the range. */
     Result<ResponseInputStream<GetObjectResponse>> get(final String key, final String range) throws IOException
     {
         return attempt(Action.READ, key, (refusal) -> refusal.isMissing() || refusal.isBeyondTheEnd(), (client) ->
@@ -82,10 +84,10 @@ final class Requests
     }
 
     /**
-     * Sends a request once, and once more if its credentials were refused and have changed since.
+     * Sends a request once. Sends it a second time if its credentials were rejected and have changed since.
      *
-     * @param isExpected selects the refusals that are returned instead of thrown.
-     * @throws RetryableException when another attempt may succeed.
+     * @param isExpected selects the error responses that are returned instead of thrown.
+     * @throws RetryableException if another attempt may succeed.
      */
     <T> Result<T> attempt(
         final Action action, final String key, final Predicate<Refusal> isExpected, final Function<S3Client, T> request)
@@ -125,7 +127,7 @@ final class Requests
             }
             catch (final IllegalArgumentException ex)
             {
-                throw new IOException(failed + ": " + ex.getMessage()); // An invalid proxy.
+                throw new IOException(failed + ": " + ex.getMessage()); // The proxy variable is invalid.
             }
         }
     }
@@ -175,7 +177,7 @@ final class Requests
         }
     }
 
-    /** Returns whether there are now other credentials than those that were refused. */
+    /** Reloads the credentials if the error suggests it. Returns whether they now differ from the rejected ones. */
     private boolean reloadCredentials(final Refusal refusal, final String failed, final String message) throws IOException
     {
         if (!refusal.isOfCredentials() && !(refusal.isForbidden() && config.credentials().areStatic()))
@@ -212,7 +214,7 @@ final class Requests
                 "private CA in " + TlsSockets.CA_SOURCES);
         }
 
-        // HttpURLConnection has only this text for a proxy's response to CONNECT.
+        // HttpURLConnection reports a proxy's response to CONNECT only in this message text.
         if (RetryableException.rootMessage(failure).matches("Unable to tunnel.* 407\\b.*"))
         {
             return new AccessRefusedException(failed + ": the proxy answers 407: check the user and password in HTTPS_PROXY");
@@ -237,11 +239,11 @@ final class Requests
         }
         catch (final IOException | SdkException ignore)
         {
-            // No data depends on it.
+            // No data depends on a clean close.
         }
     }
 
-    /** The beginning of an error message. */
+    /** Returns the prefix of an error message for an action on a key. */
     String failed(final Action action, final String key)
     {
         return "could not " + action.verb + ' ' + config.url(key);

@@ -23,7 +23,9 @@ final class Retries
     }
 
     /**
-     * @param what failed, if all attempts do.
+     * Creates the retry state for one operation.
+     *
+     * @param what supplies the prefix of the error message that is used if all attempts fail.
      */
     Retries(final Supplier<String> what, final long backOffMs)
     {
@@ -46,7 +48,7 @@ final class Retries
         }
     }
 
-    /** Returns when it is time for another attempt, and throws when none is left. */
+    /** Sleeps until the next attempt is due, or throws if no attempts are left. */
     void backOff(final RetryableException failure) throws IOException
     {
         if (COUNT_MAX == count)
@@ -65,7 +67,7 @@ final class Retries
         }
     }
 
-    /** Between half of the limit and the limit, so that throttled clients do not retry together. */
+    /** Returns a random pause between half of the back-off and all of it, so that throttled clients do not retry in step. */
     static long pauseMs(final long backOffMs, final int earlierRetries)
     {
         final long limitMs = backOffMs << earlierRetries;
@@ -73,13 +75,13 @@ final class Retries
         return ThreadLocalRandom.current().nextLong(limitMs / 2, limitMs + 1);
     }
 
-    /** The operation has made progress, so earlier failures no longer count. */
+    /** Resets the retry count, because the operation has made progress. */
     void reset()
     {
         count = 0;
     }
 
-    /** Leaves the thread interrupted, for the callers further up. */
+    /** Returns the exception to throw on an interrupt, and sets the thread's interrupt status for the callers. */
     static InterruptedIOException interrupted()
     {
         Thread.currentThread().interrupt();

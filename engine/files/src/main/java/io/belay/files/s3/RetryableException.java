@@ -3,7 +3,7 @@ package io.belay.files.s3;
 import java.io.IOException;
 import java.net.UnknownHostException;
 
-/** A failure of the network or the server that the next attempt may not meet. It never leaves this package. */
+/** A network or server failure that may not recur on the next attempt. Never thrown out of this package. */
 final class RetryableException extends IOException
 {
     private static final long serialVersionUID = 1L;
@@ -18,19 +18,19 @@ final class RetryableException extends IOException
         super(message, cause);
     }
 
-    /** Of a connection that failed. */
+    /** Wraps a connection failure. */
     static RetryableException of(final Throwable failure)
     {
         return new RetryableException("the connection failed (" + rootMessage(failure) + ')', failure);
     }
 
-    /** Whether no response was received. */
+    /** Returns whether the connection failed, so that no response was received. */
     boolean isOfConnection()
     {
         return null != getCause();
     }
 
-    /** The SDK wraps the exception that has the reason. */
+    /** Returns the message of the innermost cause, because the SDK wraps the exception that states the reason. */
     static String rootMessage(final Throwable failure)
     {
         String message = failure.toString();

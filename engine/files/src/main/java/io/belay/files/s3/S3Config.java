@@ -10,16 +10,16 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * The validated configuration of a bucket, which all stores of that bucket share.
+ * The validated configuration of a bucket, shared by all {@link S3Store} instances for that bucket.
  *
- * @param bucket      name.
- * @param prefix      of all keys, without a slash at either end; may be empty.
- * @param isPathStyle whether the bucket is always named in the path, rather than in the host name where that is possible.
- * @param encryption  the server-side encryption that uploads ask for; null for the bucket's default.
- * @param kmsKey      for that encryption; null for the default key.
+ * @param bucket      the name of the bucket.
+ * @param prefix      the prefix of all keys, without a slash at either end; may be empty.
+ * @param isPathStyle whether the bucket is always named in the path. Otherwise it is named in the host name where possible.
+ * @param encryption  the server-side encryption that uploads request; null for the bucket's default.
+ * @param kmsKey      the KMS key for that encryption; null for the default key.
  * @param clients     builds the SDK's clients.
- * @param credentials that sign requests.
- * @param limits      of retries and lengths.
+ * @param credentials the credentials that sign requests.
+ * @param limits      the timeouts and sizes.
  */
 record S3Config(
     String bucket,
@@ -34,9 +34,9 @@ record S3Config(
     private static final String SCHEME = "s3://";
 
     /**
-     * Reads local files, but sends no request.
+     * Validates a configuration. Reads local files, but sends no request.
      *
-     * @throws IllegalArgumentException that says what is wrong, and what to do.
+     * @throws IllegalArgumentException if the configuration is invalid. The message states the remedy.
      */
     static S3Config of(
         final String url, final Map<String, String> settings, final Map<String, String> variables, final Limits limits)
@@ -81,7 +81,7 @@ record S3Config(
         return SCHEME + bucket + (prefix.isEmpty() ? "" : '/' + prefix);
     }
 
-    /** Of an object, or with an empty key of the store. */
+    /** Returns the URL of an object, or that of the whole cold tier if the key is empty. */
     String url(final String key)
     {
         return key.isEmpty() ? url() : SCHEME + bucket + '/' + key;

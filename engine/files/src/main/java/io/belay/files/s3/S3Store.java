@@ -13,12 +13,12 @@ import io.belay.files.store.SegmentStore;
 import io.belay.files.store.StoredObject;
 
 /**
- * Objects below a prefix of an existing bucket. The server must honour {@code If-None-Match}.
+ * Stores objects under a prefix of an existing S3 bucket. The server must honour {@code If-None-Match}.
  * <p>
- * A transient failure that outlasts the retries is a {@link io.belay.files.store.StoreUnavailableException}, and a permanent
- * refusal an {@link io.belay.files.store.AccessRefusedException}. An interrupted call throws
- * {@link java.io.InterruptedIOException} and leaves the thread interrupted; inside a stalled response body that takes until the
- * read timeout.
+ * A transient failure that persists through the retries causes a {@link io.belay.files.store.StoreUnavailableException}, and a
+ * permanent rejection an {@link io.belay.files.store.AccessRefusedException}. An interrupted call throws
+ * {@link java.io.InterruptedIOException} and leaves the thread's interrupt status set. While a response body is stalled, an
+ * interrupt takes effect only after the read timeout.
  */
 public final class S3Store implements SegmentStore
 {
@@ -32,13 +32,14 @@ public final class S3Store implements SegmentStore
     }
 
     /**
-     * The entry point of this package, which is called by reflection. It sends no request.
+     * Creates a factory of S3 object stores, without sending a request. This method is the entry point of the package, and is
+     * called by reflection.
      *
      * @param url         {@code s3://bucket} or {@code s3://bucket/prefix}.
      * @param settings    the values of {@code belay.files.s3.*}, by their full keys.
-     * @param environment of the process.
-     * @return a source of stores that share their credentials.
-     * @throws IllegalArgumentException that says what is wrong, and what to do.
+     * @param environment the environment variables of the process.
+     * @return a factory of object stores that share their credentials.
+     * @throws IllegalArgumentException if the configuration is invalid. The message states the remedy.
      */
     public static Supplier<SegmentStore> factory(
         final String url, final Map<String, String> settings, final Map<String, String> environment)
@@ -54,7 +55,7 @@ public final class S3Store implements SegmentStore
         return "s3";
     }
 
-    /** Lists one key. The right to write is not tried, since who restores need not have it. */
+    /** Checks access by listing one key. Write permission is not tested, because a user who only restores does not need it. */
     @Override
     public void init() throws IOException
     {

@@ -16,7 +16,10 @@ import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.sts.StsClient;
 
-/** Builds the SDK's clients. Each gets its region, credentials and defaults mode here, so none queries a metadata service. */
+/**
+ * Builds the SDK's clients. The region, credentials and defaults mode are set explicitly, so that no client queries a metadata
+ * service.
+ */
 final class SdkClients
 {
     private final AwsEnvironment environment;
@@ -31,8 +34,9 @@ final class SdkClients
     }
 
     /**
-     * Uploads carry Content-MD5 instead of the SDK's trailing checksums and chunked encoding, which many other servers reject.
-     * They do not send {@code Expect: 100-continue}, because HttpURLConnection then discards the body of an error response.
+     * Builds an S3 client. Uploads carry Content-MD5 instead of the SDK's trailing checksums and chunked encoding, which many
+     * S3-compatible servers reject. They do not send {@code Expect: 100-continue}, because HttpURLConnection then discards the
+     * body of an error response.
      */
     S3Client s3(final AwsCredentialsProvider credentials, final boolean isPathStyle, final ExecutionInterceptor... hooks)
     {
@@ -50,7 +54,10 @@ final class SdkClients
         return configure(StsClient.builder(), "sts", credentials, List.of()).httpClient(http).build();
     }
 
-    /** {@link Retries} is the only retry loop, since it must also cover response bodies and whole multipart uploads. */
+    /**
+     * Applies the common settings. The SDK's retries are disabled in favour of {@link Retries}, which also covers response bodies
+     * and whole multipart uploads.
+     */
     private <B extends AwsClientBuilder<B, ?>> B configure(
         final B builder, final String service, final AwsCredentialsProvider credentials, final List<ExecutionInterceptor> hooks)
     {
@@ -76,7 +83,7 @@ final class SdkClients
         return environment.region();
     }
 
-    /** The server and the proxy, if there is one, for messages. */
+    /** Describes the server and the proxy, if any, for error messages. */
     String route(final URI server)
     {
         return connections.route(server);

@@ -30,7 +30,7 @@ final class TlsSockets extends SSLSocketFactory
         this.sockets = sockets;
     }
 
-    /** As for the AWS CLI, a CA file replaces the default trust store. */
+    /** Creates the socket factory. As in the AWS CLI, a CA file replaces the default trust store. */
     static TlsSockets of(final AwsEnvironment environment)
     {
         final String file = AwsEnvironment.first(environment.setting(AwsEnvironment.CA_FILE),

@@ -11,13 +11,14 @@ import software.amazon.awssdk.services.s3.model.CompleteMultipartUploadResponse;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
 import software.amazon.awssdk.services.s3.model.CreateMultipartUploadResponse;
 
-/** Writes one object unless its key is taken. */
+/** Uploads one object unless its key already exists. */
 record Upload(Requests requests, String key, Content content)
 {
     private static final int PART_COUNT_MAX = 10_000;
     /**
-     * A server that refuses a longer body may close the connection before it has all of it, and the HTTP client then loses the
-     * response. So a short request goes first. It also detects expired keys, and avoids sending an object that exists.
+     * Longer uploads are preceded by a small request. A server that rejects a long body may close the connection before it has
+     * received all of it, and the HTTP client then loses the response. The small request also detects expired keys, and avoids
+     * uploading an object that already exists.
      */
     private static final int SMALL_BYTES_MAX = 64 * 1024;
     private static final Duration ABORT_TIMEOUT_AFTER_INTERRUPT = Duration.ofSeconds(1);
@@ -87,7 +88,10 @@ record Upload(Requests requests, String key, Content content)
         }
     }
 
-    /** Recovers the reason of a lost refusal: starting a multipart upload needs the same permissions, and has no body. */
+    /**
+     * Recovers the reason for a rejection whose response was lost, by starting a multipart upload. That request needs the same
+     * permissions, but has no body.
+     */
     private void throwIfForbidden() throws IOException
     {
         try
@@ -100,7 +104,7 @@ record Upload(Requests requests, String key, Content content)
         }
         catch (final RetryableException ignore)
         {
-            // The first failure is reported.
+            // The caller reports the original failure.
         }
     }
 
@@ -172,7 +176,8 @@ record Upload(Requests requests, String key, Content content)
             return attempt;
         });
 
-        // After a conflict S3 wants all parts again. An upload is also gone if it was completed and that response was lost.
+        // After a conflict, S3 requires all parts to be uploaded again. The upload id is also unknown if the upload was completed
+        // but the response was lost.
         if (result.isRefused(Refusal::isUploadGone) && !exists())
         {
             throw new RetryableException("the server answers " + result.refusal().reason());
@@ -181,12 +186,15 @@ record Upload(Requests requests, String key, Content content)
         return null != result.response();
     }
 
-    /** One attempt, even on an interrupted thread. The bucket's lifecycle rule removes what remains. */
+    /**
+     * Tries once to abort a multipart upload, even on an interrupted thread. If that fails, the parts remain until a lifecycle
+     * rule of the bucket removes them.
+     */
     private void abort(final String id)
     {
         if (AwsEnvironment.first(id).isEmpty())
         {
-            return; // Without an id, the request could be taken for one that deletes the object.
+            return; // Without an upload id, the server could treat the request as a delete of the object.
         }
 
         final boolean isInterrupted = Thread.interrupted();
@@ -198,7 +206,7 @@ record Upload(Requests requests, String key, Content content)
         }
         catch (final IOException ignore)
         {
-            // The failure that led here is reported.
+            // The caller reports the failure that caused the abort.
         }
         finally
         {

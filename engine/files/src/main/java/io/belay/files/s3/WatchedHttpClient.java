@@ -17,8 +17,9 @@ import software.amazon.awssdk.http.HttpExecuteResponse;
 import software.amazon.awssdk.http.SdkHttpClient;
 
 /**
- * Adds what HttpURLConnection lacks: a write timeout, and a response to interrupts. Until the response headers arrive, another
- * thread watches the request and closes its connection if necessary. The response body has only the read timeout.
+ * Adds two features that HttpURLConnection lacks: a write timeout and interruptibility. Until the response headers arrive, a
+ * watchdog thread monitors the request and closes its connection if necessary. The response body is covered only by the read
+ * timeout.
  */
 record WatchedHttpClient(SdkHttpClient http, long stallMs) implements SdkHttpClient
 {
@@ -48,7 +49,7 @@ record WatchedHttpClient(SdkHttpClient http, long stallMs) implements SdkHttpCli
         private final CountDownLatch done = new CountDownLatch(1);
         private final ExecutableHttpRequest request;
         private volatile long progressNs = System.nanoTime();
-        /** Reading the content may be rate-limited, which is not a stall. */
+        /** Time spent reading the content does not count as a stall, because the read may be rate-limited. */
         private volatile boolean isReadingContent;
         private volatile boolean isStalled;
 
@@ -120,7 +121,10 @@ record WatchedHttpClient(SdkHttpClient http, long stallMs) implements SdkHttpCli
             }
         }
 
-        /** Disconnecting is not thread-safe: it fails if the caller closes the connection at the same moment. */
+        /**
+         * Closes the connection. Disconnecting is not thread-safe, and fails if the caller closes the connection at the same
+         * moment.
+         */
         @Override
         public void abort()
         {

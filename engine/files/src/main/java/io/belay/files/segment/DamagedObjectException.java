@@ -4,7 +4,7 @@ import java.io.IOException;
 
 import io.belay.files.store.SegmentStore;
 
-/** An object of a cold tier is not what was written, or not what its name says. Reading it again is of no use. */
+/** Thrown when an object in a cold tier is corrupt or does not match its name. Retrying the read does not help. */
 public final class DamagedObjectException extends IOException
 {
     private static final long serialVersionUID = 1L;
@@ -12,9 +12,11 @@ public final class DamagedObjectException extends IOException
     private final transient ObjectName name;
 
     /**
-     * @param store that holds it.
-     * @param name  of the object.
-     * @param why   as the end of a sentence about it.
+     * Creates the exception.
+     *
+     * @param store the object store that contains the object.
+     * @param name  the name of the object.
+     * @param why   the problem, worded to follow the object's name in a sentence.
      */
     public DamagedObjectException(final SegmentStore store, final ObjectName name, final String why)
     {

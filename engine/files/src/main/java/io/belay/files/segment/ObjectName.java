@@ -14,38 +14,43 @@ import io.belay.files.store.StoredObject;
 import io.belay.wire.MarketId;
 
 /**
- * What the name of an object in a cold tier says, as {@code MARKET/FIRST-LAST-EPOCH.segment}. Names sort by market and position.
- * Equal names are equal entries, since an epoch has one owner.
+ * The parsed name of an object in a cold tier, such as {@code MARKET/FIRST-LAST-EPOCH.segment}. Names sort by market and
+ * position. Objects with equal names contain the same entries, because an epoch has only one owner.
  *
- * @param kind     of the object.
- * @param marketId of its market.
- * @param first    position of its first entry; of a snapshot that of its frame.
- * @param last     position of its last entry.
- * @param epoch    of that entry; of an origin the id of the journal in which the market was begun.
+ * @param kind     the kind of the object.
+ * @param marketId the id of the object's market.
+ * @param first    the position of the first entry. For a snapshot, the position of its frame.
+ * @param last     the position of the last entry.
+ * @param epoch    the epoch of the last entry. For an origin object, the id of the journal in which the market was created.
  */
 public record ObjectName(Kind kind, long marketId, long first, long last, long epoch)
 {
-    /** The order of one market's objects in a listing, except that kinds of the same range and epoch follow {@link Kind}. */
+    /**
+     * Sorts one market's objects as a listing does, except that objects with the same range and epoch are in {@link Kind} order.
+     */
     public static final Comparator<ObjectName> ORDER = Comparator.comparingLong(ObjectName::first)
         .thenComparingLong(ObjectName::last).thenComparingLong(ObjectName::epoch).thenComparing(ObjectName::kind);
 
     private static final Pattern FORM =
         Pattern.compile("([0-9a-f]{16})/(\\d{18})-(\\d{18})-([0-9a-f]{16})\\.(segment|rest|snapshot|origin)");
 
-    /** What is kept of a market. */
+    /** The kinds of object that are stored for a market. */
     public enum Kind
     {
-        /** Entries up to a cut. */
+        /** A complete segment: the entries up to a segment boundary. */
         SEGMENT,
-        /** Entries behind the last cut, in the form of a segment, until that is there. */
+        /**
+         * A partial segment: entries after the last boundary, in the segment format. It is deleted once a longer object contains
+         * them.
+         */
         REST,
-        /** A snapshot's file as a node has it. */
+        /** A snapshot file, in the same format as on a node. */
         SNAPSHOT,
-        /** The market's name. It tells a market from one of the same name in another cluster. */
+        /** Contains the market's name, and distinguishes the market from one of the same name in another cluster. */
         ORIGIN
     }
 
-    /** Null when it is something else. */
+    /** Parses an object name. Returns null if the text is not the name of a market's object. */
     public static ObjectName parse(final String text)
     {
         final Matcher parts = FORM.matcher(text);
@@ -61,7 +66,7 @@ public record ObjectName(Kind kind, long marketId, long first, long last, long e
         return name.first <= name.last && (name.first > 0 || Kind.ORIGIN == name.kind) ? name : null;
     }
 
-    /** Those of a market in a store, from a position on, in their order. */
+    /** Lists the objects of a market whose first position is at least {@code from}, sorted by name. */
     public static List<ObjectName> list(final SegmentStore store, final long marketId, final long from) throws IOException
     {
         final String prefix = MarketId.toHex(marketId) + '/';
@@ -69,7 +74,7 @@ public record ObjectName(Kind kind, long marketId, long first, long last, long e
         return of(store.list(prefix, prefix + digits(from)));
     }
 
-    /** What else a listing has is somebody else's. */
+    /** Parses the names in a listing, and skips those that are not objects of a market. */
     public static List<ObjectName> of(final List<StoredObject> listing)
     {
         return listing.stream().map((object) -> parse(object.name())).filter(Objects::nonNull).toList();
@@ -82,7 +87,7 @@ public record ObjectName(Kind kind, long marketId, long first, long last, long e
         return "0".repeat(18 - digits.length()) + digits;
     }
 
-    /** Whether it is a segment or a rest. */
+    /** Returns whether the object is a complete or partial segment. */
     public boolean hasEntries()
     {
         return Kind.SEGMENT == kind || Kind.REST == kind;

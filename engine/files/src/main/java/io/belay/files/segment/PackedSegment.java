@@ -23,13 +23,14 @@ import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * A segment in memory: its head, then blocks. A block has its packed and its unpacked length, 4 bytes each, then whole entries,
- * each behind its length, deflated. It ends with the entry that makes it 256 KiB long.
+ * A compressed segment in memory: a header followed by blocks. Each block consists of its compressed length (4 bytes), its
+ * uncompressed length (4 bytes), and a deflated sequence of complete, length-prefixed entries. A block ends with the entry that
+ * brings its uncompressed length to 256 KiB.
  */
 public final class PackedSegment implements Content
 {
     static final int BLOCK_LENGTH = 256 << 10;
-    /** A frame of 1 MiB, or an EpochStart with a long chain. */
+    /** Large enough for a 1 MiB frame, or for an EpochStart with a long epoch chain. */
     static final int ENTRY_LENGTH_MAX = 2 << 20;
     static final int BLOCK_HEADER_LENGTH = 2 * Integer.BYTES;
 
@@ -42,7 +43,7 @@ public final class PackedSegment implements Content
         this.head = head;
     }
 
-    /** Takes entries, of one market and in order. */
+    /** Builds a segment from consecutive entries of one market. */
     public static final class Builder
     {
         private final Pace pace;
@@ -56,14 +57,16 @@ public final class PackedSegment implements Content
         private long entriesLength;
 
         /**
-         * @param pace that is told of each block.
+         * Creates an empty builder.
+         *
+         * @param pace is charged with the uncompressed length of each block.
          */
         public Builder(final Pace pace)
         {
             this.pace = pace;
         }
 
-        /** From 0 to its capacity. */
+        /** Adds an entry, which spans the whole buffer. */
         public void add(final DirectBuffer entry)
         {
             if (0 == entriesLength)
@@ -110,7 +113,7 @@ public final class PackedSegment implements Content
             blockLength = 0;
         }
 
-        /** Once, behind one entry at least. */
+        /** Builds the segment. Call this once, after adding at least one entry. */
         public PackedSegment build()
         {
             if (blockLength > 0)
@@ -128,7 +131,7 @@ public final class PackedSegment implements Content
         }
     }
 
-    /** Of bytes that cannot be compressed, by any version of zlib. */
+    /** Returns an upper bound on the deflated length of incompressible data, for any version of zlib. */
     static int packedLengthMax(final int length)
     {
         return length + length / 7 + 64;

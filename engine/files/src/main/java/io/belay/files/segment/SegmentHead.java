@@ -16,19 +16,21 @@ import io.belay.wire.MessageGuard;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * What a segment says of itself. It is a function of its entries alone, so one that was made from the middle on is the same file.
+ * The header of a segment. The header depends only on the entries, so a writer that resumes in the middle of a segment produces
+ * the same object.
  *
- * @param marketId      of the entries.
- * @param previousEpoch of the entry before the first one: the same epoch at a position is the same history.
- * @param firstPosition of the entries.
- * @param lastPosition  of the entries.
- * @param lastEpoch     of the last entry.
- * @param txidBefore    of the last frame before the first entry.
- * @param lastTxid      of the last frame up to the last entry.
- * @param firstHlc      of the first entry.
- * @param lastHlc       of the last entry.
- * @param entriesLength in bytes, each entry behind its length.
- * @param sha256        of these bytes, which does not depend on the compressor.
+ * @param marketId      the id of the market.
+ * @param previousEpoch the epoch of the entry before the first one. Two logs with the same epoch at a position share their
+ *                      history up to it.
+ * @param firstPosition the position of the first entry.
+ * @param lastPosition  the position of the last entry.
+ * @param lastEpoch     the epoch of the last entry.
+ * @param txidBefore    the txid of the last frame before the first entry.
+ * @param lastTxid      the txid of the last frame at or before the last entry.
+ * @param firstHlc      the timestamp of the first entry.
+ * @param lastHlc       the timestamp of the last entry.
+ * @param entriesLength the uncompressed length in bytes of the entries, including their length prefixes.
+ * @param sha256        the digest of those uncompressed bytes, so it does not depend on the compressor.
  */
 public record SegmentHead(
     long marketId,
@@ -43,10 +45,10 @@ public record SegmentHead(
     long entriesLength,
     Sha256 sha256)
 {
-    /** In bytes. */
+    /** The encoded length of the header in bytes. */
     public static final int LENGTH = MessageHeaderEncoder.ENCODED_LENGTH + SegmentHeadEncoder.BLOCK_LENGTH;
 
-    /** Reads no more of an object than this. */
+    /** Reads and validates the header of an object, without downloading the rest. */
     public static SegmentHead of(final SegmentStore store, final ObjectName name) throws IOException
     {
         try (InputStream in = store.open(name.toString(), 0, LENGTH))
@@ -85,7 +87,7 @@ public record SegmentHead(
         return head;
     }
 
-    /** Under which it is stored. */
+    /** Returns the name under which the segment is stored. */
     public ObjectName name(final ObjectName.Kind kind)
     {
         return new ObjectName(kind, marketId, firstPosition, lastPosition, lastEpoch);

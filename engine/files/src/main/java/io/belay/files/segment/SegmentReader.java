@@ -20,8 +20,8 @@ import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Reads the entries of a segment or a rest. Each one is checked before it is handed over: form, checksum, market and position.
- * Before the last ones are, all of it is compared with the head.
+ * Reads the entries of a complete or partial segment. The format, checksum, market and position of each entry are verified before
+ * it is returned. The digest of the whole segment is verified before any entry of the last block is returned.
  */
 public final class SegmentReader implements AutoCloseable
 {
@@ -41,8 +41,10 @@ public final class SegmentReader implements AutoCloseable
     private long nextPosition;
 
     /**
-     * @throws NoSuchFileException    when it is not there.
-     * @throws DamagedObjectException when its head is not that of its name.
+     * Opens an object and reads its header.
+     *
+     * @throws NoSuchFileException if the object does not exist.
+     * @throws DamagedObjectException if the header is corrupt or does not match the name.
      */
     public SegmentReader(final SegmentStore store, final ObjectName name) throws IOException
     {
@@ -69,8 +71,10 @@ public final class SegmentReader implements AutoCloseable
     }
 
     /**
-     * @return the next entry, from 0 to its capacity and valid until the next call; null at the end.
-     * @throws DamagedObjectException when that is not what was written.
+     * Reads the next entry.
+     *
+     * @return the entry, which spans the whole buffer and is valid until the next call; null at the end.
+     * @throws DamagedObjectException if the object is corrupt.
      */
     public DirectBuffer next() throws IOException
     {

@@ -1,7 +1,8 @@
 /**
- * A range of one market's committed entries as a file: the same at each node.
+ * The format of a segment: an object that contains a range of one market's committed entries. Every node produces the same
+ * segments.
  * <p>
- * Where to begin: {@link io.belay.files.segment.PackedSegment} has the layout, {@link io.belay.files.segment.ObjectName} the
- * names.
+ * Start reading at {@link io.belay.files.segment.PackedSegment} for the layout, and at {@link io.belay.files.segment.ObjectName}
+ * for the naming scheme.
  */
 package io.belay.files.segment;

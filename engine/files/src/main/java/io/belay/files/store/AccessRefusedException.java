@@ -3,8 +3,8 @@ package io.belay.files.store;
 import java.io.IOException;
 
 /**
- * The store has refused one request, and will refuse it again until an operator changes something: a missing permission, invalid
- * credentials, a locked or archived object. Other requests may succeed.
+ * Thrown when the object store rejects a request and will keep rejecting it until an operator intervenes, for example because of
+ * a missing permission, invalid credentials, or a locked or archived object. Other requests may succeed.
  */
 public final class AccessRefusedException extends IOException
 {

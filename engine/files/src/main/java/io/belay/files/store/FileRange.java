@@ -5,7 +5,7 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 
-/** Reads a part of a file, whose channel others may read meanwhile. */
+/** Streams a byte range of a file. Uses positional reads, so other readers can share the channel. */
 public final class FileRange extends InputStream
 {
     private final FileChannel channel;
@@ -14,10 +14,12 @@ public final class FileRange extends InputStream
     private long left;
 
     /**
-     * @param channel of the file.
-     * @param offset  of the first byte.
-     * @param length  at the most.
-     * @param isOwner whether closing this closes the channel.
+     * Creates a stream.
+     *
+     * @param channel the open file.
+     * @param offset  the offset of the first byte.
+     * @param length  the maximum number of bytes to read.
+     * @param isOwner whether closing this stream also closes the channel.
      */
     public FileRange(final FileChannel channel, final long offset, final long length, final boolean isOwner)
     {

@@ -25,13 +25,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Objects as files below a folder, which processes of several machines may share. The folder is never made here: where a disk was
- * not mounted, all would go to the one below it.
+ * Stores objects as files under a directory, which processes on several machines may share. This class never creates that
+ * directory: if its disk were not mounted, all objects would be written to the file system underneath the mount point.
  */
 public final class FolderStore implements SegmentStore
 {
     private static final String TEMPORARY_PREFIX = ".writing-";
-    /** The node's syncs may wait behind it, where the folder is on its disk. */
+    /**
+     * The number of bytes written between fsyncs. If the directory is on the node's disk, the node's fsyncs may have to wait for
+     * this much data.
+     */
     private static final int FORCED_LENGTH = 1 << 20;
     private static final long ABANDONED_MS = TimeUnit.DAYS.toMillis(1);
 
@@ -39,7 +42,9 @@ public final class FolderStore implements SegmentStore
     private boolean isClosed;
 
     /**
-     * @param folder that is there.
+     * Creates an object store without accessing the disk.
+     *
+     * @param folder an existing directory.
      */
     public FolderStore(final Path folder)
     {
@@ -84,7 +89,10 @@ public final class FolderStore implements SegmentStore
         return prefix.isEmpty() ? folder : file(prefix.substring(0, prefix.length() - 1));
     }
 
-    /** Whatever has a valid name and cannot be read is an error: leaving it out would hide objects from a rebuild. */
+    /**
+     * Lists a directory recursively. An unreadable file with a valid name is an error, because skipping it would hide objects
+     * from a rebuild.
+     */
     private static void collect(final Path place, final String prefix, final String after, final Consumer<StoredObject> found)
         throws IOException
     {
@@ -116,7 +124,7 @@ public final class FolderStore implements SegmentStore
         }
         catch (final NoSuchFileException ignore)
         {
-            // Nothing was ever written there.
+            // Nothing has been written under this prefix.
         }
         catch (final AccessDeniedException ex)
         {
@@ -140,7 +148,7 @@ public final class FolderStore implements SegmentStore
             "Replace it with the real file or directory, or remove it");
     }
 
-    /** Null when it was deleted meanwhile. */
+    /** Returns the attributes of a file, or null if it has just been deleted. */
     private static BasicFileAttributes attributesOf(final Path file) throws IOException
     {
         try
@@ -159,7 +167,7 @@ public final class FolderStore implements SegmentStore
         return new FileRange(channel(name), offset, length, true);
     }
 
-    /** To read an object at any place; the caller closes it. */
+    /** Opens an object for random access. The caller must close the channel. */
     public FileChannel channel(final String name) throws IOException
     {
         init();
@@ -210,7 +218,10 @@ public final class FolderStore implements SegmentStore
         }
     }
 
-    /** A link fails where the name is taken. Without links a rename must do: two who race write the same entries. */
+    /**
+     * Gives the temporary file its final name, and returns false if that name exists. Creating a hard link does this atomically.
+     * Without hard links, a rename is good enough, because two racing writers write the same entries.
+     */
     private static boolean publish(final Path temporary, final Path file) throws IOException
     {
         try
@@ -232,7 +243,7 @@ public final class FolderStore implements SegmentStore
         }
     }
 
-    /** Deletes what a writer that was killed has left more than a day ago. */
+    /** Deletes the temporary files that killed writers left more than a day ago. */
     public void sweep() throws IOException
     {
         try (DirectoryStream<Path> files = Files.newDirectoryStream(folder, TEMPORARY_PREFIX + "*"))
@@ -264,7 +275,7 @@ public final class FolderStore implements SegmentStore
         }
         catch (final NoSuchFileException ex)
         {
-            throw notAnObject(ex.getFile()); // The object may exist behind the link, so it is not reported as absent.
+            throw notAnObject(ex.getFile()); // The object may exist behind the symbolic link, so it is not reported as absent.
         }
     }
 

@@ -7,7 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
-/** Steps on folders that survive a power cut, and stay below their root. */
+/** Directory operations: durable creation, path resolution that stays within a root, and checks of age and free space. */
 public final class Folders
 {
     private Folders()
@@ -15,10 +15,12 @@ public final class Folders
     }
 
     /**
-     * @param root that may itself be a link.
-     * @param name of parts with slashes between them, none of them {@code ..}.
-     * @return where that is.
-     * @throws NoSuchFileException when a link lies on the way, which might lead anywhere.
+     * Resolves a relative name under a root without following symbolic links.
+     *
+     * @param root the root directory, which may itself be a symbolic link.
+     * @param name path components separated by slashes, none of them {@code ..}.
+     * @return the resolved path.
+     * @throws NoSuchFileException if a component is a symbolic link, which could lead outside the root.
      */
     public static Path below(final Path root, final String name) throws NoSuchFileException
     {
@@ -35,7 +37,7 @@ public final class Folders
         return path;
     }
 
-    /** With those above it. */
+    /** Durably creates a directory and any missing parents. */
     public static void make(final Path folder) throws IOException
     {
         if (!Files.isDirectory(folder))
@@ -47,7 +49,7 @@ public final class Folders
         }
     }
 
-    /** By the time when it was last written. */
+    /** Deletes a file if it was last modified more than {@code ageMs} ago. */
     public static void deleteIfOlder(final Path file, final long ageMs) throws IOException
     {
         final long writtenMs = file.toFile().lastModified();
@@ -58,9 +60,10 @@ public final class Folders
     }
 
     /**
-     * The disk may be a node's, which refuses appends when that is full: so a gigabyte stays free, or a twentieth of a small one.
+     * Checks that a write leaves a reserve of free space: 1 GiB or 5% of the disk, whichever is less. The disk may be shared with
+     * a node, which rejects appends when it is full.
      *
-     * @throws IOException when so many bytes more would leave less.
+     * @throws IOException if writing the given number of bytes would leave less than the reserve.
      */
     public static void requireRoom(final Path folder, final long bytes) throws IOException
     {

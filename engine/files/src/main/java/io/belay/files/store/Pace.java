@@ -6,13 +6,16 @@ import java.io.InputStream;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/** Keeps the threads that move files, all together, below so many bytes a second: the node's appends need disk and processors. */
+/**
+ * Limits the combined rate, in bytes per second, of the threads that transfer files. This leaves disk bandwidth and CPU time for
+ * the node's appends. Thread-safe.
+ */
 public final class Pace
 {
-    /** Never waits. */
+    /** A rate limiter that never blocks. */
     public static final Pace NONE = new Pace(0);
 
-    /** A shorter sleep costs a machine with capped processors more than it gives. */
+    /** Shorter sleeps are deferred, because on a machine with a CPU quota they cost more CPU time than they free. */
     private static final long SLEEP_NS_MIN = TimeUnit.MILLISECONDS.toNanos(2);
     private static final long FSYNC_LENGTH = 256 << 10;
     private static final long UNLIMITED_FSYNC_LENGTH = 4 << 20;
@@ -21,7 +24,9 @@ public final class Pace
     private long freeNs = System.nanoTime();
 
     /**
-     * @param bytesPerSecond 0 for no limit.
+     * Creates a rate limiter.
+     *
+     * @param bytesPerSecond the limit, or 0 for no limit.
      */
     public Pace(final long bytesPerSecond)
     {
@@ -29,15 +34,15 @@ public final class Pace
     }
 
     /**
-     * Returns after how many bytes a writer should fsync its file. The kernel writes unsynced data in one burst, and the node's
-     * fsyncs wait behind it. Without a limit, throughput matters more.
+     * Returns the number of bytes after which a writer should fsync its file. The kernel writes dirty pages in one burst, and the
+     * node's fsyncs wait for it. Without a rate limit the value is larger, because throughput matters more.
      */
     public long fsyncLength()
     {
         return 0 == bytesPerSecond ? UNLIMITED_FSYNC_LENGTH : FSYNC_LENGTH;
     }
 
-    /** So many bytes were moved: sleeps until more may be. */
+    /** Accounts for bytes that were transferred, and sleeps until the rate permits more. */
     public void take(final long bytes)
     {
         final long aheadNs = 0 == bytesPerSecond ? 0 : book((long)(1e9 * bytes / bytesPerSecond));
@@ -47,7 +52,10 @@ public final class Pace
         }
     }
 
-    /** Time that was not used is not made up for, but for the work between two calls. */
+    /**
+     * Reserves time for a transfer, and returns how long to wait. Unused time does not accumulate, apart from an allowance for
+     * the work between two calls.
+     */
     private synchronized long book(final long costNs)
     {
         final long nowNs = System.nanoTime();
@@ -56,7 +64,7 @@ public final class Pace
         return freeNs - nowNs;
     }
 
-    /** The same content, read at this pace. */
+    /** Returns a view of the content whose reads are limited by this rate limiter. */
     public Content of(final Content content)
     {
         return new Content()

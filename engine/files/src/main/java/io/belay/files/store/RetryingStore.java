@@ -12,7 +12,10 @@ import java.util.function.LongConsumer;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.NanoClock;
 
-/** Repeats calls while a store is {@link StoreUnavailableException unavailable}. A download continues where it broke. */
+/**
+ * Retries calls while an object store is {@link StoreUnavailableException unavailable}. An interrupted download resumes at the
+ * offset where it failed.
+ */
 public final class RetryingStore implements SegmentStore
 {
     private static final long PAUSE_NS_MIN = TimeUnit.MILLISECONDS.toNanos(250);
@@ -32,12 +35,14 @@ public final class RetryingStore implements SegmentStore
     }
 
     /**
-     * @param store         that is used, and closed with this one.
-     * @param initTimeoutNs how long {@link #init} is repeated. A wrong address looks like an outage, so this may be short.
-     * @param timeoutNs     how long any other call is repeated. Each success starts the time again.
-     * @param clock         for both.
-     * @param pause         waits for about so many nanoseconds.
-     * @param log           is told of an outage now and then.
+     * Wraps an object store.
+     *
+     * @param store         the underlying object store, which is closed together with this one.
+     * @param initTimeoutNs how long {@link #init} is retried. A wrong address looks like an outage, so this may be short.
+     * @param timeoutNs     how long any other call is retried. Each successful read restarts the timeout.
+     * @param clock         measures both timeouts.
+     * @param pause         sleeps for about the given number of nanoseconds.
+     * @param log           periodically receives a message during an outage.
      */
     public RetryingStore(
         final SegmentStore store,

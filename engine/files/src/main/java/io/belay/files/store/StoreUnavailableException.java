@@ -3,8 +3,8 @@ package io.belay.files.store;
 import java.io.IOException;
 
 /**
- * A transient failure of the whole store that outlasted the client's retries: a server error, throttling, a timeout or a refused
- * connection. The same call may succeed later.
+ * Thrown when a transient failure of the whole object store persists through the client's retries: a server error, throttling, a
+ * timeout or a refused connection. The same call may succeed later.
  */
 public final class StoreUnavailableException extends IOException
 {

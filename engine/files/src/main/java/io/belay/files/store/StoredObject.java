@@ -1,15 +1,20 @@
 package io.belay.files.store;
 
 /**
- * One line of a listing.
+ * Describes one object in a listing of a {@link SegmentStore}. Immutable and thread-safe.
  *
- * @param name       of the object.
- * @param length     in bytes.
- * @param modifiedMs when the object was written, in milliseconds since 1970 by the store's clock; 0 if unknown.
+ * @param name       the full name of the object, including the prefix that was listed.
+ * @param length     the length of the object in bytes.
+ * @param modifiedMs Unix time in milliseconds at which the object was written, by the object store's clock; 0 if unknown.
  */
 public record StoredObject(String name, long length, long modifiedMs)
 {
-    /** An object whose time of writing is unknown. */
+    /**
+     * Describes an object whose modification time is unknown.
+     *
+     * @param name   the full name of the object.
+     * @param length the length of the object in bytes.
+     */
     public StoredObject(final String name, final long length)
     {
         this(name, length, 0);

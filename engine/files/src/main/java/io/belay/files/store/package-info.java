@@ -1,6 +1,6 @@
 /**
- * Places where objects are kept by name, and written once. They know nothing of what the objects hold.
+ * Object stores: storage for named, write-once objects, with no knowledge of their content.
  * <p>
- * Where to begin: {@link io.belay.files.store.SegmentStore}.
+ * Start reading at {@link io.belay.files.store.SegmentStore}.
  */
 package io.belay.files.store;
