@@ -60,7 +60,7 @@ class AwsSdkTest
             assertEquals(folder.toString(), open(classPath, folder.toString(), "").toString());
             final Throwable refusal = assertThrows(
                 InvocationTargetException.class, () -> open(classPath, "s3://cold", "http://127.0.0.1:1")).getCause();
-            assertTrue(refusal.getMessage().contains("copy the folder lib/aws"), refusal::toString);
+            assertTrue(refusal.getMessage().contains("copy the directory lib/aws"), refusal::toString);
         }
     }
 

@@ -97,7 +97,7 @@ class AnnouncedFilesTest
             expect(2, "belay: '", site.files(ALPHA, "add", source.resolve("empty"), "--as", name));
         }
 
-        expect(2, "is not announced", site.files(ALPHA, "rm", "rates/empty", "unknown"));
+        expect(2, "is not a published file", site.files(ALPHA, "rm", "rates/empty", "unknown"));
         expect(6, "there is no", site.files(ALPHA, "add", source.resolve("empty"), directory.resolve("none")));
         expect(2, "nobody could pull", site.files(ALPHA, "add", source, "-Dbelay.node.alpha.files="));
         expect(2, "differs only by case", site.files(ALPHA, "add", source.resolve("empty"), "--as", "Rates/other"));

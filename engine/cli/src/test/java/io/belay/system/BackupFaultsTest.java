@@ -218,7 +218,7 @@ class BackupFaultsTest
         awaitPoint(QUIET, (point) -> RecoveryPoint.State.OK != point.state() && point.pendingSinceMs() > 0);
 
         process.terminate();
-        assertTrue(process.output().contains("stopped before all entries were known to be stored: 'QUIET'"), process::output);
+        assertTrue(process.output().contains("stopped before all entries were known to be uploaded: 'QUIET'"), process::output);
         site.runFiles(ALPHA).awaitLine("belay: cold tier: market 'QUIET' cannot be uploaded");
         Files.delete(folder(QUIET));
         awaitStored(QUIET, 0);
@@ -315,7 +315,7 @@ class BackupFaultsTest
             assertEquals(60, drill.append(ALPHA, 50, 100));
             for (final String node : List.of(ALPHA, BETA))
             {
-                drill.runFiles(node).awaitLine("belay: cold tier: waits: this cluster is a rehearsal").terminate();
+                drill.runFiles(node).awaitLine("belay: cold tier: retrying after error: this cluster is a rehearsal").terminate();
             }
 
             awaitStored(BTC, site.append(ALPHA, 5, 100));
@@ -350,7 +350,7 @@ class BackupFaultsTest
         Files.delete(first(".origin"));
 
         standby.awaitLine("belay: cold tier: market 'BTC-USD' can be rebuilt again");
-        assertFalse(standby.output().contains("two histories"), standby::output);
+        assertFalse(standby.output().contains("diverged histories"), standby::output);
     }
 
     private static boolean isReadToEnd(final RunningNode node)

@@ -92,13 +92,13 @@ class ColdTierTest
     {
         expect(2, "there is nothing to do", site.files(ALPHA, "run", "-Dbelay.files.cold="));
         expect(2, "did you mean 'belay.files.rate'", site.files(ALPHA, "run", "-Dbelay.files.rat=1m"));
-        expect(2, "a folder, or s3://", site.files(ALPHA, "run", "-Dbelay.files.cold=gs://bucket"));
+        expect(2, "a directory or s3://", site.files(ALPHA, "run", "-Dbelay.files.cold=gs://bucket"));
         expect(2, "a port of its own",
             site.files(ALPHA, "run", "-Dbelay.node.alpha.files=" + site.cluster.get("belay.node.beta.endpoint")));
-        expect(6, "is no folder: make it, or mount its disk", site.files(ALPHA, "run", "-Dbelay.files.cold=" + copy));
+        expect(6, "is not a directory: create it, or mount its disk", site.files(ALPHA, "run", "-Dbelay.files.cold=" + copy));
 
-        site.runFiles(ALPHA).awaitLine("belay: cold tier: waits: node 'alpha' does not use");
-        expect(6, "another 'belay files' works in", site.files(ALPHA, "run"));
+        site.runFiles(ALPHA).awaitLine("belay: cold tier: retrying after error: node 'alpha' does not use");
+        expect(6, "another 'belay files' process is using", site.files(ALPHA, "run"));
     }
 
     @Test
@@ -110,11 +110,13 @@ class ColdTierTest
         awaitStored(cold, site.append(ALPHA, 1_000, 100));
         assertEquals(143, process.terminate());
 
-        expect(6, "is there and not empty", belay("rebuild", site.alpha.directory(), "--from", cold));
+        expect(6, "already exists and is not empty", belay("rebuild", site.alpha.directory(), "--from", cold));
         expect(2, "--to wants txid:N", belay("rebuild", copy, "--from", cold, "--to", "17"));
-        expect(6, "lies behind the last one there, 1000", belay("rebuild", copy, "--from", cold, "--to", "txid:1001"));
-        expect(6, "lies before its first entry", belay("rebuild", copy, "--from", cold, "--to", "2020-01-01", "--market", BTC));
-        expect(6, "there is no entry of it", belay("rebuild", copy, "--from", cold, "--market", "ETH-USD"));
+        expect(6, "is after the last txid in the cold tier, 1000",
+            belay("rebuild", copy, "--from", cold, "--to", "txid:1001"));
+        expect(6, "is before the market's first entry",
+            belay("rebuild", copy, "--from", cold, "--to", "2020-01-01", "--market", BTC));
+        expect(6, "the market has no entries", belay("rebuild", copy, "--from", cold, "--market", "ETH-USD"));
         final Path rest = objects(cold, ".rest").get(0);
         final byte[] good = Files.readAllBytes(rest);
         Files.write(rest, Arrays.copyOf(good, good.length - 1));
@@ -139,7 +141,7 @@ class ColdTierTest
         final Child process = site.runFiles(ALPHA);
 
         assertEquals(6, process.awaitExit());
-        assertTrue(process.output().contains("of another cluster"), process::output);
+        assertTrue(process.output().contains("from another cluster"), process::output);
         assertEquals(before, objects(cold, ""));
     }
 
@@ -245,7 +247,7 @@ class ColdTierTest
         site.awaitRetired(site.alpha, 4);
         site.runFiles(ALPHA).awaitLine("belay: cold tier: GAP in market 'BTC-USD'");
         awaitPlan(cold, "with txids 3 to ");
-        expect(6, "no snapshot stands for them", belay("rebuild", copy, "--from", cold));
+        expect(6, "no snapshot covers them", belay("rebuild", copy, "--from", cold));
 
         site.snapshot(last);
         awaitStored(cold, site.append(ALPHA, 1, 100));
@@ -269,7 +271,7 @@ class ColdTierTest
         awaitStored(cold, site.append(ALPHA, 1, 100));
         Files.move(cold, directory.resolve("unmounted"));
         site.append(ALPHA, 1, 100);
-        process.awaitLine("belay: cold tier: waits: " + cold + " is no folder");
+        process.awaitLine("belay: cold tier: retrying after error: " + cold + " is not a directory");
         final long last = site.append(ALPHA, 16, LARGE);
         Await.until("files are kept for it",
             () -> belay("status", site.alpha.directory()).out().matches("(?s).*files-alpha [^\\n]*M\\n.*"));

@@ -51,7 +51,7 @@ public final class AnnouncedCheck
             {
                 if (ATTEMPTS_MAX == attempt) // Earlier attempts are retried: a writer may have merged or pruned the object.
                 {
-                    throw new IOException(ex.getFile() + " is listed in " + store + ", but is not there", ex);
+                    throw new IOException(ex.getFile() + " is listed in " + store + ", but does not exist", ex);
                 }
             }
         }

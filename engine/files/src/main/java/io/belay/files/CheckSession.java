@@ -120,7 +120,7 @@ final class CheckSession implements Duty.Session
             final Previous last = previous.get(name);
             previous.put(name, new Previous(
                 System.nanoTime(), progress, null == last ? null : last.listing, null == last ? "" : last.logged));
-            market.checked = market.checked.afterFailure("the check has failed: " + Duty.describe(ex), market.progress);
+            market.checked = market.checked.afterFailure("the cold tier check failed: " + Duty.describe(ex), market.progress);
             requireStore();
         }
     }
@@ -186,9 +186,9 @@ final class CheckSession implements Duty.Session
         return switch (point.state())
         {
             case BROKEN -> "cannot be rebuilt from " + store + ": " + point.reason();
-            case CONFLICT -> "has two histories in " + store + ": " + point.reason();
+            case CONFLICT -> "has diverged histories in " + store + ": " + point.reason();
             case OK, UNKNOWN -> check.gaps().isEmpty() ? "" :
-                "can be rebuilt only from txid " + check.firstTxid() + " on: " + String.join("; ", check.gaps());
+                "can be rebuilt only from txid " + check.firstTxid() + " onward: " + String.join("; ", check.gaps());
         };
     }
 

@@ -55,7 +55,7 @@ record ColdContext(FilesConfig config, NodeHere node, String driverDirectory, Pa
         final boolean isNew = state.corrupt.add(name.toString());
         if (isNew)
         {
-            log.accept("WARNING a corrupt object is uploaded again if the node still has its data: " + message);
+            log.accept("WARNING found a corrupt object, which will be uploaded again if the node still has its data: " + message);
         }
 
         return isNew;

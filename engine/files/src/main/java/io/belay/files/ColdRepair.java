@@ -91,7 +91,7 @@ final class ColdRepair
         {
             if (failing.add(market))
             {
-                context.log().accept("market '" + market + "' cannot be repaired, and will be retried: " + Duty.describe(ex));
+                context.log().accept("market '" + market + "' could not be repaired; retrying: " + Duty.describe(ex));
             }
 
             return false;
@@ -210,7 +210,7 @@ final class ColdRepair
                     reading.take(entry.capacity());
                     if (position > after.position() && position <= last && !writer.onEntry(entry, heardNs))
                     {
-                        throw new IOException("the node's history has changed meanwhile");
+                        throw new IOException("the node's history of the market changed during the repair");
                     }
 
                     first = 0 == first && position > after.position() && position <= last ? position : first;
@@ -218,7 +218,7 @@ final class ColdRepair
 
                 if (duty.isToEnd() || System.nanoTime() - heardNs > SILENCE_NS_MAX)
                 {
-                    throw new InterruptedIOException("the node has not delivered position " + (position + 1));
+                    throw new InterruptedIOException("the node did not deliver position " + (position + 1));
                 }
 
                 writer.doWork(System.nanoTime(), true);

@@ -138,8 +138,8 @@ final class ColdSession implements Duty.Session
         {
             state.mayWrite = false;
             state.markets.clear();
-            throw new IOException("this cluster is a rehearsal, and does not write to " + store + ", which belongs to another " +
-                "cluster. To back up the rehearsal too, set belay.files.cold to an empty place");
+            throw new IOException("this cluster is a rehearsal and does not write to " + store + ", which belongs to another " +
+                "cluster. To back up the rehearsal too, set belay.files.cold to an empty directory or S3 prefix");
         }
     }
 
@@ -213,8 +213,9 @@ final class ColdSession implements Duty.Session
                 throw ex;
             }
 
-            duty.say("GAP in market '" + ex.market() + "': the node has deleted entries that " + store + " lacks. Unless the " +
-                "other node's process writes them, a rebuild needs a new snapshot. belay.readers.keep.bytes keeps them longer");
+            duty.say("GAP in market '" + ex.market() + "': the node has deleted entries that " + store + " does not have. " +
+                "Unless the other node's process uploads them, a rebuild needs a new snapshot. Increase " +
+                "belay.readers.keep.bytes to retain entries longer");
 
             return true;
         }

@@ -100,7 +100,7 @@ public final class ColdTier
 
         if (place.isBlank() || place.contains("://"))
         {
-            throw new IllegalArgumentException("a cold tier is a folder, or s3://bucket/prefix");
+            throw new IllegalArgumentException("a cold tier must be a directory or s3://bucket/prefix");
         }
 
         return new ColdTier(place, null);

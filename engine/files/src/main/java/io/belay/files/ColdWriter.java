@@ -134,7 +134,7 @@ final class ColdWriter implements AutoCloseable
             .map((market) -> "'" + market.getKey() + "' after txid " + market.getValue().progress.txid()).toList();
         if (!behind.isEmpty())
         {
-            context.log().accept("WARNING stopped before all entries were known to be stored: " +
+            context.log().accept("WARNING stopped before all entries were known to be uploaded: " +
                 String.join(", ", behind.subList(0, Math.min(behind.size(), NAMED_MARKETS_MAX))) +
                 (behind.size() > NAMED_MARKETS_MAX ? " and " + (behind.size() - NAMED_MARKETS_MAX) + " more markets" : "") +
                 ". The next start uploads them if the node still has them");
@@ -146,7 +146,7 @@ final class ColdWriter implements AutoCloseable
         }
         catch (final IOException ex)
         {
-            context.log().accept("the status file cannot be written: " + Duty.describe(ex));
+            context.log().accept("cannot write the status file: " + Duty.describe(ex));
         }
 
         checkStore.close();

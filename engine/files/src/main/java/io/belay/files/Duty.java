@@ -82,7 +82,7 @@ final class Duty
         final String text = describe(failure);
         if (!isToEnd && (!text.equals(trouble) || System.nanoTime() - saidNs >= REMINDER_NS))
         {
-            say("waits: " + text);
+            say("retrying after error: " + text);
             saidNs = System.nanoTime();
         }
 
@@ -95,7 +95,7 @@ final class Duty
 
     static String describe(final Exception failure)
     {
-        return failure instanceof NoSuchFileException ? "there is no " + failure.getMessage() :
+        return failure instanceof NoSuchFileException ? "no such file or object: " + failure.getMessage() :
             failure instanceof FileSystemException || null == failure.getMessage() ? failure.toString() : failure.getMessage();
     }
 
@@ -113,7 +113,7 @@ final class Duty
     {
         if (null != trouble)
         {
-            say("goes on");
+            say("recovered");
         }
 
         trouble = null;
@@ -140,7 +140,7 @@ final class Duty
 
         if (!thread.isAlive() && null == fatal)
         {
-            throw new IllegalStateException("the thread '" + thread.getName() + "' has ended");
+            throw new IllegalStateException("thread '" + thread.getName() + "' has terminated unexpectedly");
         }
     }
 

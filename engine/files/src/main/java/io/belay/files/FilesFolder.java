@@ -87,7 +87,8 @@ public final class FilesFolder
         final LifeLocks.Held held = LOCKS.tryHold(own.resolve("lock"), LOCK_WAIT_NS);
         if (null == held)
         {
-            throw new IOException("another 'belay files' works in " + folder + ": end that, or give this one a belay.files.dir");
+            throw new IOException("another 'belay files' process is using " + folder + ": stop it, or set a different " +
+                "belay.files.dir for this one");
         }
 
         Files.deleteIfExists(own.resolve("state"));

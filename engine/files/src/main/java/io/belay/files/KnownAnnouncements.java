@@ -91,7 +91,7 @@ final class KnownAnnouncements implements AutoCloseable
         }
         catch (final IOException ex)
         {
-            throw new UncheckedIOException("announcements cannot be kept: " + ex.getMessage(), ex);
+            throw new UncheckedIOException("cannot write the log of file announcements: " + ex.getMessage(), ex);
         }
     }
 

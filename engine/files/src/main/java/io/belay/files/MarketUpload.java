@@ -161,7 +161,7 @@ final class MarketUpload implements AutoCloseable
         isRetired &= 0 == writer.storedPosition();
         if (!state.error.isEmpty() && isReading && (writer.storedPosition() > before || 0 == state.progress.pendingSinceMs()))
         {
-            log.accept("market '" + name + "' is uploaded again");
+            log.accept("uploads of market '" + name + "' have resumed");
             state.error = "";
             pauseNs = Duty.PAUSE_NS_MIN;
         }
@@ -185,7 +185,7 @@ final class MarketUpload implements AutoCloseable
         final String text = Duty.describe(failure);
         if (state.error.isEmpty() || nowNs - loggedNs >= Duty.REMINDER_NS)
         {
-            log.accept("market '" + name + "' cannot be uploaded, and will be retried: " + text);
+            log.accept("market '" + name + "' cannot be uploaded; retrying: " + text);
             loggedNs = nowNs;
         }
 

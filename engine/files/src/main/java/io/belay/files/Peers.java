@@ -58,7 +58,7 @@ final class Peers implements Supplier<List<Peer>>, AutoCloseable
         {
             if (told.add(name))
             {
-                troubles.accept("there is no way to " + name + " at " + address + ": " + ex.getMessage());
+                troubles.accept("cannot connect to peer " + name + " at " + address + ": " + ex.getMessage());
             }
 
             return false;

@@ -90,7 +90,8 @@ final class PullSession implements Duty.Session
             {
                 if (ReaderException.Code.ANOTHER_HISTORY == ex.code())
                 {
-                    duty.say("market '" + config.market() + "' has gone on in another way, and is read anew. Files stay");
+                    duty.say("market '" + config.market() + "' has diverged from the history read so far, and will be read " +
+                        "again from the beginning. Existing files are kept");
                     known.clear();
                 }
                 else if (ReaderException.Code.RETIRED == ex.code() && !isRetired)
@@ -149,7 +150,7 @@ final class PullSession implements Duty.Session
         }
         catch (final IOException ex)
         {
-            duty.say("'belay metrics' will not find this puller: " + ex);
+            duty.say("cannot register the files directory with the node, so 'belay metrics' will not report downloads: " + ex);
         }
     }
 
@@ -254,8 +255,9 @@ final class PullSession implements Duty.Session
 
         if (known.missingCount() > 0)
         {
-            duty.say(known.missingCount() + " announcements were deleted by retention before they were read here, and no peer " +
-                "that answers has them. Their files are not pulled until one does, or they are added again");
+            duty.say(known.missingCount() + " file announcements were deleted by retention before this machine read them, and " +
+                "no reachable peer has them. Their files are not downloaded until a peer has the announcements, or the files " +
+                "are added again");
         }
 
         return false;

@@ -55,7 +55,7 @@ final class S3Loader extends URLClassLoader
     private static IllegalArgumentException missingSdk(final Throwable cause)
     {
         return new IllegalArgumentException("cannot load the AWS SDK, which a cold tier in S3 needs (" + cause + "): copy the " +
-            "folder lib/aws of Belay's installation beside the jar of belay-files, or put its jars on the class path", cause);
+            "directory lib/aws of the Belay installation next to the belay-files jar, or put its jars on the class path", cause);
     }
 
     private static synchronized ClassLoader loader() throws IOException

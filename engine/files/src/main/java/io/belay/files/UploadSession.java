@@ -67,7 +67,7 @@ final class UploadSession implements Duty.Session
             final long pending = backup.status().pendingCount();
             if (duty.isToEnd() && pending > 0)
             {
-                duty.say("WARNING stopping while " + pending + " announced files are not known to be in " + config.coldTier());
+                duty.say("WARNING stopping while " + pending + " published files are not known to be in " + config.coldTier());
             }
         }
     }

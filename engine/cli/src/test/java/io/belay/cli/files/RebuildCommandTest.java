@@ -130,7 +130,7 @@ class RebuildCommandTest
         expect(0, "plan BTC-USD", rebuild("--dry-run"));
 
         expectAll(6, rebuild("-Dbelay.markets=BTC-USD,ETH-USD", "--dry-run"),
-            "market 'ETH-USD' cannot be rebuilt: there is no entry", "add --exclude-market ETH-USD");
+            "market 'ETH-USD' cannot be rebuilt: the market has no entries", "add --exclude-market ETH-USD");
         cold.origin(ETH);
         expect(6, "market 'ETH-USD' cannot be rebuilt", rebuild());
         expectAll(0, rebuild("--exclude-market", ETH, "--accept-loss"), "WARNING ETH-USD of", "rebuilt BTC-USD lastTxid=58 ");
@@ -157,7 +157,7 @@ class RebuildCommandTest
         cold.segment(eth, 1, 20);
         final String id = MarketId.toHex(MarketId.of(ETH));
 
-        expectAll(6, rebuild(), "has lost its name", "--exclude-market " + id);
+        expectAll(6, rebuild(), "has lost the object with the market's name", "--exclude-market " + id);
         expect(0, "plan BTC-USD", rebuild("--exclude-market", id, "--dry-run"));
         expect(0, "plan ETH-USD", rebuild("-Dbelay.markets=ETH-USD", "--dry-run"));
         expect(6, "BTC-USD, ETH-USD had no entry yet", rebuild("-Dbelay.markets=ETH-USD", "--to", "2020-01-01"));

@@ -29,7 +29,7 @@ public record CheckResult(RecoveryPoint point, long endPosition, long endEpoch, 
         final ObjectName end = check.end();
         if (null == end)
         {
-            return 0 == before.storedPosition() ? unknown("nothing is stored yet") :
+            return 0 == before.storedPosition() ? unknown("nothing has been uploaded yet") :
                 new CheckResult(check.recoveryPoint(), 0, 0, false);
         }
 
@@ -38,7 +38,7 @@ public record CheckResult(RecoveryPoint point, long endPosition, long endEpoch, 
         final RecoveryPoint point = !isOutranked ? check.recoveryPoint() :
             new RecoveryPoint(RecoveryPoint.State.CONFLICT, 0, 0, 0, "another cluster has continued this market in epoch " +
                 Epoch.toString(end.epoch()) + ", which outranks this node's history. If that is a rehearsal, stop it and set " +
-                "belay.files.cold to a new place");
+                "belay.files.cold to a new location");
 
         return new CheckResult(point, end.last(), end.epoch(), end.last() >= before.storedPosition());
     }
@@ -83,7 +83,7 @@ public record CheckResult(RecoveryPoint point, long endPosition, long endEpoch, 
         if (!isContinuedBy(progress))
         {
             return new RecoveryPoint(RecoveryPoint.State.UNKNOWN, 0, 0, progress.pendingSinceMs(),
-                "entries after txid " + point.txid() + " may be missing; the next check will tell");
+                "entries after txid " + point.txid() + " may be missing; wait for the next check");
         }
 
         final boolean isLater =

@@ -304,8 +304,8 @@ public final class ColdMarket implements AutoCloseable
         if (!Rehearsal.isMarked(origin) && origins.stream().anyMatch(Rehearsal::isMarked))
         {
             // Not fatal: the standby of a rehearsal has the older history until it has caught up.
-            throw new IOException(store + " holds a rehearsal of this market, and this node is not part of it. Unless this is " +
-                "its standby catching up, set belay.files.cold to another place");
+            throw new IOException(store + " contains a rehearsal of this market that this node is not part of. Unless this " +
+                "node is the rehearsal's standby and is still catching up, set belay.files.cold to another location");
         }
 
         if (origins.stream().anyMatch((other) -> other != origin))

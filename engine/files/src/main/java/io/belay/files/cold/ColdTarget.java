@@ -30,7 +30,7 @@ public record ColdTarget(ColdConfig config, SegmentStore store, Supplier<Spool> 
         final ObjectName name = segment.head().name(kind);
         if (!store.write(name.toString(), pace.of(segment)) && !segment.head().equals(SegmentHead.of(store, name)))
         {
-            throw new DamagedObjectException(store, name, "has other entries than this node at the same positions");
+            throw new DamagedObjectException(store, name, "has different entries than this node at the same positions");
         }
     }
 }

@@ -165,7 +165,7 @@ final class Draft implements AutoCloseable
                 entry.wrap(bytes.byteArray(), 0, entryLength);
                 if (entryLength < Entry.PREFIX_LENGTH || !crc.matches(entry, 0, entryLength))
                 {
-                    throw new IllegalStateException("the entry at position " + position + " has changed in its spool");
+                    throw new IllegalStateException("the entry at position " + position + " is corrupt in its spool file");
                 }
 
                 if (position >= from)

@@ -84,7 +84,7 @@ public final class FileSpool implements Spool
         }
         catch (final IOException ex)
         {
-            throw new IOException(file + " cannot be written: " + ex.getMessage() + ". Make room there", ex);
+            throw new IOException(file + " cannot be written: " + ex.getMessage() + ". Free some space on that disk", ex);
         }
 
         fileLength += length;

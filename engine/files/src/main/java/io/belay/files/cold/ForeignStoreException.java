@@ -11,7 +11,8 @@ public final class ForeignStoreException extends IOException
 
     ForeignStoreException(final SegmentStore store, final String market)
     {
-        super(store + " holds a market '" + market + "' of another cluster, or of this one before it began anew on empty " +
-            "disks. To go on with that market run 'belay rebuild'; else name another folder or prefix in belay.files.cold");
+        super(store + " contains a market '" + market + "' from another cluster, or from this cluster before it was restarted " +
+            "on empty disks. To continue that market, run 'belay rebuild'; otherwise set belay.files.cold to another directory " +
+            "or prefix");
     }
 }

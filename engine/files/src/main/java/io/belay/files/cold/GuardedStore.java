@@ -131,8 +131,8 @@ public final class GuardedStore implements SegmentStore
         {
             if (!isRefusalLogged)
             {
-                log.accept("WARNING old objects stay, because a delete was refused: " + ex.getMessage() +
-                    ". Uploads continue. For a write-once store set belay.files.cold.snapshots=0");
+                log.accept("WARNING old objects are not pruned because a delete was refused: " + ex.getMessage() +
+                    ". Uploads continue. For a write-once object store, set belay.files.cold.snapshots=0");
             }
 
             isRefusalLogged = true;

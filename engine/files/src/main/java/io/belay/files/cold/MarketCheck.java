@@ -78,7 +78,7 @@ public final class MarketCheck
             {
                 if (ATTEMPTS_MAX == attempt)
                 {
-                    throw new IOException(ex.getFile() + " is listed in " + store + ", but is not there", ex);
+                    throw new IOException(ex.getFile() + " is listed in " + store + ", but does not exist", ex);
                 }
             }
         }
@@ -154,8 +154,8 @@ public final class MarketCheck
 
         return null == plan.refusal() ? null :
             "the cold tier lacks the entries before position " + runs().get(runs().size() - 1).first() +
-            ", and has no snapshot that covers them. Store a snapshot of this market, unless a node still has the entries: " +
-            "then 'belay files run' uploads them";
+            ", and has no snapshot that covers them. If a node still has the entries, 'belay files run' uploads them; " +
+            "otherwise store a snapshot of this market";
     }
 
     /** Returns the recovery point. Its {@code pendingSinceMs} is always 0, because only a writer knows what is pending. */

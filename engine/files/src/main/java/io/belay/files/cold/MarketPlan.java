@@ -95,7 +95,7 @@ public final class MarketPlan
             before = newest;
         }
 
-        refusal = null == run ? "there is no entry of it" : check(before);
+        refusal = null == run ? "the cold tier has no entries of this market" : check(before);
         if (null == refusal && goal.fromNewestSnapshot())
         {
             final List<ObjectName> usable = snapshotsUpTo(last().position());
@@ -127,21 +127,22 @@ public final class MarketPlan
     {
         if (RebuildGoal.ALL != goal.txid() && goal.txid() > newest.lastTxid())
         {
-            return "txid " + goal.txid() + " lies behind the last one there, " + newest.lastTxid();
+            return "txid " + goal.txid() + " is after the last txid in the cold tier, " + newest.lastTxid();
         }
 
         if (!end.equals(newest) && goal.txid() > end.lastTxid() && goal.hlc() > end.lastHlc() &&
             goal.epoch() >= end.lastEpoch())
         {
-            return "that lies in a gap behind txid " + end.lastTxid() + ": --to txid:" + end.lastTxid() + " ends before it";
+            return "the target is in a gap after txid " + end.lastTxid() + ": use --to txid:" + end.lastTxid() +
+                " to stop before the gap";
         }
 
         if (null != base && goal.liesBefore(base.head.numbers()))
         {
             if (!goal.mayLackStart())
             {
-                return "that lies before its oldest snapshot, of txid " + base.head.numbers().txid() + " at " +
-                    HlcText.instant(base.head.numbers().lastHlc()) + ", and the entries from its beginning are not there";
+                return "the target is before the market's oldest snapshot, of txid " + base.head.numbers().txid() + " at " +
+                    HlcText.instant(base.head.numbers().lastHlc()) + ", and the market's earliest entries are missing";
             }
 
             base = null;
@@ -149,7 +150,7 @@ public final class MarketPlan
 
         if (null == base && goal.liesBefore(start))
         {
-            return "that lies before its first entry there, of " + HlcText.instant(start.firstHlc());
+            return "the target is before the market's first entry in the cold tier, at " + HlcText.instant(start.firstHlc());
         }
 
         if (!lacksBeginning() || goal.mayLackStart())
@@ -159,8 +160,8 @@ public final class MarketPlan
 
         final int index = history.runs().indexOf(run);
 
-        return (0 == index ? inWords(0, 0, start) : gaps.get(index - 1)) + ", and no snapshot stands for them. " +
-            "'belay rebuild --after-gap' starts after them" + (0 == index ? "" : ", and --to can end before them");
+        return (0 == index ? inWords(0, 0, start) : gaps.get(index - 1)) + ", and no snapshot covers them. " +
+            "'belay rebuild --after-gap' starts after them" + (0 == index ? "" : ", and --to can stop before them");
     }
 
     /**

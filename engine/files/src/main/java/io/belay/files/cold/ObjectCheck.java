@@ -115,6 +115,6 @@ public final class ObjectCheck
             // The content is not a valid market name.
         }
 
-        throw new DamagedObjectException(store, origin, "does not have the name of its market");
+        throw new DamagedObjectException(store, origin, "does not contain the name of its market");
     }
 }

@@ -213,16 +213,16 @@ public final class PlannedMarket
     {
         if (branches.isEmpty())
         {
-            return "there is no entry of it in " + store;
+            return "the market has no entries in " + store;
         }
 
         if (HistoryChoice.Kind.EPOCH == choice.kind())
         {
-            return "none of its histories ends in epoch " + choice.epoch() + "; they end in " +
+            return "no history of the market ends in epoch " + choice.epoch() + "; they end in " +
                 branches.stream().map((branch) -> Epoch.toString(branch.end().epoch())).toList();
         }
 
-        return active().size() + " clusters have written competing histories of it. Choose one with " +
+        return active().size() + " clusters have written competing histories of this market. Choose one with " +
             (2 == active().size() ? "--history highest, --history outranked or " : "--history highest or ") +
             "--history " + name + "=EPOCH";
     }

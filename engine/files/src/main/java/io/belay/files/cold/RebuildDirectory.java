@@ -66,13 +66,15 @@ public final class RebuildDirectory
         {
             if (files.anyMatch((file) -> !file.endsWith("lost+found") && !file.endsWith(WORK) && !wasMoved(file)))
             {
-                throw new IOException(directory + " is there and not empty, and was left as it is: name a new directory");
+                throw new IOException(directory + " already exists and is not empty, and was left unchanged: specify a new " +
+                    "directory");
             }
         }
 
         if (isUnfinished() && JournalFiles.writerPid(work.resolve(Rebuild.JOURNAL)) >= 0)
         {
-            throw new IOException("another rebuild works in " + directory + ": wait for it, or name a new directory");
+            throw new IOException("another rebuild is running in " + directory + ": wait for it to finish, or specify a new " +
+                "directory");
         }
     }
 

@@ -166,7 +166,7 @@ public final class RebuildPlan
     {
         if (ObjectName.Kind.ORIGIN != origin.kind())
         {
-            throw new IOException(store + " has lost its name: add the name to belay.markets");
+            throw new IOException(store + " has lost the object with the market's name: add the name to belay.markets");
         }
 
         return ObjectCheck.marketName(store, origin);
@@ -196,7 +196,7 @@ public final class RebuildPlan
         }
     }
 
-    /** Runs a step and records its failure, so that one failing market does not prevent the others from being planned. */
+    /** Runs a step and records its failure, so that a failing market does not prevent the others from being planned. */
     private void attempt(final String market, final Step step) throws IOException
     {
         try

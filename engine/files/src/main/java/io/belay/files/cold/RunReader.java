@@ -75,8 +75,8 @@ final class RunReader implements Archive.Entries
     {
         if (!isNext)
         {
-            throw new DamagedObjectException(store, piece.name(), "does not go on behind txid " + txid + " of epoch " +
-                Epoch.toString(epoch) + ": it, or the object before it, is of another cluster");
+            throw new DamagedObjectException(store, piece.name(), "does not continue after txid " + txid + " of epoch " +
+                Epoch.toString(epoch) + ": this object or the previous one belongs to another cluster");
         }
     }
 

@@ -39,7 +39,7 @@ final class StoredState
         if (null == head || name.marketId() != head.numbers().marketId() || name.last() != head.numbers().position() ||
             name.epoch() != head.numbers().epoch())
         {
-            throw new DamagedObjectException(store, name, "does not begin as that snapshot does");
+            throw new DamagedObjectException(store, name, "has an invalid snapshot header, or one that does not match its name");
         }
     }
 
@@ -56,7 +56,7 @@ final class StoredState
             final byte[] bytes = in.readNBytes(length);
             if (bytes.length < length)
             {
-                throw new DamagedObjectException(store, name, "ends too early");
+                throw new DamagedObjectException(store, name, "is truncated");
             }
 
             return ByteBuffer.wrap(bytes).order(LITTLE_ENDIAN);
@@ -94,7 +94,7 @@ final class StoredState
             if (receipt.length() < length)
             {
                 receipt.drop();
-                throw new DamagedObjectException(store, name, "ends too early");
+                throw new DamagedObjectException(store, name, "is truncated");
             }
 
             receipt.commit();
@@ -103,7 +103,7 @@ final class StoredState
         {
             if (SnapshotException.Reason.DAMAGED == ex.reason())
             {
-                throw new DamagedObjectException(store, name, "is not the snapshot that was stored: " + ex.getMessage());
+                throw new DamagedObjectException(store, name, "is a corrupt snapshot: " + ex.getMessage());
             }
 
             throw ex;

@@ -99,9 +99,9 @@ public final class Fetch extends FileReceiver<Fetch.Copy>
                 switch (response.code())
                 {
                     case OK -> onBytes(response.chunkOffset(), response.totalLength(), chunk, nowNs);
-                    case NOT_HERE -> end(Ending.NOT_HERE, "peer " + peer + " does not have it");
+                    case NOT_HERE -> end(Ending.NOT_HERE, "peer " + peer + " does not have the file");
                     case BAD_OFFSET -> onBadOffset(nowNs);
-                    default -> end(Ending.FAILED, "peer " + peer + " cannot read it: its log says why");
+                    default -> end(Ending.FAILED, "peer " + peer + " cannot read the file: see the peer's log");
                 }
             });
         }
@@ -112,7 +112,7 @@ public final class Fetch extends FileReceiver<Fetch.Copy>
         final long expected = null != file ? file.totalLength() : PullKind.FILE == wanted.kind() ? wanted.length() : totalLength;
         if (expected != totalLength || offset < 0 || offset > totalLength || chunk.capacity() > totalLength - offset)
         {
-            end(Ending.FAILED, "peer " + peer + " sends " + totalLength + " bytes in place of " + expected);
+            end(Ending.FAILED, "peer " + peer + " sent a file of " + totalLength + " bytes instead of " + expected);
         }
         else
         {
@@ -167,7 +167,7 @@ public final class Fetch extends FileReceiver<Fetch.Copy>
         else
         {
             drop();
-            end(Ending.WRONG_DIGEST, "what came from peer " + peer + " has another SHA-256");
+            end(Ending.WRONG_DIGEST, "the data received from peer " + peer + " does not match the expected SHA-256");
         }
     }
 

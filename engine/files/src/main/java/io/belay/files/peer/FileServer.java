@@ -181,7 +181,8 @@ public final class FileServer extends FileSender<PullRequest>
         {
             if (null != cause)
             {
-                troubles.accept("'" + request.wanted().name() + "' cannot be read for a peer: " + cause.getMessage());
+                troubles.accept("'" + request.wanted().name() + "' was requested by a peer but cannot be read: " +
+                    cause.getMessage());
             }
 
             answer(null == cause ? PullCode.BAD_OFFSET : PullCode.FAILED);

@@ -73,8 +73,8 @@ public final class PeerStore implements SegmentStore
 
         if (!peer.isThere())
         {
-            throw new ConnectException("nobody answers at " + peer + ". Run 'belay files run' there, name that port in " +
-                "belay.node.NAME.files, and let UDP through, both ways. Where links are sealed, name the secret");
+            throw new ConnectException("no response from " + peer + ". Run 'belay files run' on that machine, set its port in " +
+                "belay.node.NAME.files, and allow UDP in both directions. If links are encrypted, specify the secret");
         }
 
         list("", "~"); // "~" sorts after all names, so the listing is empty.
@@ -90,7 +90,7 @@ public final class PeerStore implements SegmentStore
             {
                 if (!line.matches("\\S+ \\d{1,18}"))
                 {
-                    throw new IOException(this + " sends a listing that cannot be read: are both of one version?");
+                    throw new IOException(this + " sent a malformed listing: check that both processes run the same version");
                 }
 
                 final int blank = line.indexOf(' ');
@@ -101,7 +101,7 @@ public final class PeerStore implements SegmentStore
         }
         catch (final NoSuchFileException ex)
         {
-            throw new IOException(this + " keeps no cold tier in a folder (belay.files.cold)", ex);
+            throw new IOException(this + " does not store a cold tier in a directory (belay.files.cold)", ex);
         }
     }
 
@@ -124,13 +124,13 @@ public final class PeerStore implements SegmentStore
     @Override
     public boolean write(final String name, final Content content) throws IOException
     {
-        throw new IOException(this + " is only read");
+        throw new IOException(this + " is read-only");
     }
 
     @Override
     public void delete(final String name) throws IOException
     {
-        throw new IOException(this + " is only read");
+        throw new IOException(this + " is read-only");
     }
 
     @Override

@@ -72,7 +72,7 @@ public final class PeerStream extends InputStream
         @Override
         public void drop()
         {
-            throw new UncheckedIOException("the peer's file has changed while it was read", new EOFException());
+            throw new UncheckedIOException("the peer's file changed while it was being read", new EOFException());
         }
 
         /** Accepts any content, because the consumer of the stream verifies it. */
@@ -111,7 +111,7 @@ public final class PeerStream extends InputStream
     {
         if (!fetch.isFor(chunk))
         {
-            throw new IOException("peer " + peer + " is read one object at a time, and another one was opened since");
+            throw new IOException("peer " + peer + " can be read only one object at a time, and another object has been opened");
         }
 
         final List<Fetch> fetches = List.of(fetch);

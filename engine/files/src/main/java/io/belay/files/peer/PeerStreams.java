@@ -107,7 +107,7 @@ public final class PeerStreams implements AutoCloseable
 
         if (!aeron.isDriverAlive())
         {
-            throw new TransportException(aeron.describeLoss("the media driver of this machine is gone"), aeron.loss());
+            throw new TransportException(aeron.describeLoss("the connection to the local media driver was lost"), aeron.loss());
         }
     }
 

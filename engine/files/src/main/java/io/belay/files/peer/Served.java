@@ -64,7 +64,7 @@ public interface Served extends AutoCloseable
                 {
                     if (file.read(target, start + target.position()) < 0)
                     {
-                        throw new EOFException("it has become shorter");
+                        throw new EOFException("the file was truncated while it was being served");
                     }
                 }
             }

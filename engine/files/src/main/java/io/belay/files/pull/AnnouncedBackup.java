@@ -37,8 +37,8 @@ public final class AnnouncedBackup
     {
         if (!isComplete || null == stored)
         {
-            return new Status(false, 0, 0, !isComplete ? "the announcements of files have not been read completely" :
-                error.isEmpty() ? "the announced files in the cold tier have not been listed yet" : error);
+            return new Status(false, 0, 0, !isComplete ? "the file announcements have not been read completely" :
+                error.isEmpty() ? "the published files in the cold tier have not been listed yet" : error);
         }
 
         final List<Announcement> missing = pending();

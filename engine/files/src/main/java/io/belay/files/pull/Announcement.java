@@ -71,21 +71,23 @@ public record Announcement(String name, long length, Sha256 sha256, String origi
         final List<String> parts = List.of(name.split("/", -1));
         if (parts.stream().anyMatch((part) -> part.isEmpty() || ".".equals(part) || "..".equals(part)))
         {
-            return "is no path below the folder of files: write it as rates/eur.csv, without a leading or doubled /, . or ..";
+            return "is not a relative path within the files directory: write it like rates/eur.csv, without a leading or " +
+                "doubled /, . or ..";
         }
 
         if (name.chars().anyMatch((c) -> Character.isISOControl(c) || '\\' == c || '\uFFFD' == c))
         {
-            return "has a backslash, a control character, or bytes that are no UTF-8: give it another name";
+            return "contains a backslash, a control character or invalid UTF-8: use another name";
         }
 
         if (name.getBytes(UTF_8).length > NAME_BYTES_MAX ||
             parts.stream().anyMatch((part) -> part.getBytes(UTF_8).length > PART_BYTES_MAX))
         {
-            return "is longer than " + NAME_BYTES_MAX + " bytes, or a part of it than " + PART_BYTES_MAX + ": shorten it";
+            return "is longer than " + NAME_BYTES_MAX + " bytes, or has a path component longer than " + PART_BYTES_MAX +
+                " bytes: shorten it";
         }
 
-        return OWN_FOLDER.equalsIgnoreCase(parts.get(0)) ? "lies in " + OWN_FOLDER + ", which is Belay's own" : null;
+        return OWN_FOLDER.equalsIgnoreCase(parts.get(0)) ? "is inside " + OWN_FOLDER + ", which is reserved for Belay" : null;
     }
 
     /**

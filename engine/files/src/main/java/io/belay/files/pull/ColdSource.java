@@ -76,7 +76,7 @@ public final class ColdSource implements Puller.Fallback, AutoCloseable
         }
 
         throw new IOException(
-            null == corrupt ? store + " does not have it" : "object " + corrupt + " in " + store + " is corrupt");
+            null == corrupt ? store + " does not have the file" : "object " + corrupt + " in " + store + " is corrupt");
     }
 
     private static InputStream openIfPresent(final SegmentStore store, final String name, final long length) throws IOException

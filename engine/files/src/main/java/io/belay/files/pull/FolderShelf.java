@@ -93,7 +93,7 @@ public final class FolderShelf implements Shelf
         }
         catch (final InvalidPathException ex)
         {
-            throw new NoSuchFileException(name, null, "cannot be spelled in the locale of this process: set LANG=C.UTF-8");
+            throw new NoSuchFileException(name, null, "cannot be encoded in the locale of this process: set LANG=C.UTF-8");
         }
     }
 
@@ -296,7 +296,7 @@ public final class FolderShelf implements Shelf
 
         private UncheckedIOException refusal(final IOException cause)
         {
-            return new UncheckedIOException("it cannot be kept in " + folder + ": " +
+            return new UncheckedIOException("the file cannot be stored in " + folder + ": " +
                 (cause instanceof FileSystemException ? cause : cause.getMessage()), cause);
         }
 

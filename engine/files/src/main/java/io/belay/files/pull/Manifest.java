@@ -28,12 +28,13 @@ public final class Manifest
 
         if (next.isRemoved())
         {
-            return null == get(name) ? "is not announced" : null;
+            return null == get(name) ? "is not a published file" : null;
         }
 
         final String other = files.containsKey(name) ? files.get(name).name() : inTheWayOf(name);
 
-        return null == other || other.equals(name) ? null : "cannot stand beside '" + other + "': remove that, or rename this";
+        return null == other || other.equals(name) ? null : "conflicts with the published file '" + other + "': remove that " +
+            "file, or use another name";
     }
 
     private String inTheWayOf(final String name)

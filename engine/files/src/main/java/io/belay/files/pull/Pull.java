@@ -91,7 +91,7 @@ final class Pull implements AutoCloseable
     /** Returns the reason why the download failed. */
     String trouble()
     {
-        return (null == trouble ? "no peer answers (belay.node.NAME.files)" : trouble) +
+        return (null == trouble ? "no peer is reachable (check belay.node.NAME.files)" : trouble) +
             (null == downloadTrouble ? "" : "; cold tier: " + downloadTrouble);
     }
 

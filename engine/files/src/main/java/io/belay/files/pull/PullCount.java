@@ -8,21 +8,21 @@ import java.util.Locale;
  */
 public enum PullCount
 {
-    ENQUEUED("files that were put into the queue"),
+    ENQUEUED("files that were queued for download"),
     SKIPPED_SELF("files that were found on the machine where they were added"),
-    SKIPPED_LOCAL("files that were found locally with the right length and digest"),
-    SKIPPED_DUP("files that were already queued or being pulled"),
-    PULLED("files that were pulled from a peer or from the cold tier"),
-    FROM_COLD_TIER("files that were pulled from the cold tier"),
-    FAILED("files that were not pulled in any attempt; the next walk tries again"),
-    DROPPED("files that found the queue full; a later walk finds them"),
-    CHECKSUM_MISMATCH("transfers from a peer that ended with a wrong digest"),
-    PEER_LOOKUP_FAILURE("attempts that found no peer listening"),
+    SKIPPED_LOCAL("files that were found locally with the expected length and digest"),
+    SKIPPED_DUP("files that were already queued or being downloaded"),
+    PULLED("files that were downloaded from a peer or from the cold tier"),
+    FROM_COLD_TIER("files that were downloaded from the cold tier"),
+    FAILED("files for which every download attempt failed; the next scan retries them"),
+    DROPPED("files that were not queued because the queue was full; a later scan queues them"),
+    CHECKSUM_MISMATCH("transfers from a peer that failed the digest check"),
+    PEER_LOOKUP_FAILURE("download attempts that found no reachable peer"),
     BAD_OFFSET_SERVER("transfers that a peer restarted from the first byte"),
-    REFUSED("frames of the market that are not a valid announcement"),
-    CATCHUP_ENTRIES_WALKED("files that walks have checked"),
-    CATCHUP_ENQUEUED("files that walks have put into the queue"),
-    CATCHUP_SKIPPED_LOCAL("files that walks have skipped");
+    REFUSED("frames in the files market that are not valid file announcements"),
+    CATCHUP_ENTRIES_WALKED("files checked by scans of all published files"),
+    CATCHUP_ENQUEUED("files that scans have queued for download"),
+    CATCHUP_SKIPPED_LOCAL("files that scans have skipped");
 
     private final String help;
 

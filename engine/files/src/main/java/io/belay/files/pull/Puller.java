@@ -145,7 +145,7 @@ public final class Puller implements AutoCloseable
         }
         catch (final UncheckedIOException ex)
         {
-            troubles.accept("'" + removal.name() + "' was not removed: " + ex.getMessage());
+            troubles.accept("'" + removal.name() + "' could not be removed: " + ex.getMessage());
         }
     }
 
@@ -240,7 +240,7 @@ public final class Puller implements AutoCloseable
                 hasFailed = true;
                 missed.add(file.name());
                 walkNs = nowNs + Math.min(walkNs - nowNs, retryNs);
-                troubles.accept("'" + file.name() + "' was not pulled: " + pull.trouble());
+                troubles.accept("'" + file.name() + "' could not be downloaded: " + pull.trouble());
             }
         }
 

@@ -132,12 +132,12 @@ public final class Stager implements AutoCloseable
         }
         catch (final ExecutionException ex)
         {
-            throw new IOException("a copy in " + parts.path + " cannot be synced: " + ex.getCause(), ex);
+            throw new IOException("a copy in " + parts.path + " cannot be fsynced: " + ex.getCause(), ex);
         }
         catch (final InterruptedException ex)
         {
             Thread.currentThread().interrupt();
-            throw new InterruptedIOException("interrupted while syncing files");
+            throw new InterruptedIOException("interrupted while fsyncing files");
         }
     }
 

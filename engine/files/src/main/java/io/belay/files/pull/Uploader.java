@@ -139,7 +139,7 @@ public final class Uploader
         catch (final IOException ex)
         {
             isListed = false;
-            backup.onError("the announced files in " + store + " cannot be listed: " + textOf(ex));
+            backup.onError("the published files in " + store + " cannot be listed: " + textOf(ex));
             backup.onListing(null);
             throw ex;
         }
@@ -147,7 +147,7 @@ public final class Uploader
         final long lost = !isListed ? 0 : wanted.keySet().stream().filter(backup::isStored).count();
         if (lost > 0)
         {
-            log.accept(store + " has lost " + lost + " announced files; uploading them again");
+            log.accept(store + " has lost " + lost + " published files; uploading them again");
         }
 
         overdue = new HashSet<>(missing);
@@ -181,7 +181,7 @@ public final class Uploader
     {
         if (!config.mayWrite().getAsBoolean())
         {
-            backup.onError("announced files are not uploaded while this cluster may not write to " + store);
+            backup.onError("published files are not uploaded while this cluster may not write to " + store);
         }
         else if (backup.isStored(file.sha256()))
         {
@@ -210,7 +210,7 @@ public final class Uploader
     {
         if (!Boolean.TRUE.equals(shelf.verify(file)))
         {
-            throw new IOException("the local copy is corrupt, and will be pulled again");
+            throw new IOException("the local copy is corrupt, and will be downloaded again");
         }
 
         final List<String> names = AnnouncedObjects.namesOf(file.sha256());

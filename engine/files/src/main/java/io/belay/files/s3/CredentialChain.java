@@ -89,7 +89,7 @@ record CredentialChain(AwsEnvironment environment, SdkClients clients)
             }
         }
 
-        require(!"none".equals(role()), "there are no keys for S3: name a file in " + KEYS_FILE + ", set both " +
+        require(!"none".equals(role()), "no S3 credentials are configured: name a file in " + KEYS_FILE + ", set both " +
             "AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, name a profile that has credentials in AWS_PROFILE, or set " + ROLE +
             " to use the role of this instance or container");
 
@@ -106,7 +106,8 @@ record CredentialChain(AwsEnvironment environment, SdkClients clients)
         final String id = environment.variable("AWS_ACCESS_KEY_ID");
         final String secret = environment.variable("AWS_SECRET_ACCESS_KEY");
         require(!id.isEmpty() && !secret.isEmpty(),
-            "there are no keys for S3: set both AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or name a file in " + KEYS_FILE);
+            "no S3 credentials are configured: set both AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or name a file in " +
+                KEYS_FILE);
 
         return StaticCredentialsProvider.create(KeysFile.keys(id, secret, environment.variable("AWS_SESSION_TOKEN"),
             "AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY or AWS_SESSION_TOKEN"));

@@ -106,7 +106,7 @@ final class Download extends InputStream
         }
         else
         {
-            throw failure("the server sends other bytes than were requested, or does not say which");
+            throw failure("the server returned a different byte range than requested, or did not state the range");
         }
     }
 

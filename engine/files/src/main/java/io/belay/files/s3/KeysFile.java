@@ -114,7 +114,7 @@ final class KeysFile
             }
             else
             {
-                throw refusal(file, "cannot be understood in line " + (i + 1) + ": write lines like '" + ID + " = ...'");
+                throw refusal(file, "has a syntax error in line " + (i + 1) + ": write lines like '" + ID + " = ...'");
             }
         }
 
@@ -128,24 +128,25 @@ final class KeysFile
             final PosixFileAttributes attributes = Files.readAttributes(file, PosixFileAttributes.class);
             if (!attributes.isRegularFile() || attributes.size() > LENGTH_MAX)
             {
-                throw refusal(file, "is no ordinary file of some lines: name one with " + ID + " and " + SECRET);
+                throw refusal(file, "is not a regular file or is too large: specify a file that contains " + ID + " and " +
+                    SECRET);
             }
 
             if (attributes.permissions().contains(PosixFilePermission.OTHERS_READ) ||
                 attributes.permissions().contains(PosixFilePermission.OTHERS_WRITE))
             {
-                throw refusal(file, "is open to all users of this machine: run 'chmod o= " + file + "'");
+                throw refusal(file, "is accessible to all users of this machine: run 'chmod o= " + file + "'");
             }
 
             return new String(Files.readAllBytes(file), UTF_8);
         }
         catch (final NoSuchFileException ex)
         {
-            throw refusal(file, "is not there: write it, with the lines '" + ID + " = ...' and '" + SECRET + " = ...'");
+            throw refusal(file, "does not exist: create it with the lines '" + ID + " = ...' and '" + SECRET + " = ...'");
         }
         catch (final AccessDeniedException ex)
         {
-            throw refusal(file, "may not be read by this user: give it to the user that runs Belay");
+            throw refusal(file, "is not readable by this user: make the user that runs Belay its owner");
         }
         catch (final IOException ex)
         {

@@ -50,7 +50,7 @@ record Listing(Requests requests, String prefix, int pageKeys)
             token = objects.isEmpty() ? page.nextContinuationToken() : null;
         }
 
-        throw failure("the server sends the same page repeatedly");
+        throw failure("the server returned the same page repeatedly");
     }
 
     /**
@@ -70,7 +70,7 @@ record Listing(Requests requests, String prefix, int pageKeys)
             // The SDK parses an empty body, or any other XML document, as an empty listing.
             if (null == page.isTruncated() && null == page.name() && page.contents().isEmpty())
             {
-                throw new RetryableException("the server does not answer as S3 does");
+                throw new RetryableException("the server's response is not a valid S3 response");
             }
 
             return page;
@@ -81,7 +81,7 @@ record Listing(Requests requests, String prefix, int pageKeys)
     {
         if (null == object.key() || null == object.size())
         {
-            throw failure("the server lists an object without its key or size");
+            throw failure("the server listed an object without its key or size");
         }
 
         final S3Config config = requests.config();

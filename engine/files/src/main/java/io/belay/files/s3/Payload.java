@@ -53,7 +53,7 @@ final class Payload implements AutoCloseable
         }
         catch (final NoSuchAlgorithmException ex)
         {
-            throw new IOException("this Java has no MD5, which uploads to S3 need", ex);
+            throw new IOException("this Java runtime does not provide MD5, which uploads to S3 need", ex);
         }
     }
 

@@ -91,7 +91,7 @@ record Refusal(AwsServiceException error, AwsCredentials credentials)
         return switch (code())
         {
             case "RequestTimeTooSkewed" -> ": the clock of this machine differs too much from the server's: correct it";
-            case "NoSuchBucket" -> ": there is no bucket " + config.bucket() + ": create it, or correct the URL";
+            case "NoSuchBucket" -> ": bucket " + config.bucket() + " does not exist: create it, or correct the URL";
             case "InvalidObjectState" -> ": restore the object from its archive storage class";
             default -> isForbidden() ? permissionAdvice(config, action) : addressAdvice(config.clients().region());
         };
@@ -123,7 +123,8 @@ record Refusal(AwsServiceException error, AwsCredentials credentials)
             return ": check the user and password in HTTP_PROXY or HTTPS_PROXY";
         }
 
-        return code().isEmpty() ? ", and not as S3 does: check " + ENDPOINT + " and " + AwsEnvironment.ADDRESSING : "";
+        return code().isEmpty() ? ", which is not a valid S3 response: check " + ENDPOINT + " and " + AwsEnvironment.ADDRESSING :
+            "";
     }
 
     private String bucketRegion()

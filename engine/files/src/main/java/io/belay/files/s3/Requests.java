@@ -112,10 +112,10 @@ final class Requests
 
                 if (refusal.isTransient())
                 {
-                    throw new RetryableException("the server answers " + refusal.reason());
+                    throw new RetryableException("the server returned " + refusal.reason());
                 }
 
-                final String message = failed + ": the server answers " + refusal.reason() + refusal.advice(config, action);
+                final String message = failed + ": the server returned " + refusal.reason() + refusal.advice(config, action);
                 if (isReloaded || !reloadCredentials(refusal, failed, message))
                 {
                     throw new AccessRefusedException(message);
@@ -159,7 +159,7 @@ final class Requests
         catch (final AwsServiceException ex)
         {
             final Refusal refusal = new Refusal(ex, null);
-            final String why = what + ": STS answers " + refusal.reason();
+            final String why = what + ": STS returned " + refusal.reason();
 
             throw refusal.isTransient() ? new RetryableException(why) : new AccessRefusedException(failed + ": " + why);
         }
@@ -217,11 +217,12 @@ final class Requests
         // HttpURLConnection reports a proxy's response to CONNECT only in this message text.
         if (RetryableException.rootMessage(failure).matches("Unable to tunnel.* 407\\b.*"))
         {
-            return new AccessRefusedException(failed + ": the proxy answers 407: check the user and password in HTTPS_PROXY");
+            return new AccessRefusedException(failed + ": the proxy returned 407: check the user and password in HTTPS_PROXY");
         }
 
         return null == cause(failure, IOException.class) ?
-            new RetryableException("the server does not answer as S3 does (" + RetryableException.rootMessage(failure) + ')') :
+            new RetryableException("the server's response is not a valid S3 response (" +
+            RetryableException.rootMessage(failure) + ')') :
             RetryableException.of(failure);
     }
 

@@ -41,7 +41,7 @@ record S3Config(
     static S3Config of(
         final String url, final Map<String, String> settings, final Map<String, String> variables, final Limits limits)
     {
-        require(url.startsWith(SCHEME), "an S3 URL begins with s3://: write s3://bucket/prefix");
+        require(url.startsWith(SCHEME), "an S3 URL must begin with s3://: write s3://bucket/prefix");
         final String[] parts = url.substring(SCHEME.length()).split("/", 2);
         final String bucket = parts[0];
         final String prefix = 1 == parts.length ? "" : parts[1].replaceFirst("/\\z", "");

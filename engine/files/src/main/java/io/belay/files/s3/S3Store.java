@@ -104,7 +104,7 @@ public final class S3Store implements SegmentStore
         requests.refuseIfClosed();
         if (!SegmentStore.isName(name))
         {
-            throw new NoSuchFileException(name, null, "is no name of an object");
+            throw new NoSuchFileException(name, null, "is not a valid object name");
         }
 
         return config.key(name);

@@ -121,7 +121,7 @@ record Upload(Requests requests, String key, Content content)
         final String id = AwsEnvironment.first(requests.call(Action.WRITE, key, this::create).uploadId());
         if (id.isEmpty())
         {
-            throw new RetryableException("the server does not answer as S3 does: a multipart upload has no id");
+            throw new RetryableException("the server's response is not a valid S3 response: a multipart upload has no id");
         }
 
         boolean isWritten = false;
@@ -170,7 +170,7 @@ record Upload(Requests requests, String key, Content content)
                     .multipartUpload((upload) -> upload.parts(parts))));
             if (null != attempt.response() && null == attempt.response().eTag() && null == attempt.response().key())
             {
-                throw new RetryableException("the server did not say whether it has completed the upload");
+                throw new RetryableException("the server did not confirm that the upload is complete");
             }
 
             return attempt;
@@ -180,7 +180,7 @@ record Upload(Requests requests, String key, Content content)
         // but the response was lost.
         if (result.isRefused(Refusal::isUploadGone) && !exists())
         {
-            throw new RetryableException("the server answers " + result.refusal().reason());
+            throw new RetryableException("the server returned " + result.refusal().reason());
         }
 
         return null != result.response();

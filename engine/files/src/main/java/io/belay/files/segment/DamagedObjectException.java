@@ -20,7 +20,8 @@ public final class DamagedObjectException extends IOException
      */
     public DamagedObjectException(final SegmentStore store, final ObjectName name, final String why)
     {
-        super(name + " in " + store + " " + why + ". Put a good copy in its place, or move it away and see what is left");
+        super(name + " in " + store + " " + why + ". Replace it with an intact copy, or move it out of the cold tier and check " +
+            "what can still be recovered");
         this.name = name;
     }
 

@@ -100,7 +100,7 @@ public final class PackedSegment implements Content
                 packed.putInt(0, deflater.deflate(packed.position(BLOCK_HEADER_LENGTH))).putInt(Integer.BYTES, blockLength);
                 if (!deflater.finished())
                 {
-                    throw new IllegalStateException(blockLength + " bytes are deflated to more than " + packed.capacity());
+                    throw new IllegalStateException(blockLength + " bytes were deflated to more than " + packed.capacity());
                 }
             }
             finally

@@ -63,13 +63,14 @@ public record SegmentHead(
         final Defect defect = MessageGuard.check(buffer, 0, buffer.capacity());
         if (Defect.NEWER_VERSION == defect)
         {
-            throw new IOException(name + " in " + store + " was written by a newer version: read it with that");
+            throw new IOException(name + " in " + store + " was written by a newer version of Belay: use that version to read " +
+                "it");
         }
 
         if (Defect.NONE != defect || SegmentHeadDecoder.TEMPLATE_ID != Entry.templateId(buffer, 0) ||
             !new Crc32c().matches(buffer, 0, LENGTH))
         {
-            throw new DamagedObjectException(store, name, "does not begin as a segment does");
+            throw new DamagedObjectException(store, name, "has an invalid segment header");
         }
 
         final SegmentHeadDecoder decoder = new SegmentHeadDecoder().wrapAndApplyHeader(buffer, 0, new MessageHeaderDecoder());
@@ -81,7 +82,8 @@ public record SegmentHead(
             Sha256.of(sha256));
         if (!name.equals(head.name(name.kind())))
         {
-            throw new DamagedObjectException(store, name, "holds what belongs into " + head.name(name.kind()));
+            throw new DamagedObjectException(store, name, "does not match its name: its header is that of " +
+                head.name(name.kind()));
         }
 
         return head;

@@ -80,7 +80,7 @@ public final class SegmentReader implements AutoCloseable
     {
         if (nextPosition > name.last())
         {
-            require(offset == blockLength && 0 == leftLength, "has more entries than its name says");
+            require(offset == blockLength && 0 == leftLength, "has more entries than its name specifies");
 
             return null;
         }
@@ -96,7 +96,7 @@ public final class SegmentReader implements AutoCloseable
             !crc.matches(block, start, length) || name.marketId() != Entry.marketId(block, start) ||
             nextPosition != Entry.position(block, start) || !Entry.takesPosition(Entry.templateId(block, start)))
         {
-            throw new DamagedObjectException(store, name, "is damaged at position " + nextPosition);
+            throw new DamagedObjectException(store, name, "is corrupt at position " + nextPosition);
         }
 
         offset = start + length;
@@ -114,37 +114,37 @@ public final class SegmentReader implements AutoCloseable
         offset = 0;
         final long lengthMax = Math.min(leftLength, PackedSegment.BLOCK_LENGTH + PackedSegment.ENTRY_LENGTH_MAX);
         require(blockLength > 0 && blockLength <= lengthMax && packedLength > 0 &&
-            packedLength <= PackedSegment.packedLengthMax(blockLength), "has a damaged block");
+            packedLength <= PackedSegment.packedLengthMax(blockLength), "has a corrupt block");
         read(packedLength);
         block.checkLimit(blockLength + 1);
         try
         {
             inflater.reset();
             inflater.setInput(packed.byteArray(), 0, packedLength);
-            require(blockLength == inflater.inflate(block.byteArray(), 0, blockLength + 1), "has a damaged block");
+            require(blockLength == inflater.inflate(block.byteArray(), 0, blockLength + 1), "has a corrupt block");
         }
         catch (final DataFormatException ex)
         {
-            throw new DamagedObjectException(store, name, "has a damaged block: " + ex.getMessage());
+            throw new DamagedObjectException(store, name, "has a corrupt block: " + ex.getMessage());
         }
 
         digest.update(ByteBuffer.wrap(block.byteArray(), 0, blockLength));
         leftLength -= blockLength;
         require(0 != leftLength || (head.sha256().equals(digest.end(ByteBuffer.allocate(0))) && in.read() < 0),
-            "is not what its SHA-256 says");
+            "does not match its SHA-256");
     }
 
     private void read(final int length) throws IOException
     {
         packed.checkLimit(length);
-        require(length == in.readNBytes(packed.byteArray(), 0, length), "ends too early");
+        require(length == in.readNBytes(packed.byteArray(), 0, length), "is truncated");
     }
 
     private void require(final boolean isSo, final String otherwise) throws DamagedObjectException
     {
         if (!isSo)
         {
-            throw new DamagedObjectException(store, name, otherwise + ", behind position " + (nextPosition - 1));
+            throw new DamagedObjectException(store, name, otherwise + ", after position " + (nextPosition - 1));
         }
     }
 

@@ -62,7 +62,7 @@ public final class FolderStore implements SegmentStore
     {
         if (isClosed || !Files.isDirectory(folder))
         {
-            throw new IOException(folder + (isClosed ? " is closed" : " is no folder: make it, or mount its disk"));
+            throw new IOException(folder + (isClosed ? " is closed" : " is not a directory: create it, or mount its disk"));
         }
     }
 
@@ -266,7 +266,7 @@ public final class FolderStore implements SegmentStore
     {
         if (!SegmentStore.isName(name))
         {
-            throw new NoSuchFileException(name, null, "is no name of an object");
+            throw new NoSuchFileException(name, null, "is not a valid object name");
         }
 
         try

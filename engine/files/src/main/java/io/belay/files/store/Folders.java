@@ -30,7 +30,8 @@ public final class Folders
             path = path.resolve(part);
             if (Files.isSymbolicLink(path))
             {
-                throw new NoSuchFileException(path.toString(), null, "is a link, which is not followed here: remove it");
+                throw new NoSuchFileException(path.toString(), null, "is a symbolic link, which Belay does not follow: remove " +
+                    "it");
             }
         }
 
@@ -70,7 +71,7 @@ public final class Folders
         final long kept = Math.min(1L << 30, folder.toFile().getTotalSpace() / 20);
         if (bytes > 0 && folder.toFile().getUsableSpace() - bytes < kept)
         {
-            throw new IOException("the disk of " + folder + " is too full, for " + (kept >> 20) + " MiB stay free there");
+            throw new IOException("the disk of " + folder + " is too full: " + (kept >> 20) + " MiB must remain free");
         }
     }
 }

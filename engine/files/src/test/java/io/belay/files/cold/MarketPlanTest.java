@@ -47,7 +47,7 @@ class MarketPlanTest extends ColdRig
     @Test
     void shouldRefuseAMarketWithoutEntries() throws IOException
     {
-        assertRefused(ALL, "no entry");
+        assertRefused(ALL, "no entries");
     }
 
     @Test
@@ -55,10 +55,10 @@ class MarketPlanTest extends ColdRig
     {
         write(node);
 
-        assertRefused(toTimeOf(1, -1), "before its first entry");
+        assertRefused(toTimeOf(1, -1), "before the market's first entry");
         assertTrue(plan(toTimeOf(1, -1)).isBegunLater());
         assertFalse(plan(toTimeOf(1, 0)).isBegunLater());
-        assertRefused(toTxid(57), "txid 57 lies behind the last one there, 56");
+        assertRefused(toTxid(57), "txid 57 is after the last txid in the cold tier, 56");
         assertEquals(node.entries(1, 60), rebuilt(toTxid(56)));
         assertEquals(node.entries(1, 60), rebuilt(toTimeOf(60, 1L << 40)));
     }
@@ -70,8 +70,8 @@ class MarketPlanTest extends ColdRig
         node.put(store, 33, 48);
 
         assertEquals(List.of("positions 17 to 32 are missing, with txids 15 to 28"), plan(ALL).gaps());
-        assertRefused(ALL, "txids 15 to 28, and no snapshot stands for them");
-        assertRefused(toTxid(20), "--to txid:14 ends before it");
+        assertRefused(ALL, "txids 15 to 28, and no snapshot covers them");
+        assertRefused(toTxid(20), "--to txid:14 to stop before the gap");
         assertEquals(node.entries(1, 16), rebuilt(toTxid(14)));
         assertEquals(node.entries(33, 48), rebuilt(new RebuildGoal(RebuildGoal.ALL, RebuildGoal.ALL, true)));
     }
@@ -136,7 +136,7 @@ class MarketPlanTest extends ColdRig
         node.put(store, 1, 32);
         node.upTo(18).force().to(40).put(store, 30, 40);
 
-        assertRefused(ALL, "no snapshot stands for them");
+        assertRefused(ALL, "no snapshot covers them");
     }
 
     @Test
@@ -146,7 +146,7 @@ class MarketPlanTest extends ColdRig
         write(node.store(50));
         final SnapshotStore target = snapshotsIn(folder);
 
-        assertRefused(toTxid(35), "before its oldest snapshot, of txid 36");
+        assertRefused(toTxid(35), "before the market's oldest snapshot, of txid 36");
         assertEquals(List.of(), rebuilt(toTxid(36)));
         assertRebuilt(node, 41);
         assertEquals(36, plan(ALL).txidBefore());

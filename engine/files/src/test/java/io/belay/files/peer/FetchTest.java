@@ -114,7 +114,7 @@ class FetchTest
         alpha.files.put(NAME, new byte[5]);
 
         assertEquals(Fetch.Ending.FAILED, finish());
-        assertEquals("peer alpha sends 5 bytes in place of 100", fetch.words());
+        assertEquals("peer alpha sent a file of 5 bytes instead of 100", fetch.words());
         assertEquals(0, file.part.size());
     }
 
@@ -139,7 +139,7 @@ class FetchTest
         alpha.loseDisk();
         want(100, 0);
         assertEquals(Fetch.Ending.FAILED, finish());
-        assertEquals("peer alpha cannot read it: its log says why", fetch.words());
+        assertEquals("peer alpha cannot read the file: see the peer's log", fetch.words());
         assertEquals(0, nowNs);
     }
 

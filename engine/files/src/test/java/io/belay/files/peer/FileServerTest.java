@@ -117,7 +117,8 @@ class FileServerTest
     void shouldTellBothSidesOfAFileThatCannotBeRead()
     {
         assertEquals(List.of("FAILED 0"), ask("rotten", 0));
-        assertEquals(List.of("'rotten' cannot be read for a peer: java.io.IOException: Input/output error"), troubles);
+        assertEquals(List.of("'rotten' was requested by a peer but cannot be read: java.io.IOException: Input/output error"),
+            troubles);
         assertEquals(0, openCount);
     }
 

@@ -84,7 +84,7 @@ class PeerStoreTest
     void shouldSayThatAPeerHasNoColdTierOrAnotherVersion()
     {
         alpha.source = (wanted) -> Served.of("a/1 many\n".getBytes(UTF_8));
-        assertTrue(assertThrows(IOException.class, store::init).getMessage().contains("one version"));
+        assertTrue(assertThrows(IOException.class, store::init).getMessage().contains("the same version"));
 
         alpha.source = (wanted) ->
         {
@@ -100,7 +100,8 @@ class PeerStoreTest
         Files.write(folder.resolve("cold/a/1"), new byte[1]);
 
         assertThrows(IOException.class, in::readAllBytes);
-        assertEquals(List.of("'a/1' cannot be read for a peer: java.io.EOFException: it has become shorter"), alpha.troubles);
+        assertEquals(List.of("'a/1' was requested by a peer but cannot be read: java.io.EOFException: the file was truncated " +
+            "while it was being served"), alpha.troubles);
     }
 
     @Test

@@ -227,7 +227,7 @@ class ColdFilesTest
         workAfter(Uploader.IDLE_LISTING_INTERVALS);
 
         assertArrayEquals(BYTES, store.objects.get(OBJECT));
-        assertEquals(List.of("a store in memory has lost 1 announced files; uploading them again"), log);
+        assertEquals(List.of("a store in memory has lost 1 published files; uploading them again"), log);
     }
 
     @Test
@@ -272,8 +272,8 @@ class ColdFilesTest
     @Test
     void shouldSayWhyTheColdTierDoesNotDeliver()
     {
-        final String lead = "'a' was not pulled: peer alpha does not have it; cold tier: ";
-        assertEquals(List.of(lead + "a store in memory does not have it"), pullOnNewMachine(false).troubles);
+        final String lead = "'a' could not be downloaded: peer alpha does not have the file; cold tier: ";
+        assertEquals(List.of(lead + "a store in memory does not have the file"), pullOnNewMachine(false).troubles);
 
         store.objects.put(OBJECT, Noise.spoilt(BYTES));
         assertEquals(List.of(lead + "object " + OBJECT + " in a store in memory is corrupt"), pullOnNewMachine(false).troubles);

@@ -181,12 +181,12 @@ class FolderShelfTest
         Files.setLastModifiedTime(victim, FileTime.fromMillis(0));
         Files.createSymbolicLink(here.resolve("rates"), outside);
         pull();
-        assertFailed("is a link");
+        assertFailed("is a symbolic link");
 
         Files.delete(here.resolve("rates"));
         Files.createSymbolicLink(Files.createDirectory(here.resolve("rates")).resolve("eur.csv"), victim);
         rig.following();
-        assertFailed("is a link");
+        assertFailed("is a symbolic link");
 
         announce(later(Announcement.removal(NAME, ""), 1));
         shelf.remove(later(Announcement.removal("../outside/eur.csv", ""), 1));
@@ -211,7 +211,7 @@ class FolderShelfTest
     {
         put(here.resolve(".belay"), new byte[0]);
         pull();
-        assertFailed("it cannot be kept in " + here);
+        assertFailed("the file cannot be stored in " + here);
 
         Files.delete(here.resolve(".belay"));
         put(here.resolve("rates"), new byte[0]);
@@ -231,7 +231,7 @@ class FolderShelfTest
         put(there.resolve(NAME), Noise.spoilt(BYTES));
         announce(FILE);
 
-        assertFailed("has another SHA-256");
+        assertFailed("does not match the expected SHA-256");
         assertEquals(7, Files.size(here.resolve(NAME)));
         assertEquals(List.of(), parts());
     }

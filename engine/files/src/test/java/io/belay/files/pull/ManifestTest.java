@@ -42,7 +42,7 @@ class ManifestTest
         add("rates.txt"); // It sorts between the folder and what lies in it.
         for (final String name : List.of("rates/EUR.csv", "rates", "RATES", "rates/eur.csv/old", "Rates/Eur.csv/a/b"))
         {
-            assertEquals("cannot stand beside 'rates/eur.csv': remove that, or rename this",
+            assertEquals("conflicts with the published file 'rates/eur.csv': remove that file, or use another name",
                 manifest.refusalOf(PullRig.file(name, new byte[1], "")), name);
         }
 

@@ -62,7 +62,7 @@ class PullerTest
         assertEquals(500 + 1_000, rig.settle());
         assertEquals(List.of(3, 3, 3), rig.asked());
         assertEquals("[ENQUEUED=1, FAILED=1]", rig.counts());
-        assertEquals(List.of("'a' was not pulled: peer alpha does not have it"), rig.troubles);
+        assertEquals(List.of("'a' could not be downloaded: peer alpha does not have the file"), rig.troubles);
         assertEquals(0, shelf.files.get("a").length());
     }
 
@@ -92,7 +92,7 @@ class PullerTest
         rig.settle();
 
         assertEquals("[ENQUEUED=1, FAILED=1, PEER_LOOKUP_FAILURE=3]", rig.counts());
-        assertEquals(List.of("'a' was not pulled: no peer answers (belay.node.NAME.files)"), rig.troubles);
+        assertEquals(List.of("'a' could not be downloaded: no peer is reachable (check belay.node.NAME.files)"), rig.troubles);
         assertFalse(puller.isComplete());
     }
 
@@ -104,7 +104,8 @@ class PullerTest
         shelf.isReadOnly = true;
         puller.onAnnouncement(Announcement.removal("a", ""));
 
-        assertEquals(List.of("'a' was not pulled: the disk refuses", "'a' was not removed: Read-only file system"), rig.troubles);
+        assertEquals(List.of("'a' could not be downloaded: the disk refuses", "'a' could not be removed: Read-only file system"),
+            rig.troubles);
     }
 
     @Test

@@ -100,7 +100,7 @@ class CredentialChainTest
     @Test
     void shouldUseNoMetadataServiceUnlessTheSettingAllowsIt() throws IOException
     {
-        assertInvalid("there are no keys for S3");
+        assertInvalid("no S3 credentials are configured");
 
         write("config", "[default]\n" + ROLE + "credential_source = Ec2InstanceMetadata");
         assertInvalid("set belay.files.s3.role=instance");
@@ -154,14 +154,14 @@ class CredentialChainTest
     {
         useWebIdentity();
         aws.failNext("sts", 400, "InvalidIdentityToken");
-        assertRefused("the role " + ARN + ": STS answers 400 InvalidIdentityToken (the reason)", store()::init);
+        assertRefused("the role " + ARN + ": STS returned 400 InvalidIdentityToken (the reason)", store()::init);
 
         for (int i = 0; i < 4; i++)
         {
             aws.failNext("sts", 400, "Throttling");
         }
 
-        assertUnavailable("STS answers 400 Throttling", store()::init);
+        assertUnavailable("STS returned 400 Throttling", store()::init);
 
         Files.delete(home.resolve(".aws/token"));
         assertRefused("cannot read the web identity token in " + home, store()::init);

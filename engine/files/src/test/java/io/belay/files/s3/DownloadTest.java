@@ -69,9 +69,9 @@ class DownloadTest extends FaultRig
         proxy.plan("",
             answer(206, "Content-Range: bytes 5-9/10\r\n", "56789"), answer(206, "", "0"), (call) -> call.send(OK + "\r\n01"));
 
-        assertFails("other bytes", () -> read(3, 4));
-        assertFails("other bytes", () -> read(3, 4));
-        assertFails("other bytes", () -> read(0, 4));
+        assertFails("a different byte range", () -> read(3, 4));
+        assertFails("a different byte range", () -> read(3, 4));
+        assertFails("a different byte range", () -> read(0, 4));
     }
 
     @Test

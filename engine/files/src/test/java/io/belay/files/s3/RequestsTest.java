@@ -55,7 +55,7 @@ class RequestsTest extends FaultRig
         assertEquals(2, proxy.heads("").size());
 
         Files.delete(folder.resolve("keys"));
-        assertRefused("is not there", store::init);
+        assertRefused("does not exist", store::init);
     }
 
     @Test
@@ -131,8 +131,8 @@ class RequestsTest extends FaultRig
         final FaultyProxy.Fault dtd = answer(200, "", "<!DOCTYPE a [<!ENTITY b \"c\">]><ListBucketResult>&b;</ListBucketResult>");
         proxy.plan("", page, dtd, answer(200, "", "<html><body/></html>"), answer(200, "", ""), answer(404, "", "Not found"));
 
-        assertUnavailable("as S3 does", () -> store.list("", ""));
-        assertRefused("as S3 does", this::read);
+        assertUnavailable("not a valid S3 response", () -> store.list("", ""));
+        assertRefused("not a valid S3 response", this::read);
     }
 
     @Test
@@ -142,7 +142,7 @@ class RequestsTest extends FaultRig
         proxy.plan("", error(500, "InternalError"), answer(502, "", "<html>"), error(503, "SlowDown"), error(503, "SlowDown"));
         final long startNs = System.nanoTime();
 
-        assertUnavailable("in 4 attempts: the server answers 503 SlowDown", store::init);
+        assertUnavailable("in 4 attempts: the server returned 503 SlowDown", store::init);
         assertTrue(System.nanoTime() - startNs >= TimeUnit.MILLISECONDS.toNanos(20 + 40 + 80));
         assertEquals(4, proxy.heads("").size());
     }

@@ -126,8 +126,8 @@ class S3ConfigTest
     @Test
     void shouldRefuseAFileOfKeysRatherThanTakeThoseOfTheEnvironment()
     {
-        assertRefused("is not there", () -> keys(folder.resolve("none")));
-        assertRefused("no ordinary file", () -> keys(folder));
+        assertRefused("does not exist", () -> keys(folder.resolve("none")));
+        assertRefused("not a regular file", () -> keys(folder));
         assertRefused("chmod o=", () -> keys(LINES, "rw-r--r--"));
         assertRefused("'aws_access_key_id = ...'", () -> keys(""));
         assertRefused("'aws_secret_access_key = ...'", () -> keys("aws_access_key_id = HUSH"));

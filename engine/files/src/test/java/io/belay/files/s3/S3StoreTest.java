@@ -60,7 +60,7 @@ class S3StoreTest extends StoreContract
         {
             final IOException failure = assertThrows(IOException.class, call);
             assertEquals(AccessRefusedException.class, failure.getClass());
-            assertTrue(failure.getMessage().contains("there is no bucket missing: create it"), failure.getMessage());
+            assertTrue(failure.getMessage().contains("bucket missing does not exist: create it"), failure.getMessage());
         }
     }
 

@@ -63,7 +63,8 @@ class SegmentReaderTest
 
         for (int length = 0; length < whole.length; length++)
         {
-            assertDamaged(name, Arrays.copyOf(whole, length), length < SegmentHead.LENGTH ? "does not begin" : "too early");
+            assertDamaged(name, Arrays.copyOf(whole, length), length < SegmentHead.LENGTH ? "invalid segment header" :
+                "is truncated");
         }
 
         assertDamaged(name, Arrays.copyOf(whole, whole.length + 1), "SHA-256");
@@ -79,7 +80,7 @@ class SegmentReaderTest
             new ObjectName(name.kind(), id + 1, 5, 9, name.epoch()), new ObjectName(name.kind(), id, 4, 9, name.epoch()),
             new ObjectName(name.kind(), id, 5, 8, name.epoch()), new ObjectName(name.kind(), id, 5, 9, name.epoch() + 1)))
         {
-            assertDamaged(other, bytesOf(name), "belongs into " + name);
+            assertDamaged(other, bytesOf(name), "its header is that of " + name);
         }
     }
 
