@@ -1,14 +1,16 @@
 package io.belay.node;
 
 /**
- * A configuration that cannot be used. The message names the key, what is wrong with its value, and what would do.
+ * Thrown if a configuration is invalid. The message names the setting, the problem with its value, and the remedy.
  */
 public final class ConfigException extends RuntimeException
 {
     private static final long serialVersionUID = 1L;
 
     /**
-     * @param message what was wrong, where, and what to do.
+     * Creates the exception.
+     *
+     * @param message the invalid setting, the source of its value, and the remedy.
      */
     public ConfigException(final String message)
     {

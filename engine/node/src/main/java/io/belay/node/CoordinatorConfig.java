@@ -5,30 +5,31 @@ import java.nio.file.Path;
 import io.belay.coordination.cluster.GroupMembers;
 
 /**
- * What a coordinator is configured with: one member of the group that decides which node goes on alone with a market. A record is
- * valid or does not exist.
+ * The configuration of one coordinator. The coordinators form a Raft cluster that decides which node may run a market degraded
+ * (at W=1). Use {@link #from} to obtain a validated instance. Immutable and thread-safe.
  *
- * @param members   of the group.
- * @param name      of this one.
- * @param directory where it keeps the group's log.
+ * @param members   all coordinators of the cluster.
+ * @param name      the name of this coordinator.
+ * @param directory the directory in which this coordinator stores the Raft log.
  */
 public record CoordinatorConfig(GroupMembers members, String name, Path directory)
 {
-    /** Names the members of the group. */
+    /** The setting that lists the coordinators. */
     public static final String MEMBERS = "belay.coordination.members";
 
     private static final String PREFIX = "belay.coordination.";
+    /** The setting that names the coordinator that this process runs. */
     public static final String MEMBER = PREFIX + "member";
     private static final String DIRECTORY = PREFIX + "directory";
-    /** Below a node's directory, where that node runs the coordinator and nobody says otherwise. */
+    /** The default directory of an embedded coordinator, relative to the node directory. */
     private static final String INSIDE = "coordinator";
 
     /**
-     * Reads and checks the keys of a coordinator. Those of a node may stand beside them.
+     * Reads and validates the settings of a coordinator. Settings of a node may also be present, and are ignored.
      *
-     * @param settings to read.
-     * @return a valid configuration.
-     * @throws ConfigException naming what is wrong.
+     * @param settings the settings to read.
+     * @return the validated configuration.
+     * @throws ConfigException if a coordinator setting is missing, invalid or unknown.
      */
     public static CoordinatorConfig from(final Settings settings)
     {
@@ -38,7 +39,7 @@ public record CoordinatorConfig(GroupMembers members, String name, Path director
         return config;
     }
 
-    /** The one that a node runs itself; null when it runs none. */
+    /** Returns the configuration of the coordinator embedded in a node, or null if the node runs none. */
     static CoordinatorConfig inside(final Settings settings, final Path nodeDirectory)
     {
         return settings.text(MEMBER, "").isEmpty() ? null : read(settings, nodeDirectory.resolve(INSIDE));
@@ -54,10 +55,12 @@ public record CoordinatorConfig(GroupMembers members, String name, Path director
     }
 
     /**
-     * @param settings to read.
-     * @param members  of the group.
-     * @return the member that {@code belay.coordination.member} names.
-     * @throws ConfigException when that is not set, or names none of the members.
+     * Returns the coordinator that {@code belay.coordination.member} names.
+     *
+     * @param settings the settings to read.
+     * @param members  all coordinators of the cluster.
+     * @return the named coordinator.
+     * @throws ConfigException if the setting is missing, or names none of the members.
      */
     public static GroupMembers.Member requireMemberIn(final Settings settings, final GroupMembers members)
     {
@@ -73,26 +76,27 @@ public record CoordinatorConfig(GroupMembers members, String name, Path director
     }
 
     /**
-     * The members of the group, for those who have nothing to do without it.
+     * Returns the configured coordinators, for callers that cannot work without them.
      *
-     * @param settings to read.
-     * @return the members.
-     * @throws ConfigException when none are configured, or they cannot be a group.
+     * @param settings the settings to read.
+     * @return the coordinators; never null.
+     * @throws ConfigException if no coordinators are configured, or the list is invalid.
      */
     public static GroupMembers requireMembersIn(final Settings settings)
     {
-        settings.isSet(MEMBER); // Known, so that it is not taken for this one misspelled.
+        settings.isSet(MEMBER); // Marks the key as known, so that it is not reported as a misspelling of MEMBERS.
         settings.text(MEMBERS, null);
 
         return membersIn(settings);
     }
 
     /**
-     * The members of the group, for those who ask it. One file may serve nodes and coordinators.
+     * Returns the configured coordinators, for their clients. The other coordinator settings are accepted too, so that nodes and
+     * coordinators can share one file.
      *
-     * @param settings to read.
-     * @return null where none are configured.
-     * @throws ConfigException when they cannot be a group.
+     * @param settings the settings to read.
+     * @return the coordinators, or null if none are configured.
+     * @throws ConfigException if the list is invalid.
      */
     public static GroupMembers membersIn(final Settings settings)
     {

@@ -5,35 +5,35 @@ import java.util.function.Function;
 import io.belay.node.NodeCounters.NodeField;
 
 /**
- * What is seen of a node or of a market, declared once for all formats.
+ * Defines one status value of a node or a market. All output formats (text, JSON and Prometheus) share this definition.
  *
- * @param name  in JSON; "journal." or "link." before it is the object that it is in.
- * @param unit  of the value.
- * @param help  what it says, for people.
- * @param value of what is looked at: text, a number, or whether it is so; null while it is not known.
- * @param <T>   what is looked at.
+ * @param name  the JSON key. A prefix such as "journal." or "link." names the enclosing JSON object.
+ * @param unit  the unit of the value.
+ * @param help  the help text of the metric.
+ * @param value extracts the value, which is a string, a number or a boolean, or null if it is unknown.
+ * @param <T>   the type of the status from which the value is extracted.
  */
 public record Figure<T>(String name, Unit unit, String help, Function<T, Object> value)
 {
-    /** A count goes up and down, a total only grows while the node runs, and a length in bytes has that in its name. */
+    /** A COUNT is a gauge. A TOTAL is a counter that only increases while the node runs. Sizes have "bytes" in their name. */
     public enum Unit
     {
         TEXT, FLAG, COUNT, TOTAL, NS;
 
-        /** By the number that a node shows. */
+        /** Converts the number that a node publishes to a value of this unit. */
         Object of(final long shown)
         {
             return FLAG == this ? (Object)(0 != shown) : (Object)shown;
         }
     }
 
-    /** Null when others are made of the field. */
+    /** Returns the definition for a node field, or null if the field is only an input to other values. */
     public static Figure<NodeStatus> of(final NodeField field)
     {
         return field.figure;
     }
 
-    /** As above, of a market. */
+    /** Returns the definition for a market field, or null if the field is only an input to other values. */
     public static Figure<NodeStatus.Market> of(final MarketField field)
     {
         return field.figure;

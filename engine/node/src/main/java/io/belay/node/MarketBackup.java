@@ -4,13 +4,13 @@ import io.belay.files.cold.RecoveryPoint;
 import io.belay.support.text.JsonLine;
 
 /**
- * The backup of one market in the cold tier, as monitoring shows it.
+ * The status of one market's backup in the cold tier, as reported to monitoring.
  *
- * @param state     its health.
- * @param txid      of the last frame that a rebuild reaches, or in state {@code UNKNOWN} the last known one;
+ * @param state     the health of the backup.
+ * @param txid      the txid of the last frame that a rebuild would restore, or in state {@code UNKNOWN} the last known one;
  *                  {@link #NO_TXID} if there is none.
- * @param timeMs    Unix time of the last entry that a rebuild reaches; 0 for none.
- * @param pendingMs age of the oldest committed entry that the cold tier lacks; 0 if none is known.
+ * @param timeMs    the Unix time in milliseconds of the last entry that a rebuild would restore; 0 if there is none.
+ * @param pendingMs the age of the oldest committed entry that is not yet in the cold tier; 0 if none is known.
  * @param reason    why the state is not {@code OK}; otherwise empty.
  */
 public record MarketBackup(State state, long txid, long timeMs, long pendingMs, String reason)
@@ -18,12 +18,12 @@ public record MarketBackup(State state, long txid, long timeMs, long pendingMs, 
     /** The txid of a market without a recovery point. */
     public static final long NO_TXID = -1;
 
-    /** The owner's process uploads within one interval, and the standby's within two. */
+    /** The process on the owner's machine uploads within one interval, and the process on the standby's machine within two. */
     private static final int OLD_INTERVALS = 3;
     /** Allows for the upload itself when the interval is short. */
     private static final long UPLOAD_MS = 10_000;
 
-    /** From best to worst. */
+    /** The health of a backup, ordered from best to worst. */
     public enum State
     {
         /** A rebuild would succeed, and would lack only the most recent entries. */
@@ -36,10 +36,12 @@ public record MarketBackup(State state, long txid, long timeMs, long pendingMs, 
         UNKNOWN,
         /** A rebuild would fail. */
         BROKEN,
-        /** The cold tier holds two histories of the market. */
+        /** The cold tier contains diverged logs of the market. */
         CONFLICT;
 
-        /** Whether this describes the cold tier's contents, so that another node's process cannot compensate for it. */
+        /**
+         * Returns whether this state describes the cold tier's contents, so that another node's uploads cannot compensate for it.
+         */
         public boolean isOfContents()
         {
             return BROKEN == this || CONFLICT == this;
@@ -51,7 +53,11 @@ public record MarketBackup(State state, long txid, long timeMs, long pendingMs, 
         return new MarketBackup(State.UNKNOWN, NO_TXID, 0, 0, reason);
     }
 
-    /** @param nowMs by the clock of the machine that reported the point. */
+    /**
+     * Evaluates a reported recovery point.
+     *
+     * @param nowMs the current time by the clock of the machine that reported the point.
+     */
     static MarketBackup of(final RecoveryPoint point, final long intervalMs, final long nowMs)
     {
         final long ageMs = 0 == point.pendingSinceMs() ? 0 : nowMs - point.pendingSinceMs();
@@ -101,7 +107,7 @@ public record MarketBackup(State state, long txid, long timeMs, long pendingMs, 
         return NO_TXID != txid;
     }
 
-    /** Writes the member {@code backup} of a market's object. */
+    /** Writes the {@code backup} member of a market's JSON object. */
     public void writeTo(final JsonLine line)
     {
         line.beginObject("backup");
@@ -113,7 +119,7 @@ public record MarketBackup(State state, long txid, long timeMs, long pendingMs, 
         line.endObject();
     }
 
-    /** Whether {@link #pendingMs} is a measurement. If not, it is 0 although entries may be waiting. */
+    /** Returns whether {@link #pendingMs} was measured. If it was not, it is 0 even though entries may be pending. */
     public boolean isPendingKnown()
     {
         return State.UNKNOWN != state || pendingMs > 0;

@@ -5,13 +5,16 @@ import java.util.function.Function;
 import io.belay.node.Figure.Unit;
 
 /**
- * What is seen of a market, each figure declared once, in the order of JSON. The number is its place in a row of the table of
- * markets; released ones never change. What has none follows from others. Text has a column for all that stands behind
- * {@link #CONFIGURED_OWNER_NODE}.
+ * The status fields of a market, in the order in which they appear in JSON output. {@link NodeStatus.Market} has an accessor for
+ * most of them.
+ * <p>
+ * A field's code is its index in a row of the {@link MarketTable}; released codes never change. Fields with the code
+ * {@link MarketTable#NO_PLACE} are derived from other fields. The text output automatically has a column for each field that is
+ * declared after {@link #CONFIGURED_OWNER_NODE}.
  */
 public enum MarketField
 {
-    /** 1 owner, 2 standby, 3 neither. */
+    /** The node's role in the market: 1 for owner, 2 for standby, 3 for neither. */
     ROLE(0, "role", Unit.TEXT, "owner, standby, or - for neither", NodeStatus.Market::role),
     STATE(1, "state", Unit.TEXT, "state of the owner's term, or of the standby's session", NodeStatus.Market::state),
     EPOCH(2, "epoch", Unit.COUNT, "epoch of the owner's term, or of the standby's session"),
@@ -39,25 +42,25 @@ public enum MarketField
         "silence of the owner after which the node takes over, as its configuration says; 0 for never"),
     HEIR(MarketTable.NO_PLACE, "heir", Unit.TEXT, "node that takes over by itself when the owner is silent",
         NodeStatus.Market::heir),
-    /** See {@link MayGoAlone}. */
+    /** Which node may run the market degraded; see {@link MayGoAlone}. */
     ALONE(22, "mayGoAlone", Unit.TEXT, "who may run the market at W=1", (market) -> market.mayGoAlone().toString()),
     CONFIG_DIFFERS(9, "configDiffers", Unit.FLAG, "the configuration names other nodes than the journal, which wins"),
     SPARE(24, "spare", Unit.FLAG, "the market's owner has confirmed that the node is neither its standby nor about to be",
         NodeStatus.Market::isConfirmedSpare),
-    /** W as the configuration says. */
+    /** The configured value of W. */
     CONFIGURED_W(18),
-    /** Id of the node that owns the market, as far as this one knows; 0 for nobody. */
+    /** The id of the market's owner as known to this node; 0 if there is none. */
     OWNER_NODE(20),
-    /** Id of the node that holds the second copy, or shall hold it again; 0 for nobody. */
+    /** The id of the market's standby, even if the standby is currently unavailable; 0 if there is none. */
     STANDBY_NODE(21),
-    /** Id of the node that owns the market as the configuration says. */
+    /** The id of the market's configured owner. */
     CONFIGURED_OWNER_NODE(23);
 
     public final int code;
-    @SuppressWarnings("ImmutableEnumChecker") // It only looks.
+    @SuppressWarnings("ImmutableEnumChecker") // The function is stateless.
     final Figure<NodeStatus.Market> figure;
 
-    /** Of what is part of other figures. */
+    /** Creates a field that is only an input to other values, and has no metric of its own. */
     MarketField(final int code)
     {
         this.code = code;

@@ -24,26 +24,27 @@ import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * What a node shows of its markets to other processes: a file in the media driver's directory, beside the counters.
+ * Publishes the status of a node's markets to other processes, in a memory-mapped file in the media driver's directory.
  * <pre>
  *   0         4      8          12          16         24          28          64
  *  +---------+------+----------+-----------+----------+-----------+-----------+-----+- - -+-------+--------+- - -
- *  | version | rows | length   | number of | instance | offset of | offset of | row |     | names | shadow |
- *  |         |      | of a row | fields    |          | names     | shadows   |     |     |       |        |
+ *  | version | rows | row      | number of | instance | offset of | offset of | row |     | names | shadow |
+ *  |         |      | length   | fields    |          | names     | shadows   |     |     |       |        |
  *  +---------+------+----------+-----------+----------+-----------+-----------+-----+- - -+-------+--------+- - -
  *
  *  row:    int64 value of each field | int64 market id | int32 length and UTF-8 of the market's name
- *  names:  int32 how many | of each node or coordinator: int32 id | int32 length and UTF-8 of its name
+ *  names:  int32 count | for each node or coordinator: int32 id | int32 length and UTF-8 of its name
  *  shadow: int64 value of each field | int64 sequence
  * </pre>
- * Each row is updated atomically. The writer prepares the values in the row's shadow, makes the sequence odd, copies them to the
- * row, and makes it even. A reader takes the shadow if the sequence is odd and the row if it is even, and repeats if it has
- * changed. One of the two is always complete, so no reader waits for a writer that has stopped or died. Releases up to
- * 4599dc31 know the rows only; their offset of shadows is 0, as in a {@code NodeReport}.
+ * Each row is updated atomically, by a variant of a seqlock. The writer prepares the values in the row's shadow, makes the
+ * sequence odd, copies the values to the row, and makes the sequence even. A reader reads the shadow if the sequence is odd and
+ * the row if it is even, and retries if the sequence has changed. One of the two is always complete, so a reader never waits for
+ * a writer that has paused or died. Releases up to 4599dc31 have no shadows and write 0 as their offset, as does a node's status
+ * report.
  * <p>
- * All little-endian. They are no Aeron counters, for a driver has room for 8,192 of those and takes each one by a round
- * trip: a thousand markets filled it, and took twenty seconds to start. Nor is the file in the node's directory: setting
- * a value there could wait for the disk that the journal forces.
+ * All values are little-endian. Aeron counters are unsuitable, because a driver has only 8,192 of them and allocates each with a
+ * round trip: a thousand markets would exhaust them and take twenty seconds to start. The file is not in the node directory,
+ * because a write there could block while the journal fsyncs the same disk.
  */
 public final class MarketTable
 {
@@ -55,9 +56,9 @@ public final class MarketTable
     private static final int NAMES_OFFSET = 24;
     private static final int SHADOWS_OFFSET = 28;
     private static final int HEADER_LENGTH = 64;
-    /** The state of a standby whose session is open, but does not follow yet. */
+    /** The state code of a standby whose replication session is open, but which is not yet following the owner. */
     public static final int STANDBY_OPENED = 1;
-    /** Of a figure that follows from others: behind all rows, so that it cannot be set. */
+    /** The code of a derived field. Its offset lies beyond the end of the table, so an attempt to set the field fails. */
     public static final int NO_PLACE = Integer.MAX_VALUE / Long.BYTES;
     private static final int FIELDS = (int)Stream.of(MarketField.values()).filter((field) -> NO_PLACE != field.code).count();
     private static final int ID_OFFSET = FIELDS * Long.BYTES;
@@ -70,18 +71,19 @@ public final class MarketTable
     private int rows;
 
     /**
-     * What another process sees of it.
+     * The contents of the table, as read by another process.
      *
-     * @param markets   by name.
-     * @param names     of nodes and coordinators, see {@link #create}.
-     * @param sequences of the rows by market, which grow with each update; empty for a table without shadows.
+     * @param markets   the markets, sorted by name.
+     * @param names     the names of nodes and coordinators by id; see {@link #create}.
+     * @param sequences the sequence of each row by market name, which increases with each update; empty if the table has no
+     *                  shadows.
      */
     public record Contents(List<NodeStatus.Market> markets, Map<Integer, String> names, Map<String, Long> sequences)
     {
         public static final Contents NOTHING = new Contents(List.of(), Map.of(), Map.of());
     }
 
-    /** One market. Only one thread at a time may write it. */
+    /** The row of one market. Only one thread at a time may write to it. */
     public final class Row
     {
         private final int index;
@@ -93,13 +95,13 @@ public final class MarketTable
             shadow = shadowOffset(buffer, index);
         }
 
-        /** Readers see the value after the next {@link #publish}. */
+        /** Sets a value, which readers see after the next {@link #publish}. */
         public void set(final MarketField field, final long value)
         {
             buffer.putLongRelease(shadow + field.code * Long.BYTES, value);
         }
 
-        /** The first call makes the row visible, and must precede the next {@link #add}. */
+        /** Publishes the values atomically. The first call makes the row visible, and must precede the next {@link #add}. */
         public void publish()
         {
             final int offset = HEADER_LENGTH + index * rowLength;
@@ -118,7 +120,7 @@ public final class MarketTable
         }
     }
 
-    /** The mapping is let go by the collector, not by hand: an agent may set a value as long as it lives. */
+    /** The garbage collector unmaps the file. Unmapping it explicitly would be unsafe while an agent can still set a value. */
     private MarketTable(final UnsafeBuffer buffer, final int rowLength)
     {
         this.buffer = buffer;
@@ -131,10 +133,10 @@ public final class MarketTable
     }
 
     /**
-     * Makes an empty one in place of that of an earlier run.
+     * Creates an empty table, replacing the table of an earlier run.
      *
-     * @param names of the markets that may be added.
-     * @param others names of the nodes by their ids, and of the coordinators by -1, -2 and so on.
+     * @param names  the names of the markets that may be added.
+     * @param others the names of the nodes by id, and of the coordinators by -1, -2 and so on.
      */
     public static MarketTable create(
         final String aeronDirectory,
@@ -174,7 +176,7 @@ public final class MarketTable
         }
     }
 
-    /** A node of an older version names none. */
+    /** Reads the names of nodes and coordinators. The result is empty for a node of an earlier version. */
     private static Map<Integer, String> names(final UnsafeBuffer buffer)
     {
         final Map<Integer, String> names = new HashMap<>();
@@ -190,7 +192,7 @@ public final class MarketTable
         return Map.copyOf(names);
     }
 
-    /** Before the agents start. */
+    /** Adds the row of a market. Call this before the agents start. */
     public Row add(final long marketId, final String marketName)
     {
         final int offset = HEADER_LENGTH + rows * rowLength;
@@ -201,7 +203,7 @@ public final class MarketTable
     }
 
     /**
-     * Reads what a run of a node shows. Nothing is seen where there is no file, or one of another run or version.
+     * Reads the table of one run of a node. The result is empty if the file is missing, or is from another run or format version.
      */
     public static Contents read(final String aeronDirectory, final int nodeId, final long instance)
     {
@@ -227,7 +229,7 @@ public final class MarketTable
         }
     }
 
-    /** Copies a consistent version of each row, without the shadows, and returns the length. Allocates nothing. */
+    /** Copies a consistent version of each row, without the shadows, and returns the length in bytes. Does not allocate. */
     public int copyTo(final MutableDirectBuffer target, final int offset)
     {
         final int length = buffer.getInt(SHADOWS_OFFSET, LITTLE_ENDIAN);
@@ -252,7 +254,7 @@ public final class MarketTable
         return 0 != table.getInt(SHADOWS_OFFSET);
     }
 
-    /** Copies the fields that this version knows. Without shadows, the best available check is that two reads agree. */
+    /** Copies the fields known to this version. If the table has no shadows, the best available check is that two reads agree. */
     private static void copyValues(final UnsafeBuffer table, final int index, final MutableDirectBuffer target, final int to)
     {
         final int row = HEADER_LENGTH + index * table.getInt(ROW_LENGTH_OFFSET, LITTLE_ENDIAN);
@@ -292,7 +294,12 @@ public final class MarketTable
         return isChanged;
     }
 
-    /** @throws IllegalArgumentException or IndexOutOfBoundsException when the bytes are no copy of one. */
+    /**
+     * Decodes the output of {@link #copyTo}.
+     *
+     * @throws IllegalArgumentException if the header is invalid.
+     * @throws IndexOutOfBoundsException if the table is truncated or malformed.
+     */
     public static Contents decode(final byte[] bytes)
     {
         final UnsafeBuffer buffer = new UnsafeBuffer(bytes);
@@ -347,7 +354,7 @@ public final class MarketTable
         return new Contents(markets, names, sequences);
     }
 
-    /** Releases up to 4599dc31 may show a market as healthy for one refresh before they show the nodes of its epoch. */
+    /** Releases up to 4599dc31 may publish a market as healthy one refresh before they publish the nodes of its epoch. */
     private static boolean isPremature(final NodeStatus.Market market)
     {
         return market.values().containsKey(MarketField.STANDBY_NODE) && !market.isSpare() && market.isWell() && 2 == market.w() &&

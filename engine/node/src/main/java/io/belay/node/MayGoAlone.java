@@ -3,19 +3,19 @@ package io.belay.node;
 import io.belay.sbe.wal.Alone;
 
 /**
- * Who may go on with a market without the other disk.
+ * Identifies the node that has the permission to run a market degraded (at W=1) if the market's other node fails.
  */
 public enum MayGoAlone
 {
-    /** A node of another version says it otherwise, or not at all. */
+    /** The node does not report this value, or runs a version that reports an unrecognised one. */
     UNKNOWN(null, "-"),
-    /** Neither: an epoch that would give the right is not known to be established. */
+    /** Neither node: no epoch that grants the permission is known to be established. */
     NOBODY(Alone.NONE, "nobody"),
-    /** The node that owns it. */
+    /** The owner. */
     OWNER(Alone.OWNER, "owner"),
-    /** The node that stands by: it goes on by itself, or can be promoted. */
+    /** The standby, which can take over automatically or be promoted. */
     STANDBY(Alone.STANDBY, "standby"),
-    /** Whichever of the two the coordinators let. */
+    /** Whichever node the coordinators grant the permission to. */
     COORDINATORS(Alone.ARBITER, "coordinators");
 
     private final Alone alone;
@@ -27,7 +27,7 @@ public enum MayGoAlone
         this.text = text;
     }
 
-    /** By a value of the table of markets, null when it has none. */
+    /** Decodes a value of the market table. The argument is null if the table has no such field. */
     static MayGoAlone of(final Long value)
     {
         for (final MayGoAlone each : values())

@@ -46,17 +46,40 @@ import org.agrona.concurrent.SystemEpochClock;
 import org.agrona.concurrent.SystemNanoClock;
 
 /**
- * A running node: its directory, journal, driver and agents, opened in this order and closed in the reverse one.
+ * A Belay node that runs in this process. A node accepts appends for the markets that it owns, and replicates the markets for
+ * which it is the standby. It opens its directory, journal, media driver and agents in that order, and closes them in reverse
+ * order.
+ * <pre>{@code
+ * Properties properties = new Properties();
+ * properties.setProperty("belay.node", "solo");
+ * properties.setProperty("belay.node.solo.id", "1");
+ * properties.setProperty("belay.node.solo.endpoint", "localhost:20123");
+ * properties.setProperty("belay.markets", "BTC-USD");
+ * properties.setProperty("belay.market.owner", "solo");
+ * properties.setProperty("belay.market.w", "1");
+ * properties.setProperty("belay.dir", "/var/lib/belay/solo");
+ * properties.setProperty("belay.driver.embedded", "true");
+ * NodeConfig config = NodeConfig.from(Settings.of(properties));
+ *
+ * CompletableFuture<NodeFailure> failure = new CompletableFuture<>();
+ * try (Node node = Node.launch(config, System.err, failure::complete))
+ * {
+ *     System.out.println("clients connect through " + node.aeronDirectory());
+ *     System.err.println(failure.join().message());
+ * }
+ * }</pre>
+ * The node does its work on its own threads. The accessors are thread-safe. {@link #leave()} and {@link #close()} may be called
+ * from any thread, but not concurrently. Use {@link NodeStatus} to monitor a node.
  */
 public final class Node implements AutoCloseable
 {
     /**
-     * Those of this process, by the directories of their nodes. After a force that failed nothing is promised until the
-     * process has ended and another one has opened the journal.
+     * The directories of the nodes whose journal has failed in this process. After a failed fsync the data cannot be trusted
+     * until this process has exited and another process has recovered the journal.
      */
     private static final Set<Path> FAILED_JOURNALS = ConcurrentHashMap.newKeySet();
 
-    /** Of the two seconds that a supervisor gives a process for its end. */
+    /** The timeout of a graceful shutdown: half of the two seconds that a supervisor allows a process for exiting. */
     private static final long LEAVE_NS = 1_000_000_000;
 
     private final NodeConfig config;
@@ -96,17 +119,18 @@ public final class Node implements AutoCloseable
     }
 
     /**
-     * Starts a node.
+     * Starts a node. Blocks until the journal is recovered and the agents are running, and waits up to
+     * {@code belay.driver.timeout} for a media driver. Does not wait for the markets to become live.
      *
-     * @param config    of the node.
-     * @param err       where what goes wrong is said.
-     * @param onFailure told once, on a thread of its own, that the node can no longer do its work and must be closed.
-     *                  It takes and answers no append any more.
-     * @return the node, taking appends as soon as its markets are live.
-     * @throws NodeRefusedException   when the directory, an endpoint, the driver or the coordinator inside cannot be used, or
-     *                                the journal has failed in this process.
-     * @throws JournalException       when the journal cannot be opened.
-     * @throws DriverRefusedException when an embedded driver cannot start.
+     * @param config    the configuration of the node.
+     * @param err       the stream for warnings and errors. The node does not close it.
+     * @param onFailure called at most once, on a dedicated thread, if the node fails and must be closed. A failed node neither
+     *                  accepts nor acknowledges appends. The callback may close the node.
+     * @return the running node, which the caller must close. It accepts appends for a market as soon as the market is live.
+     * @throws NodeRefusedException if the directory, an endpoint, the media driver or the embedded coordinator cannot be used, or
+     *         if the journal has already failed in this process.
+     * @throws JournalException if the journal cannot be opened.
+     * @throws DriverRefusedException if an embedded media driver cannot start.
      */
     public static Node launch(
         final NodeConfig config, final PrintStream err, final Consumer<NodeFailure> onFailure)
@@ -115,15 +139,20 @@ public final class Node implements AutoCloseable
     }
 
     /**
-     * Starts a node that waits for its media driver for as long as the caller wishes, with its journal open. So a node that
-     * has lost its driver, and was closed, can begin again.
+     * Starts a node as {@link #launch(NodeConfig, PrintStream, Consumer)} does, but lets the caller decide how long to wait for
+     * the media driver. The journal is open during the wait. Use this method to restart a node that was closed after it lost its
+     * driver.
      *
-     * @param config    of the node.
-     * @param err       where what goes wrong is said.
-     * @param onFailure told once that the node must be closed, as above.
-     * @param isToGoOn  asked every few milliseconds while there is no driver, with the nanoseconds waited so far. Whoever
-     *                  would go on for ever has said so already: the node itself does not.
-     * @return the node, taking appends as soon as its markets are live.
+     * @param config    the configuration of the node.
+     * @param err       the stream for warnings and errors. The node does not close it.
+     * @param onFailure called at most once, on a dedicated thread, if the node fails and must be closed.
+     * @param isToGoOn  called every few milliseconds while no driver responds, with the nanoseconds waited so far; returns
+     *                  whether to keep waiting. If it returns true for {@code Long.MAX_VALUE}, the node does not log that it is
+     *                  waiting, and leaves that to the caller.
+     * @return the running node, which the caller must close. It accepts appends for a market as soon as the market is live.
+     * @throws NodeRefusedException if the node cannot start, or if the caller stops waiting for the driver.
+     * @throws JournalException if the journal cannot be opened.
+     * @throws DriverRefusedException if an embedded media driver cannot start.
      */
     public static Node launch(
         final NodeConfig config,
@@ -135,15 +164,19 @@ public final class Node implements AutoCloseable
     }
 
     /**
-     * Starts a node beside its coordinator, which goes on when this node is closed: so whoever begins again after the loss of a
-     * media driver takes no member from the group.
+     * Starts a node as {@link #launch(NodeConfig, PrintStream, Consumer, LongPredicate)} does, with an embedded coordinator that
+     * keeps running when the node is closed. Restarting the node after the loss of its media driver then does not take a member
+     * out of the coordinator cluster.
      *
-     * @param config      of the node.
-     * @param err         where what goes wrong is said.
-     * @param onFailure   told once that the node must be closed, as above.
-     * @param isToGoOn    as above.
-     * @param coordinator of the same configuration, started with the first node; the caller closes it.
-     * @return the node, taking appends as soon as its markets are live.
+     * @param config      the configuration of the node.
+     * @param err         the stream for warnings and errors. The node does not close it.
+     * @param onFailure   called at most once, on a dedicated thread, if the node fails and must be closed.
+     * @param isToGoOn    given the nanoseconds waited so far, returns whether to keep waiting for the media driver.
+     * @param coordinator created from the same configuration. The first node starts it, and the caller must close it.
+     * @return the running node, which the caller must close. It accepts appends for a market as soon as the market is live.
+     * @throws NodeRefusedException if the node cannot start, or if the caller stops waiting for the driver.
+     * @throws JournalException if the journal cannot be opened.
+     * @throws DriverRefusedException if an embedded media driver cannot start.
      */
     public static Node launch(
         final NodeConfig config,
@@ -180,7 +213,7 @@ public final class Node implements AutoCloseable
         }
     }
 
-    /** Buffers lie in shared memory, which may be full. */
+    /** Replaces Aeron's error for a full shared-memory file system with one that gives the remedy. */
     private RuntimeException explained(final RuntimeException ex)
     {
         return ex instanceof RegistrationException refusal && ErrorCode.STORAGE_SPACE == refusal.errorCode() ?
@@ -189,7 +222,9 @@ public final class Node implements AutoCloseable
     }
 
     /**
-     * @return id of the node's journal.
+     * Returns the id of the node's journal.
+     *
+     * @return the id, which is assigned when the journal is created.
      */
     public long journalId()
     {
@@ -197,7 +232,9 @@ public final class Node implements AutoCloseable
     }
 
     /**
-     * @return directory of the media driver that the node uses.
+     * Returns the directory of the node's media driver.
+     *
+     * @return the Aeron directory through which local clients connect.
      */
     public String aeronDirectory()
     {
@@ -205,7 +242,9 @@ public final class Node implements AutoCloseable
     }
 
     /**
-     * @return whether links to other nodes use a private media driver; see {@code belay.driver.private}.
+     * Returns whether the links to other nodes use a private media driver; see {@code belay.driver.private}.
+     *
+     * @return true if the node runs a private driver.
      */
     public boolean hasPrivateDriver()
     {
@@ -221,7 +260,7 @@ public final class Node implements AutoCloseable
         }
 
         final RebuildDirectory rebuild = new RebuildDirectory(config.directory());
-        if (rebuild.isUnfinished()) // An empty journal beside it would begin every market again at txid 1.
+        if (rebuild.isUnfinished()) // A new, empty journal would restart every market at txid 1.
         {
             throw new NodeRefusedException(NodeFailure.Kind.NOT_USABLE, rebuild + " holds an unfinished rebuild: run 'belay " +
                 "rebuild' again to finish it, or delete " + rebuild.work() + " to start empty", null);
@@ -232,14 +271,14 @@ public final class Node implements AutoCloseable
         final ForceTimes forces = new ForceTimes();
         final ChronicleJournal journal = ChronicleJournal.open(config.journal(), epochClock, forces);
         closeables.push(() -> close(journal));
-        closeables.push(this::endHistory); // While the journal keeps the next node out.
+        closeables.push(this::endHistory); // Runs while the journal lock still excludes the next node.
         journalId = journal.journalId();
         keepNames();
         roles = MarketRoles.of(config.markets(), journal.markets());
 
         final NodeDriver driver = opened(NodeDriver.of(config, err));
         aeronDirectory = driver.directory();
-        // The lock of the journal is held here, so the node that ran in this directory before is dead.
+        // This process holds the journal lock, so the previous node in this directory is dead.
         final long predecessor = NodeMarkFile.instanceIn(config.directory());
         final long lastActivityMs = NodeHistory.lastActivityMs(config.directory());
         final long instance = new SecureRandom().nextLong();
@@ -258,7 +297,7 @@ public final class Node implements AutoCloseable
         failures.watch(streams);
         final NodeCounters counters =
             new NodeCounters(streams.aeron(), config.self().id(), config.self().name(), instance);
-        final NodeGauges gauges = opened(new NodeGauges(counters)); // The first that the driver has to answer.
+        final NodeGauges gauges = opened(new NodeGauges(counters)); // The first request that the driver must respond to.
         CloseHelper.close(wait);
         new Namesakes(streams.aeron(), config.self(), instance, err, () -> mark.touch(epochClock.time()))
             .settle(predecessor, gauges.registrationId());
@@ -286,7 +325,7 @@ public final class Node implements AutoCloseable
         }
     }
 
-    /** The same by whichever link it was named, once the directory is there. */
+    /** Returns the node directory, with symbolic links resolved if the directory exists. */
     private Path place()
     {
         try
@@ -299,7 +338,10 @@ public final class Node implements AutoCloseable
         }
     }
 
-    /** Nobody has heard of a failure at the last sync, nor of one after the loss of the driver: only the first is told. */
+    /**
+     * Closes the journal, and remembers whether it has failed. The failure callback receives only the first failure, so it misses
+     * a failure of the final fsync, and one that follows the loss of the driver.
+     */
     private void close(final ChronicleJournal journal)
     {
         try
@@ -345,7 +387,7 @@ public final class Node implements AutoCloseable
         }
     }
 
-    /** For those who read the journal: it holds ids only. */
+    /** Stores the market names for tools that read the journal, which contains only market ids. */
     private void keepNames()
     {
         try
@@ -359,7 +401,7 @@ public final class Node implements AutoCloseable
         }
     }
 
-    /** What an operator must not overlook. */
+    /** Logs the startup warnings. */
     private void warn(final ChronicleJournal journal)
     {
         if (WriteMode.DIRECT == config.writeMode() && 0 == journal.directBytes())
@@ -400,9 +442,11 @@ public final class Node implements AutoCloseable
     }
 
     /**
-     * Has the other nodes go on without this one, as far as their markets may be alone: so a planned stop is a pause of
-     * milliseconds. Returns after a second at the latest. Closing the node does that first; whoever closes its coordinator by
-     * itself calls this before.
+     * Prepares a graceful shutdown. Where a market may run degraded, the other node takes it over or continues it at W=1, so that
+     * a planned stop pauses appends for only milliseconds. Blocks for at most one second. Later calls have no effect.
+     * <p>
+     * {@link #close()} calls this method. A caller that manages the {@link NodeCoordinator} itself should call it before closing
+     * the coordinator.
      */
     public void leave()
     {
@@ -418,6 +462,10 @@ public final class Node implements AutoCloseable
         }
     }
 
+    /**
+     * Shuts the node down gracefully (see {@link #leave()}), stops its threads and closes its journal. Blocks until the agents
+     * have stopped, which includes any disk write in progress. Idempotent.
+     */
     @Override
     public void close()
     {
@@ -425,12 +473,12 @@ public final class Node implements AutoCloseable
         end();
     }
 
-    /** Without a word to others, as a process that is killed; but nothing of it is left in this one. */
+    /** Releases all resources without notifying the other nodes, to which this looks like a killed process. */
     void end()
     {
         if (isCoordinatorOwn)
         {
-            coordinator.close(); // First: when it leads, the others elect another leader while this node still works.
+            coordinator.close(); // Closed first: if it is the leader, a new one is elected while this node still runs.
         }
 
         while (!closeables.isEmpty())
@@ -438,7 +486,7 @@ public final class Node implements AutoCloseable
             CloseHelper.quietClose(closeables.pop());
         }
 
-        wiring = null; // Whoever keeps a closed node keeps no memory of it.
+        wiring = null; // A reference to a closed node must not retain its memory.
     }
 
     @Override

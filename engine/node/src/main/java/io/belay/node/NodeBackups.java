@@ -13,14 +13,15 @@ import io.belay.files.cold.RecoveryPoint;
 import io.belay.node.status.ColdTierFile;
 
 /**
- * The backups of one node's markets, according to the {@code belay files run} process on its machine.
+ * The status of the backups of one node's markets, as reported by the {@code belay files run} process on the node's machine.
  *
- * @param hasStatusFile whether such a process has ever reported there. Versions up to 4599dc31 do not report.
- * @param markets       by name, for the markets that the node owns or stands by for; empty without a cold tier.
+ * @param hasStatusFile whether that process has ever written a status file there. Versions up to 4599dc31 write none.
+ * @param markets       the backups by market name, for the markets of which the node is the owner or the standby; empty if there
+ *                      is no cold tier.
  */
 public record NodeBackups(boolean hasStatusFile, Map<String, MarketBackup> markets)
 {
-    /** Of a node without a cold tier. */
+    /** The status of a node that has no cold tier. */
     public static final NodeBackups NONE = new NodeBackups(false, Map.of());
 
     /** A status file is stale if its time differs from the clock by more than this, in either direction. */
@@ -30,12 +31,13 @@ public record NodeBackups(boolean hasStatusFile, Map<String, MarketBackup> marke
         ". If the cold tier is no longer used, delete " + ColdTierStatus.FILE + " in the node's directory";
 
     /**
-     * A status file counts even if the node lacks the setting, since the process may have been given it separately. It then
-     * also counts when it is stale: otherwise the death of that process would remove the alert instead of raising it.
+     * Evaluates the cold tier's status file. The file is used even if the node lacks the setting, because the process may have
+     * been configured separately. This also applies to a stale file; otherwise the death of that process would clear the alert
+     * instead of raising it.
      *
      * @param isConfigured whether the node has {@code belay.files.cold} set.
-     * @param isNodeAlive  whether the rows are current.
-     * @param nowMs        by the clock of the node's machine.
+     * @param isNodeAlive  whether the node is running, so that the rows are current.
+     * @param nowMs        the current time by the clock of the node's machine.
      */
     public static NodeBackups of(
         final ColdTierFile file,
@@ -123,7 +125,7 @@ public record NodeBackups(boolean hasStatusFile, Map<String, MarketBackup> marke
         return (name) -> backup;
     }
 
-    /** Returns the backups of these markets only, by name. */
+    /** Returns the backups of the given markets, by market name. */
     public Map<String, MarketBackup> select(final List<NodeStatus.Market> rows)
     {
         final Map<String, MarketBackup> selected = new TreeMap<>();

@@ -31,41 +31,71 @@ import org.agrona.BitUtil;
 import org.agrona.SystemUtil;
 
 /**
- * What a node is configured with. A record is valid or does not exist.
+ * The configuration of a node. Use {@link #from} to obtain an instance: it validates the settings, which the constructor does
+ * not. Instances are thread-safe, provided that their collections are not modified.
+ * <pre>{@code
+ * Settings settings = Settings.load(
+ *     List.of(Path.of("/etc/belay/belay.properties")),
+ *     System.getenv(),
+ *     System.getProperties(),
+ *     Map.of("belay.node", "alpha", "belay.dir", "/var/lib/belay/alpha"));
+ * NodeConfig config = NodeConfig.from(settings);
+ * settings.warnings().forEach(System.err::println);
+ * }</pre>
+ * Each component below names its setting and its default. {@code belay config explain} prints the valid range of a setting.
  *
- * @param self                which node this is.
- * @param nodes               all nodes, by name.
- * @param markets             all markets, as configured; the journal may know better.
- * @param directory           of the journal and the mark file.
- * @param aeron               keys of Aeron, among them {@code aeron.dir}, passed on.
- * @param driverEmbedded      whether the node starts its own driver.
- * @param driverPrivate       whether a node with one thread may run a private driver for its links to other nodes.
- * @param driverTimeoutNs     without a sign of the driver, at the start or later, before it counts as gone.
- * @param driverProfile       of the driver; frugal also decides on the node's own threads, unless that is said.
- * @param threading           how agents are laid out on threads.
- * @param idle                what a thread does when there is nothing to do.
- * @param scheduling          CPU affinity of the agents, and priority of the JIT compiler.
- * @param gatherNs            for how long appends gather at the most while others are on their way, 0 for not at all.
- * @param frameLengthMax      longest bytes of a frame.
- * @param clientWindow        appends of one client that may await their outcome.
- * @param marketWindow        entries of one market that may await their commit.
- * @param heartbeatIntervalNs between heartbeats.
- * @param replicaTimeoutNs    of silence before a standby counts as lost.
- * @param diskTimeoutNs       after which a journal that has not finished what it was given counts as dead.
- * @param retryIntervalNs     longest wait before what was refused is tried again.
- * @param writeMode           how entries get into the journal.
- * @param batches             whether the journal may store batches in their compact form.
- * @param cycleBytes          of one journal file.
- * @param retentionBytes      of sealed journal files, 0 keeps all.
- * @param retentionAgeMs      of sealed journal files, 0 keeps all.
- * @param readersKeepBytes    of sealed journal files that stay beyond that for readers who still need them.
- * @param walTermBytes        of a WAL or append stream's buffer.
- * @param walMtuBytes         of a WAL stream's datagrams.
- * @param loopbackMtuBytes    upper limit of the same where all nodes have loopback addresses.
- * @param operators           who may give operator commands.
- * @param link                how datagrams are protected; a driver inside and a coordinator inside seal by it.
- * @param group               that decides which node goes on alone, null where there is none.
- * @param coordinator         of that group which this node runs itself, null when it runs none.
+ * @param self                this node ({@code belay.node}; required).
+ * @param nodes               all nodes of the cluster, by name ({@code belay.node.NAME.*}).
+ * @param markets             all markets, as configured ({@code belay.markets}; required). Once a market has an established
+ *                            epoch, the placement recorded in the journal takes precedence.
+ * @param directory           the directory of the journal and the mark file ({@code belay.dir}; required).
+ * @param aeron               the {@code aeron.*} settings, including {@code aeron.dir}, which are passed to Aeron.
+ * @param driverEmbedded      whether the node starts its own media driver ({@code belay.driver.embedded}; default false).
+ * @param driverPrivate       whether a node with shared threading may run a private media driver for its links to other nodes
+ *                            ({@code belay.driver.private}; default true).
+ * @param driverTimeoutNs     the time without a heartbeat after which the media driver is considered dead, at startup or later
+ *                            ({@code belay.driver.timeout}; default 10 s).
+ * @param driverProfile       the profile of the media driver ({@code belay.driver.profile}; the default depends on the number of
+ *                            CPUs). The frugal profile also changes the next defaults, as noted.
+ * @param threading           how agents are assigned to threads ({@code belay.threading}; default DEDICATED, or SHARED if
+ *                            frugal).
+ * @param idle                the idle strategy of the agents ({@code belay.idle.strategy}; default ADAPTIVE, or WAKE if frugal).
+ * @param scheduling          the CPU affinity of the agents ({@code belay.cpu.*}; none by default), and the priority of the JIT
+ *                            compiler ({@code belay.compiler.priority}; default AUTO).
+ * @param gatherNs            the maximum time for which new appends are batched while earlier ones are in flight; 0 disables this
+ *                            group commit ({@code belay.append.gather}; default 0, or 500 microseconds if frugal).
+ * @param frameLengthMax      the maximum payload of a frame in bytes ({@code belay.frame.length.max}; default 1 MiB).
+ * @param clientWindow        the maximum number of one client's appends that await their outcome ({@code belay.client.window};
+ *                            default 1024).
+ * @param marketWindow        the maximum number of uncommitted entries in one market ({@code belay.market.window}; default 8192).
+ * @param heartbeatIntervalNs the interval between heartbeats ({@code belay.heartbeat.interval}; default 100 ms).
+ * @param replicaTimeoutNs    the time after which an unresponsive standby is considered lost ({@code belay.replica.timeout};
+ *                            default 1 s).
+ * @param diskTimeoutNs       the time after which a journal with an unfinished write is considered stalled
+ *                            ({@code belay.disk.timeout}; default 2 s).
+ * @param retryIntervalNs     the maximum delay before a rejected operation is retried ({@code belay.retry.interval}; default 1
+ *                            s).
+ * @param writeMode           how the journal writes its files ({@code belay.journal.write.mode}; default DIRECT).
+ * @param batches             whether the journal may store batches in their compact form ({@code belay.journal.batches}; default
+ *                            AUTO).
+ * @param cycleBytes          the size of one journal file ({@code belay.journal.cycle.length}; default 64 MiB).
+ * @param retentionBytes      the size limit for sealed journal files; 0 for no limit ({@code belay.journal.retention.bytes};
+ *                            default 0).
+ * @param retentionAgeMs      the age limit for sealed journal files; 0 for no limit ({@code belay.journal.retention.age}; default
+ *                            0).
+ * @param readersKeepBytes    the maximum size of the sealed journal files that are retained beyond those limits for readers that
+ *                            still need them ({@code belay.readers.keep.bytes}; default 0).
+ * @param walTermBytes        the Aeron term length of the WAL and append streams ({@code belay.wal.term.length}; default 2 MiB).
+ * @param walMtuBytes         the Aeron MTU of the WAL streams ({@code belay.wal.mtu}; default 8192).
+ * @param loopbackMtuBytes    the upper limit of that MTU if all nodes have loopback addresses ({@code belay.wal.mtu.loopback};
+ *                            default 65440, or {@code belay.wal.mtu} if that is set).
+ * @param operators           the Unix group that may issue operator commands ({@code belay.operators.group}; unrestricted by
+ *                            default).
+ * @param link                the encryption of datagrams, which an embedded driver and an embedded coordinator apply
+ *                            ({@code belay.link} and {@code belay.link.secret.file}).
+ * @param group               the coordinators, which decide which node may run a market degraded; null if there are none
+ *                            ({@code belay.coordination.members}).
+ * @param coordinator         the coordinator embedded in this node; null if there is none ({@code belay.coordination.member}).
  * @param hasColdTier         whether {@code belay.files.cold} is set, so that monitoring expects a backup.
  */
 public record NodeConfig(
@@ -104,7 +134,7 @@ public record NodeConfig(
     CoordinatorConfig coordinator,
     boolean hasColdTier)
 {
-    /** In place of a standby's name. */
+    /** The value of the standby setting for a market that has no standby. */
     private static final String NOBODY = "none";
     private static final String CLIENTS = "clients";
     public static final String LOST = "standby.lost";
@@ -117,78 +147,87 @@ public record NodeConfig(
     private static final long REPLACE_NS_MAX = 1_000 * HOUR_NS;
     private static final int MIB = 1 << 20;
     private static final int PAGE = 4096;
-    /** What an entry holds beside the bytes of a frame; a control entry with a long chain must fit too. */
+    /** The space reserved in an entry in addition to a frame's payload. A control entry with a long epoch chain must also fit. */
     private static final int ENTRY_OVERHEAD_BYTES = 64 * 1024;
 
     private static final int NODE_NAME_LENGTH_MAX = 64;
 
-    /** Setting that lists the readers that must be running somewhere in the cluster. Only {@code belay metrics} uses it. */
+    /** The setting that lists the readers that must be running somewhere in the cluster. Only {@code belay metrics} uses it. */
     public static final String EXPECTED_READERS = "belay.readers.expected";
 
-    /** What {@link #isNodeName} asks for, for people. */
+    /** Describes the rule that {@link #isNodeName} checks, for use in error messages. */
     public static final String NODE_NAME_IN_WORDS =
         "a node's name is 1 to " + NODE_NAME_LENGTH_MAX + " letters, digits or ._-";
 
     /** When the journal stores batches in their compact form, which earlier versions cannot read. */
     public enum Batches
     {
-        /** Unless a local reader of an earlier version is attached, or was recently. */
+        /** Stores compact batches unless a local reader of an earlier version is attached, or was attached recently. */
         AUTO,
-        /** Every frame is stored separately. */
+        /** Stores every frame separately. */
         NEVER
     }
 
-    /** How agents are laid out on threads. */
+    /** How the agents of a node are assigned to threads. */
     public enum Threading
     {
-        /** Owner and journal on a thread each. */
+        /** The owner agent and the journal agent each have a dedicated thread. */
         DEDICATED,
-        /** Both on one thread, for few cores. It also runs the private driver, or an embedded one with the profile frugal. */
+        /**
+         * The owner agent and the journal agent share one thread, which suits machines with few CPUs. This thread also runs the
+         * private media driver, or an embedded driver with the frugal profile.
+         */
         SHARED
     }
 
-    /** What the owner of a market does when its standby is lost. */
+    /** What the owner of a market does when it loses its standby. */
     public enum StandbyLost
     {
-        /** It takes no appends; the standby has the right to go on alone, when it is promoted. */
+        /** The owner rejects appends. The standby has the permission to run degraded, which it uses when it is promoted. */
         STOP,
-        /** It goes on alone after a while, with W=1; the standby may then not be promoted without its consent. */
+        /**
+         * The owner continues at W=1 after {@code degrade.after}. The standby may not be promoted without the owner's consent.
+         */
         DEGRADE,
-        /** As DEGRADE, and the standby does so when it has lost the owner: whichever a group of coordinators lets. */
+        /**
+         * Either node may continue at W=1 after it loses the other. The coordinators grant the permission to only one of them.
+         */
         ARBITER
     }
 
-    /** What a thread does when there is nothing to do. */
+    /** The idle strategy: what an agent's thread does when it has no work. */
     public enum Idle
     {
-        /** Yields for a while, then parks: quiet when idle, fast under load, good on few cores. */
+        /** Yields for a while, then parks. Uses little CPU when idle, is fast under load, and works well with few CPUs. */
         ADAPTIVE,
-        /** Parks at once: where processor time is capped. */
+        /** Parks immediately. Suits environments with a CPU quota. */
         PARK,
-        /** Blocks until another thread has written for it, beside a driver that does so, else as ADAPTIVE: for few cores. */
+        /**
+         * Blocks until a writer wakes the thread, if the media driver does the same; otherwise acts as ADAPTIVE. Suits few CPUs.
+         */
         WAKE,
-        /** Yields: the best latency on few cores, always a full core each. */
+        /** Always yields. Gives the lowest latency with few CPUs, but each thread uses a full CPU. */
         YIELD,
-        /** Spins: only with a core for each thread. */
+        /** Busy-spins. Requires a dedicated CPU for each thread. */
         SPIN
     }
 
     /**
-     * One node of the cluster.
+     * The identity and addresses of one node of the cluster.
      *
-     * @param name     of the node.
-     * @param id       number of the node, 1 to 65534, in every epoch that it makes.
-     * @param endpoint host and UDP port where it hears its peers.
-     * @param clients  host and UDP port where it hears clients of other machines; empty when it takes none.
+     * @param name     the name of the node.
+     * @param id       the id of the node, from 1 to 65534. It is part of every epoch that the node creates.
+     * @param endpoint the host and UDP port on which the node listens for other nodes.
+     * @param clients  the host and UDP port on which the node listens for remote clients; empty if it accepts none.
      */
     public record NodeAddress(String name, int id, String endpoint, String clients)
     {
         /**
-         * A node that takes no clients of other machines.
+         * Creates the address of a node that accepts no remote clients.
          *
-         * @param name     of the node.
-         * @param id       number of the node.
-         * @param endpoint where it hears its peers.
+         * @param name     the name of the node.
+         * @param id       the id of the node.
+         * @param endpoint the host and UDP port on which the node listens for other nodes.
          */
         public NodeAddress(final String name, final int id, final String endpoint)
         {
@@ -212,11 +251,12 @@ public record NodeConfig(
     }
 
     /**
-     * Reads and checks all keys.
+     * Reads and validates all settings of a node. Afterwards, {@link Settings#warnings()} lists the settings that are valid but
+     * probably unintended.
      *
-     * @param settings to read.
-     * @return a valid configuration.
-     * @throws ConfigException naming what is wrong.
+     * @param settings the settings to read.
+     * @return the validated configuration.
+     * @throws ConfigException if a setting is missing, invalid or unknown, or conflicts with another setting.
      */
     public static NodeConfig from(final Settings settings)
     {
@@ -286,7 +326,7 @@ public record NodeConfig(
         FilesKeys.check(settings);
         KvKeys.check(settings);
         settings.text(EXPECTED_READERS, "");
-        ClusterStatusMode.from(settings); // Commands read the same file.
+        ClusterStatusMode.from(settings); // Marks the key as known, because commands read the same file.
         settings.refuseUnknown();
 
         return config;
@@ -302,7 +342,7 @@ public record NodeConfig(
         return settings.count("belay.wal.mtu", "8192", 1408, 65504);
     }
 
-    /** What is shorter than a millisecond would become 0, which keeps all. */
+    /** Rejects an age below one millisecond, which would be rounded to 0 and so disable the limit. */
     private static long retentionAgeMs(final Settings settings)
     {
         final String key = "belay.journal.retention.age";
@@ -315,7 +355,7 @@ public record NodeConfig(
         return ageNs / MS;
     }
 
-    /** What one value means for another. */
+    /** Checks the constraints between settings. */
     private void check(final Settings settings)
     {
         final String beat = aeron.getOrDefault("aeron.timer.interval", "1s");
@@ -393,7 +433,7 @@ public record NodeConfig(
         }
     }
 
-    /** A standby hears its owner at each heartbeat, and may miss one. */
+    /** Validates the failover settings. The timeout must allow for a missed heartbeat. */
     private void checkFailover(final Settings settings, final MarketDefinition market)
     {
         final String key = key(settings, market.name(), FAILOVER);
@@ -425,7 +465,7 @@ public record NodeConfig(
         }
     }
 
-    /** Snapshots leave room for some more files of the journal. */
+    /** Returns the configuration of the snapshot store, which leaves enough disk space free for several more journal files. */
     public SnapshotConfig snapshots()
     {
         return new SnapshotConfig(
@@ -446,9 +486,10 @@ public record NodeConfig(
     }
 
     /**
-     * For a process that closes its node and begins again.
+     * Keeps the journal locked while this process closes one node and launches the next, so that no other process can open the
+     * journal in between.
      *
-     * @return until it is closed, the journal stays locked between one node and the next.
+     * @return a handle that must be closed to allow the lock to be released.
      */
     public AutoCloseable keepJournal()
     {
@@ -461,7 +502,9 @@ public record NodeConfig(
     }
 
     /**
-     * @return what the journal is opened with.
+     * Returns the configuration with which the node opens its journal.
+     *
+     * @return the journal configuration.
      */
     public JournalConfig journal()
     {
@@ -482,8 +525,10 @@ public record NodeConfig(
     }
 
     /**
-     * @param name of anything.
-     * @return whether a node can have it.
+     * Returns whether a string is a valid node name: 1 to 64 ASCII letters, digits, dots, underscores or hyphens.
+     *
+     * @param name the string to check.
+     * @return true if the name is valid.
      */
     public static boolean isNodeName(final String name)
     {
@@ -551,7 +596,7 @@ public record NodeConfig(
         return clients;
     }
 
-    /** Whoever may append need not reach what nodes say to each other. */
+    /** Requires a separate address for clients, so that they can be denied access to the replication port. */
     private static void checkClients(final Settings settings, final Collection<NodeAddress> nodes)
     {
         for (final NodeAddress node : nodes)
@@ -572,7 +617,7 @@ public record NodeConfig(
     {
         final MarketNames names = new MarketNames();
         final List<MarketDefinition> markets = new ArrayList<>();
-        // Whoever writes one name a line ends the last one with a comma too.
+        // Allows a trailing comma, which is common in a list with one name per line.
         for (final String entry : settings.text("belay.markets", null).replaceFirst(",$", "").split(",", -1))
         {
             final String name = entry.strip();
@@ -691,7 +736,7 @@ public record NodeConfig(
         return "belay.market." + market + "." + suffix;
     }
 
-    /** The key of one market where it is set, else the key for all markets. */
+    /** Returns the market-specific key if it is set, and otherwise the key that applies to all markets. */
     private static String key(final Settings settings, final String market, final String suffix)
     {
         final String own = own(market, suffix);

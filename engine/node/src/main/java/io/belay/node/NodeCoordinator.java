@@ -20,12 +20,16 @@ import io.belay.support.thread.Interrupts;
 import org.agrona.CloseHelper;
 
 /**
- * The coordinator inside a node, on threads and a media driver of its own. It goes on while the node waits for another driver, if
- * it is handed to the next {@link Node}, and is started again when it ends by itself.
+ * The coordinator embedded in a node process. It has its own threads and its own media driver, and restarts automatically if it
+ * stops unexpectedly. If the same instance is passed to each successive {@link Node}, it keeps running while the node waits for a
+ * new media driver. Not thread-safe.
  */
 public final class NodeCoordinator implements AutoCloseable
 {
-    /** A start costs a second of a processor that markets need, and the group goes on without one member. */
+    /**
+     * The delay before a restart. A start takes a second of CPU time from the markets, and the cluster tolerates one missing
+     * member.
+     */
     private static final long RETRY_NS = TimeUnit.SECONDS.toNanos(5);
 
     private final CoordinatorConfig config;
@@ -39,8 +43,10 @@ public final class NodeCoordinator implements AutoCloseable
     private volatile Coordinator present;
 
     /**
-     * @param config of the node. Where that names no coordinator, this does nothing.
-     * @param err    where what goes wrong is said while no node runs.
+     * Creates the coordinator without starting it. The first node that is launched with it starts it.
+     *
+     * @param config the configuration of the node. If it names no embedded coordinator, this object does nothing.
+     * @param err    the stream to which errors are written while no node is running.
      */
     public NodeCoordinator(final NodeConfig config, final PrintStream err)
     {
@@ -50,15 +56,20 @@ public final class NodeCoordinator implements AutoCloseable
     }
 
     /**
-     * For a process that says errors in words. Aeron keeps each text in a small log beside that, and writes those that find no
-     * room there to standard error, with their stacks: some hundred megabytes a day of texts that differ by a number.
+     * Stops Aeron from printing stack traces to standard error, for a process that reports errors itself. Aeron records each
+     * distinct error in a small log and prints those that do not fit. Errors that differ only by a number can produce several
+     * hundred megabytes a day. This method sets a system property, so it affects the whole JVM.
      */
     public static void keepStacksOffStandardError()
     {
         System.setProperty(CommonContext.FALLBACK_LOGGER_PROP_NAME, "no_op");
     }
 
-    /** Refuses what can be refused, starts the rest beside the node, and does nothing when it runs already. */
+    /**
+     * Starts the coordinator in the background, unless it is already running, and sends its errors to the given node.
+     *
+     * @throws NodeRefusedException if the checks before the start fail.
+     */
     public void start(final NodeErrors ofTheNode)
     {
         reportTo(ofTheNode);
@@ -83,7 +94,7 @@ public final class NodeCoordinator implements AutoCloseable
         thread.start();
     }
 
-    /** For all lives of the coordinator: a file that has become bad meanwhile keeps none from starting. */
+    /** Opens the link once for all restarts, so that a secret file that has since become invalid does not prevent a restart. */
     private void openLink()
     {
         link = null == link ? Link.open(linkConfig) : link;
@@ -94,7 +105,7 @@ public final class NodeCoordinator implements AutoCloseable
         }
     }
 
-    /** From now on to this node, or to nobody but a person when it is null. */
+    /** Sends subsequent errors to a node's error log, or only to the error stream if the argument is null. */
     synchronized void reportTo(final NodeErrors ofTheNode)
     {
         errors = ofTheNode;
@@ -136,7 +147,7 @@ public final class NodeCoordinator implements AutoCloseable
 
                 loss = loss("has ended by itself", null);
             }
-            catch (final Throwable ex) // A full memory file system gives an error, and Agrona throws what it does not declare.
+            catch (final Throwable ex) // A full tmpfs causes an Error, and Agrona throws undeclared checked exceptions.
             {
                 loss = loss("cannot start: " + ex.getMessage(), ex);
             }
@@ -168,22 +179,26 @@ public final class NodeCoordinator implements AutoCloseable
     }
 
     /**
-     * Aeron Cluster warns of what belongs to elections, and to members that come and go.
+     * Returns whether an error is expected in normal operation. Aeron Cluster reports warnings during elections, and when members
+     * join or leave.
      *
-     * @param error that a coordinator has reported.
-     * @return whether nobody need do anything about it.
+     * @param error an error reported by a coordinator.
+     * @return true if the error requires no action.
      */
     public static boolean isRoutine(final Throwable error)
     {
-        // The second comes when a command asks again while the stream to the one before still ends; it is answered all the same.
+        // A session id clashes if a command reconnects while its previous stream is still closing. The command still gets a
+        // response.
         return error instanceof final AeronException event && (AeronException.Category.WARN == event.category() ||
             String.valueOf(event.getMessage()).contains("clashing sessionId"));
     }
 
     /**
-     * @param name  of a coordinator.
-     * @param error that it has reported, and that is not routine.
-     * @return what it means and what to do, for people; Aeron's own words only stand behind that.
+     * Describes a coordinator's error for an operator.
+     *
+     * @param name  the name of the coordinator.
+     * @param error an error that the coordinator reported, and that is not {@linkplain #isRoutine routine}.
+     * @return the message. For an Aeron or I/O error, it gives the likely cause and the remedy, followed by the original text.
      */
     public static String inWords(final String name, final Throwable error)
     {
@@ -201,7 +216,7 @@ public final class NodeCoordinator implements AutoCloseable
         return "coordinator " + name + " " + meaning + " (" + text.replaceFirst("^(ERROR|FATAL) - ", "") + ")";
     }
 
-    /** Of Aeron, which does not say whose it is. */
+    /** Reports an error from Aeron, adding the coordinator's name, which Aeron's message lacks. */
     private void onOwnError(final Throwable error)
     {
         if (!isRoutine(error))
@@ -235,6 +250,7 @@ public final class NodeCoordinator implements AutoCloseable
         }
     }
 
+    /** Stops the coordinator, and blocks until it has stopped or the calling thread is interrupted. */
     @Override
     public void close()
     {
@@ -244,7 +260,7 @@ public final class NodeCoordinator implements AutoCloseable
         {
             if (null != present)
             {
-                present.giveUp(); // It may be taking a snapshot from the others.
+                present.giveUp(); // The coordinator may be downloading a snapshot from the other members.
             }
 
             LockSupport.unpark(thread);

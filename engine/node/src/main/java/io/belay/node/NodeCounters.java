@@ -11,14 +11,14 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * The counters by which a node as a whole is seen from outside; its markets are in a {@link MarketTable}.
+ * Creates and decodes the Aeron counters that publish a node's status. The status of its markets is in the {@link MarketTable}.
  * <p>
- * A counter's key is laid out as: int32 node id, int32 field, int64 random number of this run of the node, int32 length
- * and UTF-8 of the node's name. All little-endian.
+ * A counter's key consists of: int32 node id, int32 field code, int64 instance (a random id of this run of the node), and the
+ * int32 length and UTF-8 bytes of the node's name. All values are little-endian.
  */
 public final class NodeCounters
 {
-    /** Type id of a counter of the whole node. 7400 is that by which clients find it, see the transport's NodeCounter. */
+    /** The type id of these counters. Clients discover a node through a different counter, with the type id 7400. */
     public static final int NODE_TYPE_ID = 7402;
 
     private final Aeron aeron;
@@ -27,8 +27,9 @@ public final class NodeCounters
     private final long instance;
 
     /**
-     * What a node's counters show, each figure declared once, in the order of JSON. Released numbers never change. Text and
-     * {@code --watch} show by its name what stands behind {@link #COORDINATORS_AWAY}.
+     * The status fields of a node, in the order in which they appear in JSON output. Read them with {@link NodeStatus#value}.
+     * Released codes never change. The text output and {@code --watch} automatically show, by name, each field that is declared
+     * after {@link #COORDINATORS_AWAY}.
      */
     public enum NodeField
     {
@@ -74,28 +75,33 @@ public final class NodeCounters
         LINK_FAILED_AUTHENTICATIONS(71, "link-failed-authentications", "link.failedAuthentications", Unit.TOTAL,
             "foreign datagrams that named an accepted secret but failed authentication"),
         LINK_REKEYS(72, "link-rekeys", "link.rekeys", Unit.TOTAL, "changes of a sending key because of its volume"),
-        /** Of the secret that seals; -1 while all is sent plain. */
+        /** The id of the secret that encrypts outgoing datagrams; -1 while they are sent as plaintext. */
         LINK_SEALING_ID(33, "link-sealing-id"),
-        /** The code of a {@code SeenLink.Network}. */
+        /** The code of a {@link io.belay.node.status.SeenLink.Network}. */
         LINK_NETWORK(34, "link-network"),
-        /** The code of a {@code BatchStorage}. */
+        /** The code of a {@link io.belay.node.runtime.BatchStorage}. */
         BATCH_STORAGE(36, "batch-storage"),
         /** 1 if the node's configuration names a cold tier. */
         COLD_TIER(37, "cold-tier"),
-        /** 1 once each market of the node has its row in the table, and its values have been set. */
+        /** 1 once every market of the node has been published in the market table. */
         STARTED(7, "started"),
-        /** Number of the coordinator that leads, from 1 on; -1 when none answers, 0 when neither is known. */
+        /**
+         * The number of the coordinator that is the leader, starting at 1; -1 if no leader responds; 0 if this is not yet known.
+         */
         COORDINATOR(23, "leading-coordinator"),
-        /** Coordinators that take no part while the others decide: a bit for each, the first one's is 1. */
+        /**
+         * A bit mask of the coordinators that are not participating while the others have a quorum. Bit 0 is the first
+         * coordinator.
+         */
         COORDINATORS_AWAY(24, "coordinators-away"),
         HELD(25, "appends-held", "held", Unit.TOTAL, "appends told to be held on both machines before they were DURABLE");
 
         public final int code;
         final String label;
-        @SuppressWarnings("ImmutableEnumChecker") // It only looks.
+        @SuppressWarnings("ImmutableEnumChecker") // The function is stateless.
         final Figure<NodeStatus> figure;
 
-        /** Of what is part of other figures. */
+        /** Creates a field that is only an input to other values, and has no metric of its own. */
         NodeField(final int code, final String label)
         {
             this(code, label, null, null, null);
@@ -109,8 +115,10 @@ public final class NodeCounters
         }
 
         /**
-         * @param code in a counter's key.
-         * @return the field, or null for one of a newer version.
+         * Returns the field with the given code.
+         *
+         * @param code the field code from a counter's key.
+         * @return the field, or null if the code belongs to a newer version.
          */
         public static NodeField of(final int code)
         {
@@ -144,13 +152,13 @@ public final class NodeCounters
         return key.getInt(4, LITTLE_ENDIAN);
     }
 
-    /** Of the key of a counter of the whole node. */
+    /** Returns the instance (the random id of a run of the node) from a counter's key. */
     public static long instance(final DirectBuffer key)
     {
         return key.getLong(8, LITTLE_ENDIAN);
     }
 
-    /** Of the key of a counter of the whole node; what is no name is told from each name by a character. */
+    /** Returns the node name from a counter's key. If the length is invalid, returns "?", which is not a valid node name. */
     public static String nodeName(final DirectBuffer key)
     {
         final int length = key.getInt(16, LITTLE_ENDIAN);

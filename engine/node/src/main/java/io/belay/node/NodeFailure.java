@@ -3,16 +3,19 @@ package io.belay.node;
 import io.belay.support.process.ExitCode;
 
 /**
- * Why a node can no longer do its work.
+ * Describes why a node has failed and must be closed. Passed to the failure callback of {@link Node}. Immutable.
  *
- * @param kind    of failure.
- * @param message what happened and what to do.
- * @param cause   or null.
+ * @param kind    the kind of failure.
+ * @param message the problem and its remedy, for an operator.
+ * @param cause   the underlying exception, or null if there is none.
  */
 public record NodeFailure(Kind kind, String message, Throwable cause)
 {
     /**
-     * @return whether the node can begin again in the same process once it is closed: nothing of it is in doubt.
+     * Returns whether the failure is transient: the journal is intact, so the node can be closed and then launched again in the
+     * same process.
+     *
+     * @return true for {@link Kind#DRIVER_LOST} and {@link Kind#NOT_RUN}.
      */
     public boolean isPassing()
     {
@@ -20,27 +23,29 @@ public record NodeFailure(Kind kind, String message, Throwable cause)
     }
 
     /**
-     * @return the message of a passing failure without its last part, the advice to start the node; any other one whole.
+     * Returns the message for a caller that restarts the node automatically.
+     *
+     * @return for a transient failure, the message without its last clause, which advises a restart; otherwise the whole message.
      */
     public String withoutRestart()
     {
         return isPassing() ? message.replaceFirst("; [^;]*$", "") : message;
     }
 
-    /** Kinds of failure, with the exit code of the process. */
+    /** The kinds of failure. Each determines the exit status of the process. */
     public enum Kind
     {
-        /** No media driver answers. */
+        /** No media driver responded at startup. */
         DRIVER_MISSING(ExitCode.UNREACHABLE),
-        /** The media driver is gone. */
+        /** The media driver has stopped or is unresponsive. */
         DRIVER_LOST(ExitCode.UNREACHABLE),
         /** The directory, an endpoint or the media driver cannot be used as configured. */
         NOT_USABLE(ExitCode.PRECONDITION),
-        /** This process stood still for so long that the media driver gave it up. */
+        /** This process was paused for so long that the media driver timed it out. */
         NOT_RUN(ExitCode.NOT_RUN),
-        /** The journal's disk refused. */
+        /** The journal failed to write or fsync. */
         JOURNAL_FAILED(ExitCode.INTERNAL),
-        /** An agent met what it cannot go on from. */
+        /** An agent threw an exception, from which it cannot recover. */
         AGENT_FAILED(ExitCode.INTERNAL);
 
         private final int exitCode;
@@ -51,7 +56,9 @@ public record NodeFailure(Kind kind, String message, Throwable cause)
         }
 
         /**
-         * @return exit code of the process.
+         * Returns the exit status for this kind of failure.
+         *
+         * @return one of the constants of {@link io.belay.node.cli.ExitCodes}.
          */
         public int exitCode()
         {

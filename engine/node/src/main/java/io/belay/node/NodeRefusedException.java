@@ -1,7 +1,7 @@
 package io.belay.node;
 
 /**
- * A node that cannot start here as configured. Nothing was changed by trying.
+ * Thrown if a node cannot start on this machine as configured. The attempt does not change any market's data.
  */
 public final class NodeRefusedException extends RuntimeException
 {
@@ -9,6 +9,13 @@ public final class NodeRefusedException extends RuntimeException
 
     private final NodeFailure.Kind kind;
 
+    /**
+     * Creates the exception.
+     *
+     * @param kind    the kind of failure.
+     * @param message the problem and its remedy.
+     * @param cause   the underlying exception, or null if there is none.
+     */
     public NodeRefusedException(final NodeFailure.Kind kind, final String message, final Throwable cause)
     {
         super(message, cause);
@@ -16,7 +23,9 @@ public final class NodeRefusedException extends RuntimeException
     }
 
     /**
-     * @return what is in the way, with the exit code of the process.
+     * Returns why the node could not start.
+     *
+     * @return the kind of failure, which also determines the exit status of the process.
      */
     public NodeFailure.Kind kind()
     {

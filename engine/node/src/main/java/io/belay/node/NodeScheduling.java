@@ -12,10 +12,10 @@ import io.belay.driver.DriverProfile;
 import io.belay.driver.DriverScheduling;
 
 /**
- * A node's settings for CPU affinity and compiler priority.
+ * A node's settings for CPU affinity and JIT compiler priority.
  *
- * @param compiler as configured, which every node applies.
- * @param cpuByKey the {@code belay.cpu.*} keys that are set.
+ * @param compiler the configured compiler priority, which every node applies, including an embedded one.
+ * @param cpuByKey the values of the {@code belay.cpu.*} settings that are set, by key.
  */
 public record NodeScheduling(CompilerPriority compiler, Map<String, CpuAffinity> cpuByKey)
 {
@@ -51,7 +51,7 @@ public record NodeScheduling(CompilerPriority compiler, Map<String, CpuAffinity>
         }
     }
 
-    /** Adds a warning for each CPU that has no thread, or a second one. */
+    /** Adds a warning for each CPU setting that applies to no thread, or that assigns a second thread to the same CPU. */
     void check(final Settings settings, final NodeConfig.Threading threading)
     {
         final Map<CpuAffinity, String> keyByCpu = new HashMap<>();
@@ -68,7 +68,7 @@ public record NodeScheduling(CompilerPriority compiler, Map<String, CpuAffinity>
         });
     }
 
-    /** Checks the CPUs against this machine. A driver checks its own, since it may run in another cpuset. */
+    /** Checks that this process may use the node's CPUs. A media driver checks its own, because it may run in another cpuset. */
     void requireUsable()
     {
         cpuByKey.forEach((key, cpu) ->
@@ -108,7 +108,7 @@ public record NodeScheduling(CompilerPriority compiler, Map<String, CpuAffinity>
         return pinned;
     }
 
-    /** Returns the priority that {@code belay node} applies in addition: the profile's, unless one is set. */
+    /** Returns the profile's default priority, which only {@code belay node} applies; NORMAL if a priority is configured. */
     public CompilerPriority standaloneCompiler(final DriverProfile profile, final NodeConfig.Idle idle)
     {
         return CompilerPriority.AUTO != compiler ? CompilerPriority.NORMAL :

@@ -22,30 +22,45 @@ import io.belay.replication.log.OwnerState;
 import org.agrona.concurrent.errors.ErrorLogReader;
 
 /**
- * What can be seen of a node from another process: its mark file, its counters and its markets. Reading touches nothing.
+ * A point-in-time view of a node's status, read from its mark file, its Aeron counters and its market table. Any process on the
+ * node's machine can read the status, and doing so does not affect the node.
+ * <pre>{@code
+ * NodeStatus status = NodeStatus.read(Path.of("/var/lib/belay/alpha"));
+ * if (status.alive() && !status.isStalled())
+ * {
+ *     for (NodeStatus.Market market : status.markets())
+ *     {
+ *         System.out.println(market.name() + " " + market.state() + " committed=" + market.committedTxid());
+ *     }
+ * }
+ * }</pre>
+ * An instance is never updated, and can be shared between threads. A node refreshes its status up to ten times a second. The
+ * values of one market are consistent with each other, but different markets and the node's counters may have been sampled at
+ * different times.
  *
- * @param nodeName               of the node.
- * @param pid                    of its process.
- * @param alive                  whether that process and its counters are there.
- * @param starting               whether that process is there and does not show all its markets yet.
- * @param silentMs               how long ago that one of its agents was run which has not been for longest; about 100
- *                               when all is well, 0 when its process is not there.
- * @param startMs                when it was started, milliseconds since 1970.
- * @param aeronDirectory         of its media driver.
- * @param journalSequence        entries appended.
- * @param journalDurableSequence entries durable.
- * @param journalFailed          whether the journal refuses all.
- * @param clients                connected.
- * @param refused                appends refused.
- * @param defects                messages that could not be read.
- * @param errorCount             errors observed.
- * @param instance               random number of this run of the node.
- * @param values                 of the whole node, by field; a field that the node does not show is absent.
- * @param markets                by name.
- * @param errors                 distinct ones.
- * @param coordinators           that the node asks who goes on alone.
- * @param readers                that follow it on its machine, or did, under a name; those elsewhere by way of a server.
- * @param backups                of its markets in the cold tier.
+ * @param nodeName               the name of the node.
+ * @param pid                    the process id of the node; that of its last run if it is not running.
+ * @param alive                  whether the process is running and its counters exist.
+ * @param starting               whether the process is running but has not yet published all its markets.
+ * @param silentMs               the milliseconds since the less recently active of the owner agent and the journal agent last
+ *                               ran; up to about 100 for a healthy node, and 0 if the process is not running.
+ * @param startMs                the start time of the node, in milliseconds since the Unix epoch.
+ * @param aeronDirectory         the directory of the node's media driver.
+ * @param journalSequence        the number of entries appended to the journal.
+ * @param journalDurableSequence the number of entries that the journal has fsynced.
+ * @param journalFailed          whether the journal has failed and rejects all writes.
+ * @param clients                the number of connected clients.
+ * @param refused                the number of refused appends, counting every attempt.
+ * @param defects                the number of malformed messages received.
+ * @param errorCount             the number of errors observed.
+ * @param instance               a random id of this run of the node.
+ * @param values                 the node's counters, by field. A field that the node does not publish is absent.
+ * @param markets                the markets, sorted by name.
+ * @param errors                 the distinct errors of this run.
+ * @param coordinators           the coordinators, as observed by the node.
+ * @param readers                the node's local readers, including named readers that have stopped. Remote readers appear
+ *                               through the read server on this machine.
+ * @param backups                the status of the markets' backups in the cold tier.
  */
 public record NodeStatus(
     String nodeName,
@@ -73,12 +88,16 @@ public record NodeStatus(
     private static final int OWNER = 1;
     private static final int NEITHER = 3;
 
-    /** Ten times as long as agents take between two beats, and longer than a disk may be busy. */
+    /**
+     * The threshold of {@link #isStalled()} in milliseconds: twenty agent heartbeats, and longer than a busy disk should block.
+     */
     public static final long STALLED_MS = 2_000;
 
     /**
-     * @return whether the process is there, but an agent of it is not run: it was stopped, it hangs, or its disk does.
-     *         After a while its driver gives such a node up, and it no longer counts as alive.
+     * Returns whether the process exists but one of its agents is not running, because the process is suspended or hung, or its
+     * disk has stalled. The media driver eventually times out a suspended node, which is then no longer {@link #alive()}.
+     *
+     * @return true if {@link #silentMs()} has reached {@link #STALLED_MS}.
      */
     public boolean isStalled()
     {
@@ -86,7 +105,9 @@ public record NodeStatus(
     }
 
     /**
-     * @return whether the process is there, but shows nothing: its driver is gone or has given it up.
+     * Returns whether the process exists but publishes no counters, because its media driver has stopped or has timed it out.
+     *
+     * @return true if the node is disconnected from its media driver.
      */
     public boolean isCutOff()
     {
@@ -94,8 +115,10 @@ public record NodeStatus(
     }
 
     /**
-     * @return whether the journal waits for its disk: there is no room for its next file, or that is refused. Once half of
-     *         the present one is written too, appends are refused.
+     * Returns whether the journal is waiting for its disk, which is full or fails to create the next file. Once the current file
+     * is half full as well, appends are refused.
+     *
+     * @return true while the journal is waiting.
      */
     public boolean isJournalWaiting()
     {
@@ -103,8 +126,10 @@ public record NodeStatus(
     }
 
     /**
-     * @param field of the whole node.
-     * @return its value, 0 when the node does not show it.
+     * Returns one of the node's counters.
+     *
+     * @param field the counter.
+     * @return the value, or 0 if the node does not publish the field.
      */
     public long value(final NodeField field)
     {
@@ -112,12 +137,12 @@ public record NodeStatus(
     }
 
     /**
-     * One market at the node.
+     * The status of one market, as observed by one node.
      *
-     * @param name   of the market.
-     * @param id     of the market.
-     * @param values by field; a field that the node does not show is absent.
-     * @param nodes  names of the nodes by their ids.
+     * @param name   the name of the market.
+     * @param id     the id of the market.
+     * @param values the raw values, by field. A field that the node does not publish is absent.
+     * @param nodes  the names of the nodes, by id.
      */
     public record Market(String name, long id, Map<MarketField, Long> values, Map<Integer, String> nodes)
     {
@@ -132,7 +157,9 @@ public record NodeStatus(
         }
 
         /**
-         * @return whether the node owns it.
+         * Returns whether this node owns the market.
+         *
+         * @return true on the owner, even if the market is not live.
          */
         public boolean isOwner()
         {
@@ -140,7 +167,9 @@ public record NodeStatus(
         }
 
         /**
-         * @return owner or standby.
+         * Returns this node's role in the market.
+         *
+         * @return "owner", "standby", or "-" for neither.
          */
         public String role()
         {
@@ -148,7 +177,9 @@ public record NodeStatus(
         }
 
         /**
-         * @return the state of the owner's term, or of the standby's session; "-" when the node shows none any more.
+         * Returns the state of the owner's term, or of the standby's replication session.
+         *
+         * @return a status word such as LIVE on an owner or FOLLOWING on a standby; "-" if the node publishes no state.
          */
         public String state()
         {
@@ -177,7 +208,7 @@ public record NodeStatus(
             };
         }
 
-        /** A node of a newer version may have states that are unknown here. */
+        /** Returns the name of a state. A node of a newer version may publish a code that this version does not know. */
         private static String ownerState(final int code)
         {
             for (final OwnerState state : OwnerState.values())
@@ -192,8 +223,10 @@ public record NodeStatus(
         }
 
         /**
-         * @return whether the market's owner has confirmed, within the last seconds, that this node is neither its standby nor
-         *         about to become it.
+         * Returns whether the market's owner has confirmed, within the last few seconds, that this node is not its standby and is
+         * not about to become it.
+         *
+         * @return true if this node is a confirmed spare.
          */
         public boolean isConfirmedSpare()
         {
@@ -201,8 +234,10 @@ public record NodeStatus(
         }
 
         /**
-         * @return whether this node takes no part in the market now. This includes a standby that its owner has not reached yet,
-         *         so it does not imply health: see {@link #isConfirmedSpare()}.
+         * Returns whether this node currently takes no part in the market. This includes a standby that its owner has not yet
+         * reached, so it does not imply that the market is healthy; see {@link #isConfirmedSpare()}.
+         *
+         * @return true if this node neither owns nor replicates the market.
          */
         public boolean isSpare()
         {
@@ -210,7 +245,9 @@ public record NodeStatus(
         }
 
         /**
-         * @return whether an owned market is live, or a standby follows its owner.
+         * Returns whether the market is healthy on this node.
+         *
+         * @return true if this node is the owner and the market is LIVE, is the standby and is FOLLOWING, or has neither role.
          */
         public boolean isWell()
         {
@@ -219,7 +256,9 @@ public record NodeStatus(
         }
 
         /**
-         * @return whether this node stands by and does not hear the owner.
+         * Returns whether this node is the standby and the owner is unresponsive.
+         *
+         * @return true in the state OWNER_SILENT.
          */
         public boolean isOwnerSilent()
         {
@@ -227,7 +266,9 @@ public record NodeStatus(
         }
 
         /**
-         * @return epoch of the term or session.
+         * Returns the current epoch.
+         *
+         * @return the epoch of the owner's term, or of the standby's replication session.
          */
         public long epoch()
         {
@@ -235,7 +276,9 @@ public record NodeStatus(
         }
 
         /**
-         * @return W.
+         * Returns W, the number of replicas that must fsync an append before it is acknowledged.
+         *
+         * @return 1 or 2.
          */
         public int w()
         {
@@ -243,7 +286,9 @@ public record NodeStatus(
         }
 
         /**
-         * @return whether an owned market goes on with fewer disks than the configuration asks for.
+         * Returns whether this node owns the market and runs it degraded.
+         *
+         * @return true if W is lower than configured.
          */
         public boolean isShortOfDisks()
         {
@@ -251,7 +296,9 @@ public record NodeStatus(
         }
 
         /**
-         * @return last txid.
+         * Returns the last txid.
+         *
+         * @return on the owner, the last txid assigned; on a standby, the last txid fsynced.
          */
         public long txid()
         {
@@ -259,7 +306,9 @@ public record NodeStatus(
         }
 
         /**
-         * @return highest txid known to be committed.
+         * Returns the commit point.
+         *
+         * @return the highest txid that this node knows to be committed.
          */
         public long committedTxid()
         {
@@ -267,7 +316,9 @@ public record NodeStatus(
         }
 
         /**
-         * @return last position.
+         * Returns the position of the last entry.
+         *
+         * @return on the owner, the last position written; on a standby, the last position fsynced.
          */
         public long position()
         {
@@ -275,7 +326,9 @@ public record NodeStatus(
         }
 
         /**
-         * @return position durable in the own journal.
+         * Returns how far the local journal has fsynced the market.
+         *
+         * @return the position of the last fsynced entry.
          */
         public long durablePosition()
         {
@@ -283,7 +336,9 @@ public record NodeStatus(
         }
 
         /**
-         * @return position durable at the standby, as the owner knows.
+         * Returns how far the standby has fsynced the market, as known to the owner.
+         *
+         * @return the last position that the standby has acknowledged; 0 if this node is not the owner.
          */
         public long standbyPosition()
         {
@@ -291,8 +346,10 @@ public record NodeStatus(
         }
 
         /**
-         * @return whether the lag is that of now. While the standby is away, or is being matched and caught up, only
-         *         what it had when it was last in step is known.
+         * Returns whether the standby's lag is current. While the standby is unavailable or catching up, the owner knows only the
+         * position at which the standby was last in sync.
+         *
+         * @return true if this node is the owner and the market is live at W=2.
          */
         public boolean isLagKnown()
         {
@@ -300,7 +357,9 @@ public record NodeStatus(
         }
 
         /**
-         * @return entries that the standby lacks, as the owner knows; of no meaning unless {@link #isLagKnown()}.
+         * Returns the standby's replication lag in entries. Meaningful only if {@link #isLagKnown()}.
+         *
+         * @return the number of entries that the standby has not acknowledged.
          */
         public long standbyLag()
         {
@@ -308,8 +367,10 @@ public record NodeStatus(
         }
 
         /**
-         * @return entries that the own journal has not acknowledged to the owner; 0 at a standby, which shows only what
-         *         is durable.
+         * Returns the local journal's lag in entries.
+         *
+         * @return the number of entries that the owner's journal has not acknowledged; 0 on a standby, which publishes only its
+         *         fsynced position.
          */
         public long ownLag()
         {
@@ -317,7 +378,9 @@ public record NodeStatus(
         }
 
         /**
-         * @return bytes of the frames among them, as clients sent them.
+         * Returns the local journal's lag in bytes.
+         *
+         * @return the payload bytes of the frames that the owner's journal has not acknowledged.
          */
         public long ownLagBytes()
         {
@@ -325,7 +388,9 @@ public record NodeStatus(
         }
 
         /**
-         * @return age in nanoseconds of the oldest of them, 0 when there is none.
+         * Returns the local journal's lag as a duration.
+         *
+         * @return the age in nanoseconds of the oldest entry that the owner's journal has not acknowledged; 0 if there is none.
          */
         public long ownLagNs()
         {
@@ -333,8 +398,9 @@ public record NodeStatus(
         }
 
         /**
-         * @return bytes of the frames that the standby has not acknowledged; of no meaning unless
-         *         {@link #isLagKnown()}.
+         * Returns the standby's replication lag in bytes. Meaningful only if {@link #isLagKnown()}.
+         *
+         * @return the payload bytes of the frames that the standby has not acknowledged.
          */
         public long standbyLagBytes()
         {
@@ -342,8 +408,10 @@ public record NodeStatus(
         }
 
         /**
-         * @return age in nanoseconds of the oldest entry of this term that the standby has not acknowledged, 0 when
-         *         there is none. It has a meaning also while the lag in entries has none.
+         * Returns the standby's replication lag as a duration. Meaningful even if {@link #isLagKnown()} is false.
+         *
+         * @return the age in nanoseconds of the oldest entry of this term that the standby has not acknowledged; 0 if there is
+         *         none.
          */
         public long standbyLagNs()
         {
@@ -351,8 +419,9 @@ public record NodeStatus(
         }
 
         /**
-         * @return time in nanoseconds within which half of the appends of the last second were answered by the owner, 0
-         *         when none was.
+         * Returns the median acknowledgement latency in the last second, measured at the owner.
+         *
+         * @return the latency in nanoseconds; 0 if no append was acknowledged.
          */
         public long ackP50Ns()
         {
@@ -360,7 +429,9 @@ public record NodeStatus(
         }
 
         /**
-         * @return time in nanoseconds within which 99 in a hundred of them were.
+         * Returns the 99th percentile of the acknowledgement latency in the last second, measured at the owner.
+         *
+         * @return the latency in nanoseconds; 0 if no append was acknowledged.
          */
         public long ackP99Ns()
         {
@@ -368,7 +439,9 @@ public record NodeStatus(
         }
 
         /**
-         * @return txid of the newest snapshot that the node has stored, 0 when there is none.
+         * Returns the txid of the newest snapshot stored on this node.
+         *
+         * @return the txid, or 0 if there is no snapshot.
          */
         public long snapshotTxid()
         {
@@ -376,7 +449,9 @@ public record NodeStatus(
         }
 
         /**
-         * @return length of that snapshot in bytes.
+         * Returns the size of the newest snapshot stored on this node.
+         *
+         * @return the size in bytes, or 0 if there is no snapshot.
          */
         public long snapshotBytes()
         {
@@ -384,8 +459,10 @@ public record NodeStatus(
         }
 
         /**
-         * @return silence of an owner, in nanoseconds, after which this node goes on in its place by itself; 0 when that is left
-         *         to an operator. Of the node's own configuration: that of the standby counts.
+         * Returns how long the owner must be unresponsive before this node takes over automatically. The value comes from this
+         * node's configuration; only the standby's value has an effect.
+         *
+         * @return the timeout in nanoseconds, or 0 if failover requires an operator.
          */
         public long failoverAfterNs()
         {
@@ -393,7 +470,9 @@ public record NodeStatus(
         }
 
         /**
-         * @return name of the node that owns it, as far as this one knows; empty when it does not.
+         * Returns the market's owner, as known to this node.
+         *
+         * @return the node name, or an empty string if the owner is unknown.
          */
         public String owner()
         {
@@ -401,7 +480,9 @@ public record NodeStatus(
         }
 
         /**
-         * @return name of the node that holds the second copy, or shall hold it again; empty when there is none.
+         * Returns the market's standby, even if the standby is currently unavailable.
+         *
+         * @return the node name, or an empty string if there is no standby.
          */
         public String standby()
         {
@@ -409,7 +490,9 @@ public record NodeStatus(
         }
 
         /**
-         * @return name of the node that owns it as the configuration says.
+         * Returns the market's configured owner, which may differ from its current owner.
+         *
+         * @return the node name, or an empty string if it is unknown.
          */
         public String configuredOwner()
         {
@@ -424,7 +507,9 @@ public record NodeStatus(
         }
 
         /**
-         * @return who may go on alone now.
+         * Returns which node currently has the permission to run the market degraded (at W=1).
+         *
+         * @return the holder of the permission; never null.
          */
         public MayGoAlone mayGoAlone()
         {
@@ -432,8 +517,10 @@ public record NodeStatus(
         }
 
         /**
-         * @return name of the node that goes on by itself once the owner has been silent for {@link #failoverAfterNs}; empty
-         *         when that is left to an operator.
+         * Returns the failover candidate: the node that takes over automatically once the owner has been unresponsive for
+         * {@link #failoverAfterNs}.
+         *
+         * @return the node name, or an empty string if failover requires an operator.
          */
         public String heir()
         {
@@ -444,7 +531,9 @@ public record NodeStatus(
         }
 
         /**
-         * @return whether the configuration names other nodes than the journal.
+         * Returns whether the configured placement differs from the one recorded in the journal, which takes precedence.
+         *
+         * @return true if the two differ.
          */
         public boolean configDiffers()
         {
@@ -453,17 +542,18 @@ public record NodeStatus(
     }
 
     /**
-     * Who follows markets. A reader says itself where it stands, and the node does not know it.
+     * The status of one reader. Each reader publishes its own position; the node does not track it.
      *
-     * @param name            of the reader, or its pid when it has none.
-     * @param pid             of its process; that of the server for a reader on another machine.
-     * @param state           what it does.
-     * @param lagFrames       committed frames of its markets that it has not taken.
-     * @param lagNs           for how long it has lacked some at the most, in nanoseconds; 0 when it lacks none.
-     * @param framesPerSecond that it took in its last whole second.
-     * @param reconnectCount  how often it went on at another node, or at one that had begun anew.
-     * @param keptBytes       of old files that retention leaves there because this reader still needs them.
-     * @param error           that it was told last, or empty.
+     * @param name            the name of the reader, or its process id if it has no name.
+     * @param pid             the process id of the reader; for a remote reader, that of the read server.
+     * @param state           the state of the reader.
+     * @param lagFrames       the number of committed frames in the reader's markets that it has not yet consumed.
+     * @param lagNs           an upper bound of the time for which the reader has been lagging, in nanoseconds; 0 if it has no
+     *                        lag.
+     * @param framesPerSecond the number of frames that the reader consumed in its last full second.
+     * @param reconnectCount  the number of times that the reader switched to another node, or reconnected to a restarted node.
+     * @param keptBytes       the size of the old journal files that are retained because this reader still needs them.
+     * @param error           the last error reported to the reader, or an empty string.
      */
     public record Reader(
         String name,
@@ -478,14 +568,14 @@ public record NodeStatus(
     {
     }
 
-    /** What a reader does. */
+    /** The state of a reader. */
     public enum ReaderState
     {
-        /** It has all, or will have it in a moment. */
+        /** The reader is up to date, or has been lagging for at most a second. */
         LIVE("live"),
-        /** It has lacked frames for more than a second. */
+        /** The reader has been lagging for more than a second. */
         CATCHING_UP("catching up"),
-        /** Its process has ended, or has closed it. */
+        /** The reader was closed, or its process has exited. */
         GONE("gone");
 
         private final String text;
@@ -503,37 +593,41 @@ public record NodeStatus(
     }
 
     /**
-     * One distinct error.
+     * One distinct error from the node's error log.
      *
-     * @param count   how often.
-     * @param firstMs when first, milliseconds since 1970.
-     * @param lastMs  when last.
-     * @param text    with its stack.
+     * @param count   the number of occurrences.
+     * @param firstMs the time of the first occurrence, in milliseconds since the Unix epoch.
+     * @param lastMs  the time of the last occurrence, in milliseconds since the Unix epoch.
+     * @param text    the exception, including its stack trace.
      */
     public record ObservedError(int count, long firstMs, long lastMs, String text)
     {
-        /** As a Throwable prints itself, and Aeron's own errors their category after it. */
+        /** Matches the class name that a Throwable prints first, and the category that Aeron's exceptions add after it. */
         private static final Pattern CLASS_NAME =
             Pattern.compile("^(?:[a-z_]\\w*\\.)+(?:\\w+\\$)*(\\w+)(?:: (?:(?:ERROR|WARN|FATAL) - )?|$)");
 
         /**
-         * @return whether it belongs to a normal start or stop. Such an entry is not counted as an error, and is listed only
-         *         while the node is waiting for a peer or for the coordinators.
+         * Returns whether this entry belongs to a normal start or stop. Such an entry is not counted as an error, and is listed
+         * only while the node is waiting for a peer or for the coordinators.
+         *
+         * @return true for a notice, and false for an error.
          */
         public boolean isNotice()
         {
             return text.startsWith(Notice.class.getName());
         }
 
-        /** The same from another place in the code, which nobody is told. */
+        /** Merges an error that has the same message but a different stack trace. Users are not shown stack traces. */
         private ObservedError and(final ObservedError other)
         {
             return new ObservedError(count + other.count, Math.min(firstMs, other.firstMs), Math.max(lastMs, other.lastMs), text);
         }
 
         /**
-         * @return what happened, without the stack and without the name of a class; where there are no other words,
-         *         those of the class's name.
+         * Returns the error message for display.
+         *
+         * @return the first line of the text without the exception's class name. If the exception has no message, its simple
+         *         class name is returned as lower-case words.
          */
         public String firstLine()
         {
@@ -553,11 +647,13 @@ public record NodeStatus(
     }
 
     /**
-     * Reads a node's mark file, and its counters and table of markets when its driver's are there; else what the journal of a
-     * dead one has.
+     * Reads the status of a node. If the node is not running and its market table is gone, the markets are read from its journal,
+     * which can be slow. Thread-safe; blocks on file I/O.
      *
-     * @param directory of the node.
-     * @return what was seen.
+     * @param directory the node directory ({@code belay.dir}).
+     * @return the status.
+     * @throws ConfigException if no node has run in the directory, or its mark file has an unsupported version.
+     * @throws UncheckedIOException if the node's files cannot be read, for example for lack of permission.
      */
     public static NodeStatus read(final Path directory)
     {
@@ -565,10 +661,13 @@ public record NodeStatus(
     }
 
     /**
-     * As {@link #read}, for who looks often: a dead node has no markets here, since its journal is not read.
+     * Reads the status as {@link #read(Path)} does, but never reads the journal, so it is suitable for frequent polling. A node
+     * that is not running may therefore have no markets.
      *
-     * @param directory of the node.
-     * @return what was seen.
+     * @param directory the node directory ({@code belay.dir}).
+     * @return the status.
+     * @throws ConfigException if no node has run in the directory, or its mark file has an unsupported version.
+     * @throws UncheckedIOException if the node's files cannot be read, for example for lack of permission.
      */
     public static NodeStatus readShown(final Path directory)
     {
@@ -589,7 +688,7 @@ public record NodeStatus(
 
             final long livePid = livePid(directory);
             final boolean isProcessAlive = livePid >= 0;
-            // Whoever has only begun to open the journal has not yet replaced the mark of the one before.
+            // A process that is still opening the journal has not yet replaced the previous mark file.
             final boolean isMarked = isProcessAlive && livePid == mark.pid();
             final Path cnc = Path.of(mark.aeronDirectory(), CncFileDescriptor.CNC_FILE);
             if (isMarked && counters.isEmpty() && Permission.isMissing(cnc))
@@ -634,10 +733,10 @@ public record NodeStatus(
     }
 
     /**
-     * Asks the lock of the journal, which a node holds for as long as its process lives, so neither a clock that was set nor a
-     * pid that was given away can deceive.
+     * Finds the node's process through the journal lock, which the process holds until it exits. Neither a clock change nor a
+     * reused pid affects the result.
      *
-     * @return pid of the living process, 0 when it is not known yet, -1 when there is none.
+     * @return the pid of the running process; 0 if the pid is not yet known; -1 if no process is running.
      */
     private static long livePid(final Path directory)
     {
@@ -655,7 +754,7 @@ public record NodeStatus(
         }
     }
 
-    /** Before a node has counters it has not moved on the time in its mark; one whose driver has dropped them has. */
+    /** A starting node without counters has not yet advanced its mark file's activity time. A timed-out node has. */
     private static boolean isStarting(final NodeMarkFile mark, final SeenCounters counters)
     {
         return counters.isEmpty() ?

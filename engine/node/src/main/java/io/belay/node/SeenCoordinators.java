@@ -4,23 +4,23 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * How a node finds the coordinators, which decide who goes on alone.
+ * The status of the coordinators, as observed by one node. The coordinators decide which node may run a market degraded.
  *
- * @param names    of those that it is configured with; empty when there are none.
- * @param leader   name of the one that leads, or empty while that is not known.
- * @param isSilent whether none has answered for some seconds: then no market can go on alone.
- * @param away     names of those that take no part while the others decide, as far as is known.
+ * @param names    the names of the configured coordinators; empty if there are none.
+ * @param leader   the name of the leader, or an empty string if the leader is unknown.
+ * @param isSilent whether no leader has responded for several seconds. No market can then obtain the permission to run degraded.
+ * @param away     the names of the coordinators that are known not to be participating while the others have a quorum.
  */
 public record SeenCoordinators(List<String> names, String leader, boolean isSilent, List<String> away)
 {
     public static final int SILENT = -1;
 
     /**
-     * All of them are there.
+     * Creates a status in which no coordinator is known to be unavailable.
      *
-     * @param names    as above.
-     * @param leader   as above.
-     * @param isSilent as above.
+     * @param names    the names of the configured coordinators.
+     * @param leader   the name of the leader, or an empty string if the leader is unknown.
+     * @param isSilent whether no leader has responded for several seconds.
      */
     public SeenCoordinators(final List<String> names, final String leader, final boolean isSilent)
     {
@@ -28,9 +28,11 @@ public record SeenCoordinators(List<String> names, String leader, boolean isSile
     }
 
     /**
-     * @param all    names of nodes and coordinators, as the table of markets has them.
-     * @param number of the one that leads, as the node's counter has it.
-     * @param away   those that take no part, as its other counter has them.
+     * Decodes the values that a node publishes.
+     *
+     * @param all    the names of nodes and coordinators, from the market table.
+     * @param number the value of {@link NodeCounters.NodeField#COORDINATOR}.
+     * @param away   the value of {@link NodeCounters.NodeField#COORDINATORS_AWAY}.
      */
     static SeenCoordinators of(final Map<Integer, String> all, final long number, final long away)
     {

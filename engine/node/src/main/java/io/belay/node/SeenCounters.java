@@ -16,18 +16,18 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.status.CountersReader;
 
 /**
- * The counters of one node as a whole, as another process sees them.
+ * The values of one node's Aeron counters, as read by another process.
  * <p>
- * The driver keeps those of a killed node for some seconds, while a new instance already has its own. Only those of the
- * instance that the mark file names are seen.
+ * The media driver keeps the counters of a killed node for several seconds, during which a new instance may already have its own.
+ * Only the counters of the instance that is named in the mark file are included.
  */
 public final class SeenCounters
 {
     private final Map<NodeField, Long> node = new EnumMap<>(NodeField.class);
 
     /**
-     * Reads those of the node that has left this mark. When that has left its driver too, which was killed, the driver's file
-     * shows it as if it ran.
+     * Reads the counters of the node that wrote the mark file. Ignores them if the mark file shows that the node was closed: the
+     * CnC file of a killed driver still contains the counters, as if the node were running.
      */
     static SeenCounters of(final NodeMarkFile mark)
     {
@@ -48,7 +48,10 @@ public final class SeenCounters
         return seen;
     }
 
-    /** All of nodes as a whole by their keys, those of dead ones too; none where no driver is, or one that is starting. */
+    /**
+     * Passes the key and value of every node counter to the consumer, including the counters of dead nodes. Does nothing if the
+     * driver is missing or still starting.
+     */
     public static void forEach(final String aeronDirectory, final ObjLongConsumer<DirectBuffer> consumer)
     {
         final MappedByteBuffer mapping = SharedFile.map(

@@ -12,17 +12,17 @@ import java.util.Map;
 import io.belay.fanout.SeenReader;
 import io.belay.node.status.KeptForReaders;
 
-/** Sets what the readers of a machine say of themselves against what a node has committed. */
+/** Computes the status of local readers by comparing the positions that they publish with the node's committed txids. */
 public final class SeenReaders
 {
-    /** Who takes frames as they are committed lacks some at each look. */
+    /** The lag beyond which a reader is catching up. Even a reader that keeps up is usually a few frames behind when sampled. */
     private static final long BEHIND_NS = 1_000_000_000L;
 
     private SeenReaders()
     {
     }
 
-    /** Those of one node, by name. Without markets it shows nothing to compare them with. */
+    /** Returns the readers of one node, sorted by name. The result is empty if the node publishes no markets to compare with. */
     static List<NodeStatus.Reader> of(
         final String aeronDirectory, final long nodeId, final long instance, final List<NodeStatus.Market> markets)
     {
@@ -44,7 +44,7 @@ public final class SeenReaders
         }
         catch (final NoSuchFileException ex)
         {
-            return List.of(); // The driver has just gone, and its directory with it.
+            return List.of(); // The driver has just stopped and deleted its directory.
         }
         catch (final IOException ex)
         {

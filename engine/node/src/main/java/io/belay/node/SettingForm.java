@@ -4,15 +4,15 @@ import io.belay.node.config.Durations;
 import org.agrona.SystemUtil;
 
 /**
- * How a key is read, as the code that reads it has said.
+ * The type, range and default of a setting, as recorded when the setting was read. See {@link Settings#forms()}. Immutable.
  *
- * @param kind     of its values.
- * @param range    of them in words; empty for any.
- * @param fallback when it is not set; empty for nothing, null when it must be set.
+ * @param kind     the type of the value.
+ * @param range    a description of the valid values; empty if any value is valid.
+ * @param fallback the default value; empty if the setting is optional and has no default; null if the setting is required.
  */
 public record SettingForm(Kind kind, String range, String fallback)
 {
-    /** What a value is. */
+    /** The type of a setting's value. */
     public enum Kind
     {
         TEXT("a text"),
@@ -36,7 +36,9 @@ public record SettingForm(Kind kind, String range, String fallback)
     }
 
     /**
-     * @return unit and range, for people.
+     * Describes the valid values for an operator.
+     *
+     * @return the type, its units and the range.
      */
     public String inWords()
     {

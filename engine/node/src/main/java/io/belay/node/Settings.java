@@ -26,14 +26,25 @@ import io.belay.support.text.PlainText;
 import org.agrona.SystemUtil;
 
 /**
- * Flat {@code belay.*} keys and where each value came from: files in their order, then environment variables, then
- * system properties, then what a command line defines; the later wins. Aeron's own keys are passed on.
+ * The raw {@code belay.*} and {@code aeron.*} settings of a process, each with the source of its value. In increasing order of
+ * precedence, the sources are property files (in the given order), environment variables, system properties and command-line
+ * definitions. The {@code aeron.*} settings are passed to Aeron.
+ * <pre>{@code
+ * Settings settings = Settings.load(List.of(Path.of("alpha.properties")), System.getenv(), System.getProperties());
+ * NodeConfig config = NodeConfig.from(settings);
+ * settings.listing().forEach(System.out::println);
+ * }</pre>
+ * The environment variable {@code BELAY_DIR} sets {@code belay.dir}, and {@code BELAY_AERON_DIR} sets {@code aeron.dir}. The
+ * typed getters treat an empty value as not set.
+ * <p>
+ * An instance records each key that is requested as <i>known</i>, so that {@link #refuseUnknown()} can reject misspelled keys.
+ * The getters therefore modify the instance, and it is not thread-safe.
  */
 public final class Settings
 {
     private static final String PREFIX = "belay.";
     private static final String AERON_PREFIX = "aeron.";
-    /** What nobody else's key begins with, though its letters may have got mixed up. */
+    /** The sorted letters of "belay" and "aeron", so that a key with transposed letters in its prefix is still recognised. */
     private static final Set<String> PREFIX_LETTERS = Set.of("abely", "aenor");
 
     private final Map<String, DriverSetting> values = new TreeMap<>();
@@ -43,16 +54,18 @@ public final class Settings
     private final Map<String, DriverSetting> used = new TreeMap<>();
     private final Map<String, DriverSetting> defaults = new TreeMap<>();
     private final Map<String, SettingForm> forms = new TreeMap<>();
-    /** Each in one spelling of all that mean the same. */
+    /** The canonical form of each value that was read, so that equivalent spellings compare as equal. */
     private final Map<String, String> plainValues = new TreeMap<>();
 
     /**
-     * Reads files, then the environment, then the system properties.
+     * Loads settings from property files, environment variables and system properties, in increasing order of precedence. The
+     * files are read immediately.
      *
-     * @param files       property files, the later wins.
-     * @param environment of the process.
-     * @param system      properties of the process.
-     * @return the settings.
+     * @param files       the property files. A later file overrides an earlier one.
+     * @param environment the environment variables, usually {@link System#getenv()}.
+     * @param system      the system properties, usually {@link System#getProperties()}.
+     * @return the settings, which have not been validated.
+     * @throws ConfigException if a file cannot be read, or contains a key twice.
      */
     public static Settings load(
         final List<Path> files, final Map<String, String> environment, final Properties system)
@@ -61,14 +74,16 @@ public final class Settings
     }
 
     /**
-     * As {@link #load(List, Map, Properties)}, and over all of them what a command line defines. There and in files
-     * each key must be known; the properties of a process are for all that runs in it.
+     * Loads settings as {@link #load(List, Map, Properties)} does, and then applies command-line definitions, which override all
+     * other sources. Every key in a file or a definition must be known. Unrelated system properties are ignored, because other
+     * code in the process shares them.
      *
-     * @param files       property files, the later wins.
-     * @param environment of the process.
-     * @param system      properties of the process.
-     * @param defines     keys and values of the command line.
-     * @return the settings.
+     * @param files       the property files. A later file overrides an earlier one.
+     * @param environment the environment variables, usually {@link System#getenv()}.
+     * @param system      the system properties, usually {@link System#getProperties()}.
+     * @param defines     the keys and values from the command line.
+     * @return the settings, which have not been validated.
+     * @throws ConfigException if a file cannot be read, or contains a key twice.
      */
     public static Settings load(
         final List<Path> files,
@@ -91,7 +106,10 @@ public final class Settings
         return settings;
     }
 
-    /** Variables that were set for commands make another node of one that is started, or give it another one's journal. */
+    /**
+     * Warns if an environment variable overrides the node name or directory of a file. A variable that was exported as a default
+     * for commands could otherwise silently start the wrong node, or open another node's journal.
+     */
     private void noteSavedDefaults(final Map<String, DriverSetting> ofFiles)
     {
         for (final String key : List.of("belay.node", "belay.dir"))
@@ -106,10 +124,10 @@ public final class Settings
     }
 
     /**
-     * Settings from properties alone.
+     * Creates settings from properties alone, ignoring the environment and the system properties.
      *
-     * @param properties to take.
-     * @return the settings.
+     * @param properties the properties, which are copied. Keys that belong to neither Belay nor Aeron are ignored.
+     * @return the settings, which have not been validated.
      */
     public static Settings of(final Properties properties)
     {
@@ -119,7 +137,14 @@ public final class Settings
         return settings;
     }
 
-    /** What was given here and one key more, of which nothing was asked yet. */
+    /**
+     * Returns a copy with one value added or replaced. No key is marked as known in the copy.
+     *
+     * @param key    the key to set.
+     * @param value  its value.
+     * @param origin the source of the value, which is shown in error messages and listings.
+     * @return the copy.
+     */
     public Settings with(final String key, final String value, final String origin)
     {
         final Settings settings = new Settings();
@@ -153,7 +178,7 @@ public final class Settings
         }
     }
 
-    /** Of properties that others share. */
+    /** Adds only the Belay and Aeron keys from properties that are shared with other code. */
     private void addOwn(final Properties properties, final String origin)
     {
         properties.stringPropertyNames().stream()
@@ -174,11 +199,11 @@ public final class Settings
         (key.startsWith(AERON_PREFIX) ? aeron : values).put(key, new DriverSetting(key, PlainText.of(value), origin));
     }
 
-    /** {@code BELAY_DIR} is {@code belay.dir}, and {@code BELAY_AERON_DIR} is {@code aeron.dir}. */
+    /** Maps {@code BELAY_DIR} to {@code belay.dir}, and {@code BELAY_AERON_DIR} to {@code aeron.dir}. */
     private void addEnvironment(final String name, final String value)
     {
         final String key = name.toLowerCase(Locale.ROOT).replace('_', '.');
-        if (isOurs(key) && !key.startsWith(AERON_PREFIX)) // Aeron's own programs have variables of that form.
+        if (isOurs(key) && !key.startsWith(AERON_PREFIX)) // AERON_* variables are meant for Aeron's own programs.
         {
             add(key.startsWith(PREFIX + AERON_PREFIX) ? key.substring(PREFIX.length()) : key, value,
                 UnknownKeys.ENVIRONMENT_ORIGIN + name);
@@ -186,9 +211,9 @@ public final class Settings
     }
 
     /**
-     * The keys of Aeron, untouched.
+     * Returns the {@code aeron.*} settings that have a value, without interpreting them.
      *
-     * @return each with its value.
+     * @return an immutable map of the values by key.
      */
     public Map<String, String> aeron()
     {
@@ -205,11 +230,11 @@ public final class Settings
     }
 
     /**
-     * Every key with a prefix and a suffix.
+     * Finds the keys that have a prefix and a suffix. For example, {@code between("belay.node.", ".id")} returns the node names.
      *
-     * @param prefix of the keys.
-     * @param suffix of the keys.
-     * @return what stands between them, sorted.
+     * @param prefix the beginning of the keys.
+     * @param suffix the end of the keys.
+     * @return the part of each matching key between the prefix and the suffix, sorted.
      */
     public Collection<String> between(final String prefix, final String suffix)
     {
@@ -226,8 +251,10 @@ public final class Settings
     }
 
     /**
-     * @param key to look for.
-     * @return whether it has a value.
+     * Returns whether a key has a non-empty value, and marks the key as known.
+     *
+     * @param key the key to look up.
+     * @return true if the key is set to a non-empty value.
      */
     public boolean has(final String key)
     {
@@ -237,8 +264,10 @@ public final class Settings
     }
 
     /**
-     * @param key to look for.
-     * @return whether it was given, even with an empty value.
+     * Returns whether a key is set, and marks the key as known.
+     *
+     * @param key the key to look up.
+     * @return true if the key is set, even to an empty value.
      */
     public boolean isSet(final String key)
     {
@@ -248,11 +277,12 @@ public final class Settings
     }
 
     /**
-     * One value by itself, where a whole configuration is not needed.
+     * Looks up a single setting, for callers that do not need a complete configuration.
      *
-     * @param key to look for, also one of Aeron.
-     * @return its value with where it came from, or null when it is not set.
-     * @throws ConfigException when it seems to be misspelled, or is a folder that cannot be.
+     * @param key the key to look up, which may be an {@code aeron.*} key.
+     * @return the value and its source, or null if the key is not set.
+     * @throws ConfigException if the key is not set but a likely misspelling of it is, or if the key ends in {@code .dir} and its
+     *         value is not a valid path.
      */
     public DriverSetting find(final String key)
     {
@@ -277,9 +307,13 @@ public final class Settings
     }
 
     /**
-     * @param key      of a text.
-     * @param fallback when there is none; null when one is needed.
-     * @return the text.
+     * Returns a setting as a string.
+     *
+     * @param key      the key to look up.
+     * @param fallback the default value, or null if the setting is required.
+     * @return the value.
+     * @throws ConfigException if a required setting is missing, or the value contains a variable reference, which is not
+     *         supported.
      */
     public String text(final String key, final String fallback)
     {
@@ -293,8 +327,11 @@ public final class Settings
     }
 
     /**
-     * @param key of a folder that must be named.
-     * @return the folder.
+     * Returns a required setting as a path. The path need not exist.
+     *
+     * @param key the key to look up.
+     * @return the path.
+     * @throws ConfigException if the setting is missing, or relies on shell expansion, as with a leading {@code ~}.
      */
     public Path path(final String key)
     {
@@ -344,7 +381,9 @@ public final class Settings
         plainValues.put(key, plainValue);
     }
 
-    /** Refuses a value that was read unless it is what the words say. They become a part of the key's range. */
+    /**
+     * Rejects a value that does not meet a constraint. The constraint's description is added to the recorded range of the key.
+     */
     void require(final String key, final String text, final boolean isSo, final String words)
     {
         final SettingForm form = forms.get(key);
@@ -355,18 +394,21 @@ public final class Settings
         }
     }
 
-    /** From now on this is the default of a key, and the listing says whose. */
+    /** Overrides the default of a key. The listing shows the given origin as its source. */
     void setDefault(final String key, final String value, final String origin)
     {
         defaults.put(key, new DriverSetting(key, value, origin));
     }
 
     /**
-     * @param key      of a size, for example {@code 64k}, {@code 16m}, {@code 1g}.
-     * @param fallback when there is none, written the same way.
-     * @param min      smallest allowed, in bytes.
-     * @param max      largest allowed, in bytes.
+     * Returns a setting as a size, written as in {@code 64k}, {@code 16m} or {@code 1g}.
+     *
+     * @param key      the key to look up.
+     * @param fallback the default value in the same notation, or null if the setting is required.
+     * @param min      the minimum in bytes, inclusive.
+     * @param max      the maximum in bytes, inclusive.
      * @return the size in bytes.
+     * @throws ConfigException if the value is missing, malformed or out of range.
      */
     public long sizeBytes(final String key, final String fallback, final long min, final long max)
     {
@@ -382,11 +424,14 @@ public final class Settings
     }
 
     /**
-     * @param key      of a duration, for example {@code 100us}, {@code 5ms}, {@code 2s}.
-     * @param fallback when there is none, written the same way.
-     * @param min      smallest allowed, in nanoseconds.
-     * @param max      largest allowed, in nanoseconds.
+     * Returns a setting as a duration, written as in {@code 100us}, {@code 5ms} or {@code 2s}. Only 0 may omit the unit.
+     *
+     * @param key      the key to look up.
+     * @param fallback the default value in the same notation, or null if the setting is required.
+     * @param min      the minimum in nanoseconds, inclusive.
+     * @param max      the maximum in nanoseconds, inclusive.
      * @return the duration in nanoseconds.
+     * @throws ConfigException if the value is missing, malformed or out of range.
      */
     public long durationNs(final String key, final String fallback, final long min, final long max)
     {
@@ -402,11 +447,14 @@ public final class Settings
     }
 
     /**
-     * @param key      of a whole number.
-     * @param fallback when there is none; null when one is needed.
-     * @param min      smallest allowed.
-     * @param max      largest allowed.
-     * @return the number.
+     * Returns a setting as an integer.
+     *
+     * @param key      the key to look up.
+     * @param fallback the default value, or null if the setting is required.
+     * @param min      the minimum, inclusive.
+     * @param max      the maximum, inclusive.
+     * @return the integer.
+     * @throws ConfigException if the value is missing, malformed or out of range.
      */
     public int count(final String key, final String fallback, final int min, final int max)
     {
@@ -422,9 +470,12 @@ public final class Settings
     }
 
     /**
-     * @param key      of a choice between true and false.
-     * @param fallback when there is none.
-     * @return the choice.
+     * Returns a setting as a boolean, ignoring case.
+     *
+     * @param key      the key to look up.
+     * @param fallback the default value.
+     * @return the value.
+     * @throws ConfigException if the value is neither {@code true} nor {@code false}.
      */
     public boolean flag(final String key, final boolean fallback)
     {
@@ -440,11 +491,14 @@ public final class Settings
     }
 
     /**
-     * @param key      of a choice.
-     * @param type     with the choices.
-     * @param fallback when there is none.
-     * @param <E>      type of the choices.
-     * @return the choice.
+     * Returns a setting as an enum constant. Case is ignored, and a hyphen matches an underscore.
+     *
+     * @param key      the key to look up.
+     * @param type     the class of the enum.
+     * @param fallback the default value; not null.
+     * @param <E>      the enum type.
+     * @return the constant.
+     * @throws ConfigException if the value matches none of the constants.
      */
     public <E extends Enum<E>> E choice(final String key, final Class<E> type, final E fallback)
     {
@@ -471,12 +525,12 @@ public final class Settings
     }
 
     /**
-     * An error about the value of a key.
+     * Creates an exception for an invalid value. Its message names the key, the value and the value's source.
      *
-     * @param key  concerned.
-     * @param text that was given.
-     * @param why  it cannot be used.
-     * @return the exception.
+     * @param key  the key.
+     * @param text the invalid value.
+     * @param why  the rest of the message, for example "is not a power of two".
+     * @return the exception, for the caller to throw.
      */
     public ConfigException wrong(final String key, final String text, final String why)
     {
@@ -487,10 +541,10 @@ public final class Settings
     }
 
     /**
-     * Says that something is allowed, but hardly meant.
+     * Records a warning about a setting that is valid but probably unintended.
      *
-     * @param key concerned.
-     * @param why it does nothing.
+     * @param key the key, which must be set.
+     * @param why the rest of the message.
      */
     void note(final String key, final String why)
     {
@@ -498,9 +552,10 @@ public final class Settings
     }
 
     /**
-     * What is allowed, but hardly meant.
+     * Returns warnings about settings that are valid but probably unintended, including {@link #unknownEnvironment()}. Call this
+     * after all settings have been read.
      *
-     * @return a sentence for each; call it when all keys have been asked for.
+     * @return one message for each warning.
      */
     public List<String> warnings()
     {
@@ -511,9 +566,10 @@ public final class Settings
     }
 
     /**
-     * Refuses keys that nobody has asked for.
+     * Rejects keys that have not been requested, and checks the {@code aeron.*} settings. Call this after all settings have been
+     * read. Unknown environment variables only cause {@linkplain #warnings() warnings}.
      *
-     * @throws ConfigException naming the key and the nearest known one.
+     * @throws ConfigException if a key is unknown. The message suggests the most similar known key.
      */
     public void refuseUnknown()
     {
@@ -525,10 +581,11 @@ public final class Settings
     }
 
     /**
-     * Refuses keys that nobody has asked for, of those with a prefix: the others may be for another program.
+     * Rejects keys with a given prefix that have not been requested. Other keys are ignored, because they may be meant for
+     * another program.
      *
-     * @param prefix of keys.
-     * @throws ConfigException naming the key and the nearest known one.
+     * @param prefix the beginning of the keys to check.
+     * @throws ConfigException if such a key is unknown. The message suggests the most similar known key.
      */
     public void refuseUnknown(final String prefix)
     {
@@ -537,17 +594,24 @@ public final class Settings
     }
 
     /**
-     * Names the environment variables that look like a key and are none. They are not refused as such a key is: the
-     * environment is not always the operator's own, and what starts containers puts the names of services there.
+     * Returns warnings about environment variables that look like Belay settings but are unknown. They are not rejected, because
+     * the operator does not always control the environment: container platforms add variables named after services. Call this
+     * after all settings have been read.
      *
-     * @return a sentence for each; call it when all keys have been asked for.
+     * @return one message for each variable.
      */
     public List<String> unknownEnvironment()
     {
         return unknown().environment();
     }
 
-    /** Refuses the value of a key unless it is one of the markets, where those are named. */
+    /**
+     * Checks that a setting names one of the configured markets. Does nothing if {@code belay.markets} is not set.
+     *
+     * @param key    the key, for the error message.
+     * @param market the value of that key.
+     * @throws ConfigException if the market is not listed in {@code belay.markets}.
+     */
     public void requireMarket(final String key, final String market)
     {
         if (has("belay.markets") && !List.of(text("belay.markets", null).strip().split("\\s*,\\s*", -1)).contains(market))
@@ -562,9 +626,9 @@ public final class Settings
     }
 
     /**
-     * Every key that was asked for, and those of Aeron that were given, in the form of a property file.
+     * Lists every setting that has been read and every {@code aeron.*} setting that was given, in property file format.
      *
-     * @return a line each, {@code key=value}, and behind a # where it came from.
+     * @return the lines, which give each setting as {@code key=value} and its source in a comment.
      */
     public List<String> listing()
     {
@@ -575,7 +639,9 @@ public final class Settings
     }
 
     /**
-     * @return how each key that was asked for is read; as a text where it was only looked for.
+     * Returns the type, range and default of each known key. A key that was only tested for presence is reported as a string.
+     *
+     * @return the descriptions, sorted by key.
      */
     public Map<String, SettingForm> forms()
     {
@@ -586,7 +652,10 @@ public final class Settings
     }
 
     /**
-     * @return each key that was given or read, with one spelling for all values that were read as the same.
+     * Returns every setting that was given or read. Values that were read are in canonical form, so equivalent spellings are
+     * equal.
+     *
+     * @return the settings and their sources, sorted by key.
      */
     public Map<String, DriverSetting> inEffect()
     {

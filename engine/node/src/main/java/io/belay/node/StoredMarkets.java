@@ -20,7 +20,7 @@ import io.belay.journal.StoredSnapshot;
 import io.belay.wire.MarketNames;
 
 /**
- * The markets of a node that shows nothing any more, as its journal has them: it was stopped, or its machine started again.
+ * Reads the status of markets from the journal, for a node whose market table is gone after a stop or a reboot.
  */
 final class StoredMarkets
 {
@@ -39,7 +39,10 @@ final class StoredMarkets
         KeptNames.addTo(names, NodeConfig.journalIn(directory));
     }
 
-    /** By name. None where no journal can be read; of a damaged one what comes before the damage. */
+    /**
+     * Returns the markets, sorted by name. The result is empty if the journal is unreadable. If the journal is corrupt, the
+     * result reflects the entries before the corruption.
+     */
     static List<NodeStatus.Market> read(final Path directory, final int nodeId)
     {
         final StoredMarkets stored = new StoredMarkets(directory, nodeId);
@@ -50,7 +53,7 @@ final class StoredMarkets
         }
         catch (final IOException | JournalException ex)
         {
-            // 'belay verify' says what is wrong with it.
+            // 'belay verify' reports the details.
         }
 
         final List<NodeStatus.Market> seen = new ArrayList<>();
@@ -99,7 +102,7 @@ final class StoredMarkets
         }
         catch (final IOException | SnapshotException ex)
         {
-            // It is damaged, as 'belay restore' says.
+            // The snapshot is corrupt; 'belay restore' reports the details.
         }
     }
 }

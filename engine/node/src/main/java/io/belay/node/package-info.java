@@ -1,22 +1,24 @@
 /**
- * A node as a library. This package has the released types and the classes that build their values; {@code config},
- * {@code status} and {@code runtime} have the rest.
+ * A Belay node as an embeddable library. This package contains the public types and the classes that build their values. The
+ * implementation is in the packages {@code config}, {@code status}, {@code runtime}, {@code history} and {@code operators}.
  * <p>
- * Where to begin: {@link io.belay.node.Node} opens directory, journal, driver and agents in this order;
- * {@link io.belay.node.NodeConfig} has each setting, {@code NodeWiring} the agents and their threads,
- * {@link io.belay.node.NodeStatus} what another process reads without touching the node.
+ * Where to begin: {@link io.belay.node.Node} opens the node directory, the journal, the media driver and the agents, in that
+ * order. {@link io.belay.node.NodeConfig} holds the validated {@link io.belay.node.Settings}.
+ * {@link io.belay.node.runtime.NodeWiring} creates the agents and their threads. {@link io.belay.node.NodeStatus} lets another
+ * process monitor a node without affecting it.
  * <p>
- * <b>A node outlives its driver.</b> When the driver is lost, or has given up a node that was not run for too long, the
- * command closes the node whole and launches it anew in the same process: a full open of the journal and a new epoch, as
- * after any restart. Only a driver that is missing at the first start ends the process, since {@code aeron.dir} may be
- * wrong.
+ * <b>A node process survives the loss of its media driver.</b> If the driver stops, or times out a node that was paused for too
+ * long, {@code belay node} closes the node completely and launches it again in the same process. As after any restart, this
+ * reopens the journal and starts a new epoch. The process exits only if the driver is missing at the first start, because
+ * {@code aeron.dir} may then be wrong.
  * <p>
- * <b>A node does not outlive its own defects.</b> After an exception in an agent, or a sync that failed, a step was left
- * half done, on which nothing more may be promised. No agent is called again ({@code AgentThreads}), clients hear nothing
- * more, and the process ends with 70: the next start begins from what is on disk, and verifies that.
+ * <b>A node is fail-stop.</b> An exception in an agent or a failed fsync leaves an operation partly done, so the node can no
+ * longer acknowledge anything safely. All agents stop, clients receive no further responses, and the process exits with status
+ * 70. The next start verifies the data on disk and recovers from it.
  * <p>
- * <b>Who lives is told by locks</b> that the system frees when a process dies, whatever the clocks say and through the borders of
- * containers: a node holds that of its journal, a driver one in its directory. Whether agents are run stands in the mark file
- * by the monotonic clock ({@code NodePulse}).
+ * <b>File locks determine whether a process is alive.</b> The operating system releases a lock when its process dies, regardless
+ * of clocks and across container boundaries. A node holds the lock of its journal, and a media driver holds a lock in its
+ * directory. Separately, the mark file records by the monotonic clock when the agents last ran (see
+ * {@link io.belay.node.status.NodePulse}).
  */
 package io.belay.node;

@@ -3,12 +3,12 @@ package io.belay.node.cli;
 import io.belay.support.process.ExitCode;
 
 /**
- * The exit statuses of all commands, under their released name. The numbers are inherited, because modules below the node need
- * them too.
+ * The exit statuses of all commands, under their released class name. The constants are inherited, because modules that the node
+ * depends on also need them.
  */
 public final class ExitCodes extends ExitCode
 {
-    /** The list for {@code --help}. */
+    /** The text that {@code belay help exit-codes} prints. */
     public static final String HELP = """
         exit codes
           0    ok

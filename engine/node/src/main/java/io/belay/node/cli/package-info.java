@@ -1,2 +1,2 @@
-/** The exit statuses of the {@code belay} command, which is in the module belay-cli. */
+/** The exit statuses of the {@code belay} command. The command itself is in the module belay-cli. */
 package io.belay.node.cli;

@@ -33,13 +33,13 @@ public final class ClusterConfig
     {
     }
 
-    /** Returns the nodes {@link #ALPHA} and {@link #BETA} on free loopback ports. */
+    /** Returns a configuration with the nodes {@link #ALPHA} and {@link #BETA} on free loopback ports. */
     public static ClusterConfig pair()
     {
         return pair(freeEndpoint(), freeEndpoint());
     }
 
-    /** Returns the nodes {@link #ALPHA} and {@link #BETA} at the given endpoints. */
+    /** Returns a configuration with the nodes {@link #ALPHA} and {@link #BETA} at the given endpoints. */
     public static ClusterConfig pair(final String alphaEndpoint, final String betaEndpoint)
     {
         return new ClusterConfig().withNode(ALPHA, 1, alphaEndpoint).withNode(BETA, 2, betaEndpoint);
@@ -97,7 +97,7 @@ public final class ClusterConfig
         return copy.with("belay.node", name).with("belay.dir", directory.toString());
     }
 
-    /** Returns the arguments of {@code belay} that run one of the coordinators as a process of its own. */
+    /** Returns the {@code belay} arguments that run one of the coordinators as a separate process. */
     public List<String> coordinatorCommand(final String member, final Path directory)
     {
         return List.of(
@@ -116,7 +116,7 @@ public final class ClusterConfig
     /**
      * Creates or replaces a configuration file atomically, because a node that is starting may be reading it.
      *
-     * @param extraLines are appended unchanged. They cannot override a setting: a node refuses a key that occurs twice.
+     * @param extraLines lines to append unchanged. They cannot override a setting, because a node rejects duplicate keys.
      * @return the file.
      */
     public Path write(final Path file, final List<String> extraLines) throws IOException

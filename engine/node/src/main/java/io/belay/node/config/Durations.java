@@ -6,11 +6,11 @@ import org.agrona.AsciiEncoding;
 import org.agrona.SystemUtil;
 
 /**
- * Durations as people write them: a whole number and its unit.
+ * Parses and formats durations that are written as an integer and a unit.
  */
 public final class Durations
 {
-    /** What a unit can be, for people. */
+    /** The valid units, for use in error messages. */
     public static final String UNITS = "ns, us, ms, s, m, h or d, as in 100us, 5ms or 2h";
 
     private Durations()
@@ -18,12 +18,12 @@ public final class Durations
     }
 
     /**
-     * Reads a duration. A number alone is refused, for whoever left out the unit had one in mind, and hardly
-     * nanoseconds; but 0 is the same in all of them.
+     * Parses a duration. A number without a unit is rejected, because the user is unlikely to mean nanoseconds. The exception is
+     * 0, which is the same in every unit.
      *
-     * @param text to read.
-     * @return nanoseconds.
-     * @throws NumberFormatException when it is no duration.
+     * @param text the text to parse.
+     * @return the duration in nanoseconds.
+     * @throws NumberFormatException if the text is not a valid duration.
      */
     public static long parseNs(final String text)
     {
@@ -47,8 +47,10 @@ public final class Durations
     }
 
     /**
-     * @param ns of a duration.
-     * @return what {@link #parseNs} reads as that, in the longest unit that leaves nothing over.
+     * Formats a duration so that {@link #parseNs} can parse it.
+     *
+     * @param ns the duration in nanoseconds.
+     * @return the duration in the largest unit, up to hours, that represents it exactly.
      */
     public static String text(final long ns)
     {
@@ -61,7 +63,7 @@ public final class Durations
             0 == ns % TimeUnit.MINUTES.toNanos(1) ? TimeUnit.NANOSECONDS.toMinutes(ns) + "m" : SystemUtil.formatDuration(ns);
     }
 
-    /** Units that Agrona does not know. */
+    /** Parses the units that Agrona does not support. */
     private static long longer(final String text, final TimeUnit unit)
     {
         final long count = AsciiEncoding.parseLongAscii(text, 0, text.length() - 1);

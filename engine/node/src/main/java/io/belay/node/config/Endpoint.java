@@ -3,10 +3,10 @@ package io.belay.node.config;
 import java.util.regex.Pattern;
 
 /**
- * Where a node listens, or is reached.
+ * A configured UDP address of a node.
  *
- * @param key   of the configuration that says so.
- * @param value host and UDP port.
+ * @param key   the setting that defines the address, for error messages.
+ * @param value the address as {@code host:port}.
  */
 public record Endpoint(String key, String value)
 {

@@ -9,12 +9,15 @@ import io.belay.files.cold.ColdConfig;
 import io.belay.files.pull.PullConfig;
 import io.belay.node.Settings;
 
-/** Reads and checks the keys {@code belay.files.*}. A node does so too, because it shares its file with {@code belay files}. */
+/**
+ * Reads and validates the {@code belay.files.*} settings. A node also validates them, because it shares its configuration file
+ * with {@code belay files}.
+ */
 public final class FilesKeys
 {
-    /** Key of the market whose frames announce files. */
+    /** The setting that names the market in which files are published. */
     public static final String MARKET = "belay.files.market";
-    /** Key of the cold tier. */
+    /** The setting that gives the location of the cold tier. */
     public static final String COLD = "belay.files.cold";
 
     public static final String PREFIX = "belay.files.";
@@ -34,7 +37,7 @@ public final class FilesKeys
     private final PullConfig pull;
     private final Map<String, String> addresses = new TreeMap<>();
 
-    /** Opens nothing that the keys name. */
+    /** Reads the settings without opening any file or connection that they name. */
     public FilesKeys(final Settings settings)
     {
         this.settings = settings;
@@ -85,14 +88,14 @@ public final class FilesKeys
         addresses.put(node, address);
     }
 
-    /** By the name of the node. */
+    /** Returns the values of all {@code belay.node.NAME} settings with the given suffix, each paired with the node name. */
     private Stream<Map.Entry<String, String>> all(final String suffix)
     {
         return settings.between(NODES, suffix).stream().filter((node) -> settings.has(NODES + node + suffix))
             .map((node) -> Map.entry(node, settings.text(NODES + node + suffix, null)));
     }
 
-    /** The nodes' addresses for clients, by the name of the node. */
+    /** Returns the client addresses of the nodes, each paired with the node name. */
     public Stream<Map.Entry<String, String>> clientAddresses()
     {
         return all(CLIENTS);

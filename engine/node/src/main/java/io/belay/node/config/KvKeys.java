@@ -9,7 +9,10 @@ import io.belay.kv.wire.NodeAddresses;
 import io.belay.kv.wire.StoreStreams;
 import io.belay.node.Settings;
 
-/** Reads and checks the keys {@code belay.kv.*}. A node does so too, because it shares its file with {@code belay kv}. */
+/**
+ * Reads and validates the {@code belay.kv.*} settings. A node also validates them, because it shares its configuration file with
+ * {@code belay kv}.
+ */
 public final class KvKeys
 {
     private static final String PREFIX = "belay.kv.";
@@ -31,7 +34,7 @@ public final class KvKeys
     {
     }
 
-    /** Opens nothing that the keys name. */
+    /** Reads the settings without opening any file or connection that they name. */
     public KvKeys(final Settings settings)
     {
         this.settings = settings;

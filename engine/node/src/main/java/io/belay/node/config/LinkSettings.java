@@ -4,7 +4,7 @@ import io.belay.driver.LinkConfig;
 import io.belay.node.ConfigException;
 import io.belay.node.Settings;
 
-/** The keys of links, as nodes, coordinators and commands read them. */
+/** Reads the {@code belay.link} settings for nodes, coordinators and commands. */
 public final class LinkSettings
 {
     private LinkSettings()
@@ -12,9 +12,11 @@ public final class LinkSettings
     }
 
     /**
-     * @param settings to read.
-     * @return the links.
-     * @throws ConfigException naming what is wrong, also a key that is misspelled: that must not leave them plain.
+     * Reads and validates the link settings.
+     *
+     * @param settings the settings to read.
+     * @return the link configuration.
+     * @throws ConfigException if a value is invalid or a key is misspelled. A typo must not silently disable encryption.
      */
     public static LinkConfig from(final Settings settings)
     {

@@ -8,7 +8,7 @@ import io.belay.driver.SecretFile;
 import io.belay.files.pull.PullConfig;
 import io.belay.node.Settings;
 
-/** Reads and checks the settings for transfers of announced files. */
+/** Reads and validates the settings for downloading published files. */
 public final class PullSettings
 {
     private static final String PREFIX = "belay.files.pull.";
@@ -28,8 +28,11 @@ public final class PullSettings
     }
 
     /**
-     * @param address at which this machine serves files; null if it serves none.
-     * @return null if the links are encrypted, the address is loopback, or the network is declared as trusted.
+     * Returns a warning if files are served to other machines without encryption.
+     *
+     * @param address the address at which this machine serves files; null if it serves none.
+     * @return the warning, or null if the links are encrypted, the address is a loopback address, or the network is declared as
+     *         trusted.
      */
     public static String plaintextWarning(final String address, final LinkConfig link)
     {

@@ -6,7 +6,7 @@ import java.util.Map;
 
 import io.belay.node.Settings;
 
-/** The keys {@code belay.files.s3.*}. Reading them opens no file and does not load the AWS SDK. */
+/** Reads the {@code belay.files.s3.*} settings, without opening a file or loading the AWS SDK. */
 public final class S3Settings
 {
     private static final String PREFIX = "belay.files.s3.";
@@ -28,14 +28,14 @@ public final class S3Settings
     {
     }
 
-    /** Makes the keys known, and refuses invalid choices. */
+    /** Marks the keys as known, and rejects invalid values. */
     static void check(final Settings settings)
     {
         FILES.forEach((key) -> settings.text(key, ""));
         texts(settings);
     }
 
-    /** The values by their keys, for {@code ColdTier.of}. */
+    /** Returns the values by key, for {@code ColdTier.of}. */
     public static Map<String, String> read(final Settings settings)
     {
         final Map<String, String> values = texts(settings);

@@ -13,12 +13,12 @@ import io.belay.node.ConfigException;
 import io.belay.support.text.Spelling;
 
 /**
- * What was set and nobody has asked for.
+ * Finds settings that were given but never requested, and suggests corrections.
  */
 public final class UnknownKeys
 {
     public static final String ENVIRONMENT_ORIGIN = "environment variable ";
-    /** Of those who install it. */
+    /** Variables that belong to the installation and are not settings. */
     private static final Set<String> EXEMPT = Set.of("BELAY_HOME");
 
     private final Set<String> known;
@@ -26,9 +26,11 @@ public final class UnknownKeys
     private final Collection<DriverSetting> aeron;
 
     /**
-     * @param known    keys that were asked for.
-     * @param settings that were given, but for Aeron's.
-     * @param aeron    those of Aeron that were given.
+     * Creates a checker for the given settings.
+     *
+     * @param known    the keys that have been requested.
+     * @param settings the given settings, excluding the {@code aeron.*} settings.
+     * @param aeron    the given {@code aeron.*} settings.
      */
     public UnknownKeys(
         final Set<String> known, final Collection<DriverSetting> settings, final Collection<DriverSetting> aeron)
@@ -39,8 +41,10 @@ public final class UnknownKeys
     }
 
     /**
-     * @return a sentence for each that is let pass and does nothing.
-     * @throws ConfigException naming a key and the nearest known one.
+     * Rejects unknown keys.
+     *
+     * @return a warning for each key that is tolerated but has no effect.
+     * @throws ConfigException if a key is unknown. The message suggests the most similar known key.
      */
     public List<String> refuse()
     {
@@ -70,7 +74,7 @@ public final class UnknownKeys
         return sentences;
     }
 
-    /** A key of a newer Aeron, or of its driver in C, may stand in a file that is shared with it. */
+    /** Rejects only likely typos, because a shared file may contain keys for a newer Aeron or for its C media driver. */
     private static String checkAeron(final DriverSetting setting, final String nearest)
     {
         if (Spelling.isTypo(setting.key(), nearest) && !isOfEnvironment(setting))
@@ -82,7 +86,7 @@ public final class UnknownKeys
     }
 
     /**
-     * @return a sentence for each environment variable that looks like a key and is none.
+     * Returns a warning for each environment variable that looks like a setting but is unknown.
      */
     public List<String> environment()
     {
@@ -103,8 +107,10 @@ public final class UnknownKeys
     }
 
     /**
-     * @param key that is not set.
-     * @return what was set in its place, as the end of a sentence; empty when nothing looks like it.
+     * Looks for a setting that is probably a misspelling of a missing key.
+     *
+     * @param key the key that is not set.
+     * @return a hint to append to the error message, or an empty string if no setting is similar.
      */
     public String misspelled(final String key)
     {

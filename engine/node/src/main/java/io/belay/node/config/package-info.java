@@ -1,2 +1,2 @@
-/** Reading and checking groups of settings. {@link io.belay.node.NodeConfig} puts them together. */
+/** Parses and validates groups of related settings, which {@link io.belay.node.NodeConfig} combines. */
 package io.belay.node.config;

@@ -13,49 +13,50 @@ import io.belay.replication.log.Caller;
 import io.belay.support.text.JsonLine;
 
 /**
- * One line of a node's history.
+ * One line of a node's event log.
  *
- * @param timeMs     by the node's wall clock, since 1970.
- * @param node       at which it happened.
- * @param kind       a {@link Kind}, or one of a later version.
- * @param markets    to which the same happened at once; none for the node as a whole.
- * @param what       for people.
- * @param cause      for people; empty where none is known.
- * @param durationNs of what has ended with it, see {@link Kind}; the longest, of several markets. 0 for none.
- * @param caller     who gave the command; null for other kinds, and in the lines of earlier versions.
+ * @param timeMs     the time of the event by the node's wall clock, in milliseconds since the Unix epoch.
+ * @param node       the name of the node on which the event occurred.
+ * @param kind       the {@linkplain Kind#word() stored name} of a {@link Kind}, or a kind from a later version.
+ * @param markets    the markets that the event affected; empty if it concerns the whole node.
+ * @param what       a description for operators.
+ * @param cause      the cause, for operators; empty if it is unknown.
+ * @param durationNs the duration of the period that ended with the event (see {@link Kind}), or 0 if there is none. For several
+ *                   markets, this is the longest duration.
+ * @param caller     the caller of an operator command; null for other kinds, and in lines written by earlier versions.
  */
 public record Event(
     long timeMs, String node, String kind, List<String> markets, String what, String cause, long durationNs, Caller caller)
 {
-    /** What can happen, with what its duration is of. */
+    /** The kinds of event. */
     public enum Kind
     {
-        /** The time since the node was last at work. */
+        /** The node started. The duration is the time since it was last active. */
         START,
-        /** The time that it has run. */
+        /** The node stopped. The duration is its uptime. */
         STOP,
-        /** It did not start. */
+        /** The node failed to start. */
         REFUSED,
         /** An operator command was received, and has not started yet. */
         REQUEST,
-        /** An operator's; how long that took. */
+        /** An operator command finished. The duration is its execution time. */
         COMMAND,
-        /** The node has begun to own markets; how long until they took appends. */
+        /** The node became the owner of markets. The duration is the time until they accepted appends. */
         OWNER,
-        /** The same by itself, for a silent owner; the silence is included. */
+        /** The node took over automatically from an unresponsive owner. The duration includes the failover timeout. */
         FAILOVER,
-        /** It owns them no more; how long it has. */
+        /** The node stopped owning markets. The duration is the time for which it owned them. */
         STEPPED_DOWN,
-        /** They go on at W=1; for how long they took no appends. */
+        /** The markets began to run degraded, at W=1. The duration is the time for which they accepted no appends. */
         ONE_DISK,
-        /** They are on two disks again; how long they were on one. */
+        /** The markets returned to W=2. The duration is the time that they spent at W=1. */
         TWO_DISKS,
-        /** They take no appends, for want of the standby. */
+        /** The markets stopped accepting appends because their standby is unavailable. */
         PAUSED,
-        /** They do again; how long they did not. */
+        /** The markets accept appends again. The duration is the length of the pause. */
         RESUMED;
 
-        /** As it is written. */
+        /** Returns the name under which this kind is stored and printed. */
         public String word()
         {
             return name().toLowerCase(Locale.ROOT).replace('_', '-');
@@ -64,7 +65,7 @@ public record Event(
 
     private static final DateTimeFormatter TIME = new DateTimeFormatterBuilder().appendInstant(3).toFormatter(Locale.ROOT);
 
-    /** Of now. */
+    /** Creates an event with the current time. */
     public static Event of(
         final String node,
         final Kind kind,
@@ -82,19 +83,19 @@ public record Event(
         return new Event(timeMs, node, kind, markets, what, cause, durationNs, givenBy);
     }
 
-    /** UTC, to the millisecond. */
+    /** Returns the time in ISO 8601 format, in UTC and with milliseconds. */
     public String time()
     {
         return TIME.format(Instant.ofEpochMilli(timeMs));
     }
 
-    /** Whether it says the same, of whichever markets and time. */
+    /** Returns whether the other event has the same kind, description and cause, regardless of markets and time. */
     boolean isLike(final Event other)
     {
         return kind.equals(other.kind) && what.equals(other.what) && cause.equals(other.cause);
     }
 
-    /** On one line. */
+    /** Returns the event as a single line of JSON. */
     public String json()
     {
         final JsonLine line = new JsonLine();
@@ -135,7 +136,7 @@ public record Event(
         }
     }
 
-    /** Null for a line that is none, as one that a crash has torn. */
+    /** Parses a line. Returns null if the line is malformed, for example because a crash truncated it. */
     static Event parse(final String line)
     {
         try

@@ -23,18 +23,18 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * The history in a node's directory: a JSON object a line. A full file becomes {@code events.jsonl.1}, and so on, and the oldest
- * goes. Operator commands are fsynced. Other events are not, because that would delay the journal during a failover, so a power
- * cut can lose the last of them.
+ * Reads and writes the event log in a node's directory, which has one JSON object per line. A full file is rotated to
+ * {@code events.jsonl.1}, and so on, and the oldest file is deleted. Operator commands are fsynced. Other events are not, because
+ * the fsync would delay the journal during a failover, so a power failure can lose the most recent of them.
  */
 public final class EventFile
 {
-    /** Of the newest file. */
+    /** The name of the current file. */
     public static final String NAME = "events.jsonl";
 
     private static final long BYTES_MAX = 4 << 20;
     private static final int OLD_FILES = 4;
-    /** A line with the names of thousands of markets is shorter. */
+    /** The number of bytes that {@link #newest} reads. This exceeds even a line that names thousands of markets. */
     private static final int TAIL_BYTES = 1 << 20;
 
     private final Path directory;
@@ -56,7 +56,7 @@ public final class EventFile
         return directory.resolve(0 == age ? NAME : NAME + '.' + age);
     }
 
-    /** Those of single markets that say the same become one line. All are written, or none. */
+    /** Appends events, merging those that differ only in their market into one line. On failure, none of them is written. */
     public void append(final List<Event> events) throws IOException
     {
         if (file(0).toFile().length() >= bytesMax)
@@ -94,7 +94,8 @@ public final class EventFile
         final Map<String, Integer> turns = new HashMap<>();
         for (final Event event : events)
         {
-            // The second event of a market never joins a first one, so each market's stay in their order.
+            // A market's nth event is merged only with the nth events of other markets, which preserves the order within each
+            // market.
             final Object key = 1 != event.markets().size() || null != event.caller() ? new Object() :
                 List.of(turns.merge(event.markets().get(0), 1, Integer::sum), event.kind(), event.what(), event.cause());
             groups.computeIfAbsent(key, (same) -> new ArrayList<>()).add(event);
@@ -117,7 +118,7 @@ public final class EventFile
         }
     }
 
-    /** Unless it is the last line already: a supervisor tries a start each second. */
+    /** Appends an event unless it repeats the last one, because a supervisor may retry a failing start every second. */
     public void appendOnce(final Event event) throws IOException
     {
         final List<Event> last = newest();
@@ -127,7 +128,7 @@ public final class EventFile
         }
     }
 
-    /** The last ones, oldest first, at a cost that does not grow with the history. */
+    /** Returns the most recent events, oldest first. The cost does not depend on the size of the log. */
     public List<Event> newest() throws IOException
     {
         final List<Event> events = new ArrayList<>();
@@ -136,7 +137,7 @@ public final class EventFile
         return events;
     }
 
-    /** All that are kept, oldest first. Answers how many lines were none. */
+    /** Passes all retained events to the consumer, oldest first. Returns the number of malformed lines. */
     public int readAll(final Consumer<Event> consumer) throws IOException
     {
         int badCount = 0;

@@ -3,8 +3,8 @@ package io.belay.node.history;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Limits how many refused operator commands are logged. Any client can cause a refusal, and could otherwise push all earlier
- * events out of the log. Thread-safe.
+ * Limits the rate at which refused operator commands are logged. Any client can cause a refusal, and could otherwise push all
+ * earlier events out of the log. Thread-safe.
  */
 public final class RefusalLimit
 {
@@ -21,7 +21,7 @@ public final class RefusalLimit
         usedUntilNs = nowNs - BURST * INTERVAL_NS;
     }
 
-    /** Returns the cause to log, with the number of refusals that were skipped before it; or null to skip this one. */
+    /** Returns the cause to log, including the number of refusals skipped since the last one, or null to skip this refusal. */
     public synchronized String admit(final String cause, final long nowNs)
     {
         final long allowanceNs = Math.min(nowNs - usedUntilNs, BURST * INTERVAL_NS);

@@ -1,2 +1,2 @@
-/** What has happened at a node, in a file that outlives its process. */
+/** The event log: a persistent record of a node's starts, stops, ownership changes and operator commands. */
 package io.belay.node.history;

@@ -22,9 +22,9 @@ import io.belay.wire.MessageGuard;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Holds the decisions on commands that were registered on the {@link OperatorSocket}, until the owner agent receives them.
- * A decision applies once, and only to a request that is equal in every field: other users of the shared memory can read an
- * operator's session id, so it is not enough to authorise the session.
+ * Stores the authorisation decisions for commands that were registered on the {@link OperatorSocket}, until the owner agent
+ * receives the commands. A decision applies once, and only to a request that is equal in every field. Authorising the session
+ * would not be enough, because other users of the shared memory can read an operator's session id.
  */
 public final class CommandRegistry implements CommandAuthoriser
 {
@@ -41,8 +41,10 @@ public final class CommandRegistry implements CommandAuthoriser
         "may write to the node's socket in aeron.dir, and try again";
 
     /**
-     * @param log      records a command before it can run, on the socket's thread. It may block for a bounded time.
-     * @param warnings is told of problems, on any thread.
+     * Creates an empty registry.
+     *
+     * @param log      records a command before it can run. It is called on the socket's thread, and may block for a bounded time.
+     * @param warnings receives warnings, on any thread.
      */
     public CommandRegistry(
         final OperatorGroup group,
@@ -64,7 +66,7 @@ public final class CommandRegistry implements CommandAuthoriser
         return null != decision ? decision : new Decision(Caller.UNKNOWN, group.refusalOfUnidentified(whyUnidentified));
     }
 
-    /** Ignores anything but a valid {@code CommandRequest}. */
+    /** Authorises and logs a command. Ignores any message that is not a valid {@code CommandRequest}. */
     void register(final SocketChannel connection, final ByteBuffer request) throws IOException
     {
         final UnsafeBuffer buffer = new UnsafeBuffer(request);

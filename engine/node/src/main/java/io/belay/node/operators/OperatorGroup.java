@@ -6,10 +6,10 @@ import java.nio.file.attribute.GroupPrincipal;
 import java.nio.file.attribute.UserPrincipalNotFoundException;
 
 /**
- * The Unix group whose members may give operator commands. As for a file, the groups of the calling process count, not the
- * entries of its user in the group database. No user is exempt.
+ * The Unix group whose members may issue operator commands. As with file permissions, the groups of the calling process are
+ * checked, not its user's entries in the group database. No user is exempt, including root.
  *
- * @param name of the group, or its numeric id; empty if everybody may give commands.
+ * @param name the name or numeric id of the group; empty if any user may issue commands.
  */
 public record OperatorGroup(String name)
 {
@@ -33,7 +33,7 @@ public record OperatorGroup(String name)
         }
     }
 
-    /** Returns why a process may not give commands, or null if it may. Looks the group up, which can block. */
+    /** Returns why a process may not issue commands, or null if it may. Looks the group up, which can block. */
     String refusalOf(final PeerCredentials.Peer peer)
     {
         try

@@ -22,15 +22,16 @@ import io.belay.wake.SharedAccess;
 import org.agrona.CloseHelper;
 
 /**
- * The Unix socket on which a client registers an operator command before it sends the command through shared memory, which
- * cannot tell who wrote a message. The client writes the request and shuts down its output; the node passes the request to
- * {@link CommandRegistry}, and closes the connection to acknowledge it.
+ * The Unix socket on which a client registers an operator command before it sends the command through shared memory, which does
+ * not identify the writer of a message. The client writes the request and shuts down its output. The node passes the request to
+ * {@link CommandRegistry}, and acknowledges it by closing the connection.
  * <p>
- * The socket has a thread of its own, on which a slow client delays no other. No failure here stops the node.
+ * The socket has its own thread and uses non-blocking I/O, so a slow client does not delay others. A failure here never stops the
+ * node.
  */
 public final class OperatorSocket implements AutoCloseable
 {
-    /** Beyond this, the oldest connection is closed. */
+    /** The maximum number of connections. When it is exceeded, the oldest connection is closed. */
     static final int CONNECTIONS_MAX = 64;
 
     private static final int REQUEST_BYTES_MAX = 4096;
@@ -54,9 +55,9 @@ public final class OperatorSocket implements AutoCloseable
     }
 
     /**
-     * Starts to listen, in place of the socket of an earlier run. If that fails, all callers remain unidentified.
+     * Starts listening, replacing the socket of an earlier run. If that fails, all callers remain unidentified.
      *
-     * @param warnings is told of problems, on any thread.
+     * @param warnings receives warnings, on any thread.
      */
     public static OperatorSocket open(final Path path, final CommandRegistry registry, final Consumer<String> warnings)
     {

@@ -25,7 +25,7 @@ import jdk.net.UnixDomainPrincipal;
  */
 final class PeerCredentials
 {
-    // The values of x86-64 and arm64.
+    // The values on x86-64 and arm64.
     private static final int SOL_SOCKET = 1;
     private static final int SO_PEERCRED = 17;
     private static final int SO_PEERGROUPS = 59;
@@ -40,15 +40,19 @@ final class PeerCredentials
     /**
      * A connected process.
      *
-     * @param caller   its user and process id.
-     * @param groupIds its groups when it connected.
-     * @param problem  why only its user and primary group are known, or null if everything is.
+     * @param caller   the user and process id.
+     * @param groupIds the groups that the process had when it connected.
+     * @param problem  why only the user and the primary group are known, or null if all credentials are known.
      */
     record Peer(Caller caller, Set<Integer> groupIds, String problem)
     {
     }
 
-    /** @param nodeDirectory where native code is unpacked if the temporary directory is mounted {@code noexec}. */
+    /**
+     * Creates the reader without loading native code.
+     *
+     * @param nodeDirectory the directory into which native code is unpacked if the temporary directory is mounted {@code noexec}.
+     */
     PeerCredentials(final Path nodeDirectory)
     {
         this.nodeDirectory = nodeDirectory;
@@ -64,7 +68,7 @@ final class PeerCredentials
             load();
             final int descriptor = (int)Class.forName("sun.nio.ch.SelChImpl").getMethod("getFDVal").invoke(channel);
             final int[] ucred = option(descriptor, SO_PEERCRED, UCRED_INTS).toArray();
-            final long pid = 0 == ucred[UCRED_PID] ? Caller.NO_ID : ucred[UCRED_PID]; // It is in another PID namespace.
+            final long pid = 0 == ucred[UCRED_PID] ? Caller.NO_ID : ucred[UCRED_PID]; // The peer is in another PID namespace.
 
             return new Peer(new Caller(user, Integer.toUnsignedLong(ucred[UCRED_UID]), pid),
                 IntStream.concat(IntStream.of(groupId), option(descriptor, SO_PEERGROUPS, GROUPS_USUAL)).boxed()
@@ -77,7 +81,7 @@ final class PeerCredentials
         }
     }
 
-    /** The first command waits for this, so it uses jffi directly: jnr-ffi takes 200 ms more to generate a binding. */
+    /** Binds {@code getsockopt}. The first command waits for this, so it uses jffi directly: jnr-ffi would take 200 ms longer. */
     private void load() throws IOException
     {
         if (null == getsockopt)

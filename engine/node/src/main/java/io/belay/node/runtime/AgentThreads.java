@@ -15,10 +15,10 @@ import org.agrona.concurrent.AgentTerminationException;
 import org.agrona.concurrent.IdleStrategy;
 
 /**
- * The threads of a node's agents. The first exception of one of them is the end of all.
+ * Runs a node's agents, each on its own thread. The first exception in any agent stops all of them.
  * <p>
- * Agrona's runner reports what an agent throws and then calls it again, though a step was left half done; it says nothing
- * of an agent that was interrupted, and interrupts one that takes long to end. None of that happens here.
+ * This differs deliberately from a plain Agrona {@code AgentRunner}, which calls an agent again after an exception has left a
+ * duty cycle incomplete, does not report that an agent was interrupted, and interrupts an agent that is slow to close.
  */
 final class AgentThreads implements AutoCloseable
 {
@@ -30,7 +30,7 @@ final class AgentThreads implements AutoCloseable
     {
     }
 
-    /** Runs an agent until it is to end, or one of them has failed. */
+    /** Runs an agent until it is asked to stop, or until any agent has failed. */
     private final class UntilFailure extends ForwardingAgent
     {
         private final Agent agent;
@@ -88,7 +88,9 @@ final class AgentThreads implements AutoCloseable
     }
 
     /**
-     * @param onFailure told what an agent has thrown, on its thread, when none is called any more.
+     * Creates the group without any threads.
+     *
+     * @param onFailure receives an agent's exception on that agent's thread. By then, no agent starts another duty cycle.
      */
     AgentThreads(final ErrorHandler onFailure)
     {
@@ -108,8 +110,8 @@ final class AgentThreads implements AutoCloseable
     }
 
     /**
-     * Whether an agent is in the middle of a step. One that waits does not count, since it may wait for a lock of whoever asks,
-     * nor does one that began in the last moment.
+     * Returns whether an agent is in the middle of a duty cycle. A blocked agent is not counted, because it may be waiting for a
+     * lock that the caller holds. A duty cycle that has only just begun may be missed.
      */
     boolean isAtWork()
     {
@@ -117,7 +119,7 @@ final class AgentThreads implements AutoCloseable
             .anyMatch((each) -> each.agent.isAtWork.getAcquire() && Thread.State.RUNNABLE == each.thread.getState());
     }
 
-    /** What the runner meets beside the work: at an agent's start or end, or while it idles. */
+    /** Handles errors outside a duty cycle: while an agent starts, closes or idles. */
     private void onError(final Throwable error)
     {
         if (!(error instanceof AgentTerminationException))
@@ -133,8 +135,8 @@ final class AgentThreads implements AutoCloseable
     }
 
     /**
-     * Ends the agents, the last one first, and returns when no thread is left, however long a disk takes. None is
-     * interrupted: that would close the file which it writes.
+     * Stops the agents in reverse order of starting, and waits for their threads without a timeout, however slow the disk is. The
+     * threads are not interrupted, because an interrupt closes the file channel that a thread is writing to.
      */
     @Override
     public void close()

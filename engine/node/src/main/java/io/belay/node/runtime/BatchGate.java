@@ -16,9 +16,10 @@ import org.agrona.concurrent.NanoClock;
 /**
  * Decides whether the journal may store batches, which <i>old readers</i> (local readers of earlier versions) cannot read.
  * <p>
- * An old reader is recognized by its signals in the live log, even if it runs only briefly, and by its progress file, even if
- * it is stalled or reads another node of this machine. Batches then stay off for a hold time, so that the reader can return.
- * The remaining time is kept in a file and counts only while the node runs: neither downtime nor the wall clock shortens it.
+ * An old reader is recognized by its signals in the live log, even if it runs only briefly, and by its progress file, even if it
+ * is stalled or reads from another node on this machine. Stored batches then remain disabled for a grace period (the hold time),
+ * so that the reader can return. The remaining time is saved in a file and elapses only while the node runs, so neither downtime
+ * nor a change of the wall clock shortens it.
  * <p>
  * Runs on a thread that may block.
  */
@@ -48,8 +49,10 @@ public final class BatchGate implements Agent
     private volatile BatchStorage state = BatchStorage.STARTING;
 
     /**
-     * @param oldSignals changes whenever an old reader signals the node; starts at 0.
-     * @param isNew      whether the journal is empty, so that no reader can be about to reconnect.
+     * Creates the gate, which is closed until its first check.
+     *
+     * @param oldSignals a counter that starts at 0 and changes whenever an old reader signals the node.
+     * @param isNew      whether the journal is empty, in which case no reader can be about to reconnect.
      */
     BatchGate(
         final Path nodeDirectory,
@@ -68,7 +71,7 @@ public final class BatchGate implements Agent
         checkedNs = clock.nanoTime() - CHECK_INTERVAL_NS;
     }
 
-    /** Thread-safe. Reflects a signal at once, even while this agent's thread is blocked. */
+    /** Returns the current state. Reflects a signal immediately, even while this agent's thread is blocked. Thread-safe. */
     BatchStorage state()
     {
         return oldSignals.getAsInt() == checkedSignals ? state : BatchStorage.OLD_READER;
@@ -104,7 +107,7 @@ public final class BatchGate implements Agent
         {
             load();
             holdNs = signals == checkedSignals ? holdNs : HOLD_NS;
-            save(); // Even if the next step fails.
+            save(); // Saves the hold time even if the next step fails.
             findOldReaders();
             save();
             enter(holdNs > 0 ? BatchStorage.OLD_READER : nowNs - readyNs < 0 ? BatchStorage.STARTING : BatchStorage.ALLOWED);
@@ -130,7 +133,7 @@ public final class BatchGate implements Agent
             savedNs = seconds.matches("[1-9][0-9]{0,5}") ? TimeUnit.SECONDS.toNanos(Long.parseLong(seconds)) : HOLD_NS;
             holdNs = savedNs;
         }
-        else if (!isPresent && 0 != savedNs) // The operator has ended the hold.
+        else if (!isPresent && 0 != savedNs) // The operator has deleted the file to end the hold time.
         {
             savedNs = 0;
             holdNs = 0;
@@ -142,7 +145,7 @@ public final class BatchGate implements Agent
         lastReader = "";
         for (final SeenReader reader : SeenReader.withoutBatchSupport(driverDirectory))
         {
-            // A reader's own journal, which has a negative id, never holds batches.
+            // A reader's own journal, which has a negative id, never contains batches.
             if (reader.nodeId() > 0 && (reader.isAlive() || !reader.name().isEmpty()))
             {
                 holdNs = Math.max(holdNs, reader.isAlive() ? HOLD_NS : HOLD_NS - reader.silentNs());

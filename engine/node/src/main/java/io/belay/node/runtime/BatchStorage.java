@@ -5,10 +5,13 @@ import java.util.stream.Stream;
 import io.belay.node.NodeCounters.NodeField;
 import io.belay.node.NodeStatus;
 
-/** Whether a node may store batches in their compact form, and why. Counters hold the code, which never changes. */
+/**
+ * Whether a node may store batches in their compact form, and if not, why. The codes are published in a counter and must not
+ * change.
+ */
 public enum BatchStorage
 {
-    /** The node is not running, or is of a version that does not report this state. */
+    /** The node is not running, or runs a version that does not report this state. */
     UNKNOWN(0, "unknown"),
     ALLOWED(1, "allowed"),
     DISABLED(2, "off: belay.journal.batches is NEVER"),

@@ -19,16 +19,16 @@ import io.belay.node.status.SeenLink;
 import io.belay.replication.MarketDefinition;
 
 /**
- * A node as it would start, for commands that look at a configuration and start nothing.
+ * The configuration with which a node would start, for commands that inspect a configuration without starting anything.
  *
- * @param settings that it has read.
- * @param config   that came of them.
+ * @param settings the settings, after the node has read them.
+ * @param config   the resulting configuration.
  */
 public record ConfiguredNode(Settings settings, NodeConfig config)
 {
-    /** Origin of what the package's service sets, where a file leaves it open. */
+    /** The origin of a value that the packaged systemd unit supplies because the file omits it. */
     public static final String SERVICE = "as the service sets it";
-    /** Ends of the keys {@code belay.market.*} that each market can have of its own. */
+    /** The suffixes of the {@code belay.market.*} settings that can be set for an individual market. */
     public static final List<String> MARKET_KEYS = NodeConfig.MARKET_KEYS;
 
     private static final String NODE = "belay.node";
@@ -36,9 +36,11 @@ public record ConfiguredNode(Settings settings, NodeConfig config)
     private static final String SERVICE_DIRECTORY = "/var/lib/belay/";
 
     /**
-     * @param settings of which nothing was asked yet.
-     * @return the node that they choose; where they leave that to the service, each one that they name.
-     * @throws ConfigException in the words of the first that would not start.
+     * Returns the nodes that would start with the given settings.
+     *
+     * @param settings settings that have not yet been read.
+     * @return the node that {@code belay.node} selects, or every configured node if the choice is left to the systemd unit.
+     * @throws ConfigException for the first node that would not start.
      */
     public static List<ConfiguredNode> allOf(final Settings settings)
     {
@@ -52,8 +54,7 @@ public record ConfiguredNode(Settings settings, NodeConfig config)
     }
 
     /**
-     * @param settings of a machine.
-     * @return whether they describe nodes; those of a coordinator, and a user's saved defaults, need not.
+     * Returns whether the settings define any node. A coordinator's settings and a user's saved defaults need not.
      */
     public static boolean isAnyIn(final Settings settings)
     {
@@ -61,8 +62,7 @@ public record ConfiguredNode(Settings settings, NodeConfig config)
     }
 
     /**
-     * @param settings of a machine, with or without nodes.
-     * @return what {@code belay driver} makes of them.
+     * Returns the configuration that {@code belay driver} would derive from the settings, which need not define a node.
      */
     public static DriverConfig driverOf(final Settings settings)
     {
@@ -83,7 +83,7 @@ public record ConfiguredNode(Settings settings, NodeConfig config)
     }
 
     /**
-     * @return of the node.
+     * Returns the name of the node.
      */
     public String name()
     {
@@ -91,7 +91,7 @@ public record ConfiguredNode(Settings settings, NodeConfig config)
     }
 
     /**
-     * @return of the driver inside it, or of one that is started with the same file.
+     * Returns the configuration of the node's embedded media driver, or of a driver that is started with the same file.
      */
     public DriverConfig driver()
     {
@@ -99,7 +99,7 @@ public record ConfiguredNode(Settings settings, NodeConfig config)
     }
 
     /**
-     * @return what its journal is opened with.
+     * Returns the configuration with which the node would open its journal.
      */
     public JournalConfig journal()
     {
@@ -107,9 +107,10 @@ public record ConfiguredNode(Settings settings, NodeConfig config)
     }
 
     /**
-     * @param node   any of the configuration.
-     * @param suffix of the key, as {@code endpoint} or {@code clients}.
-     * @return that address of it, if it has one.
+     * Returns an address of a node, if that address is configured.
+     *
+     * @param node   the name of any node in the configuration.
+     * @param suffix the last part of the key, such as {@code endpoint} or {@code clients}.
      */
     public Optional<Endpoint> address(final String node, final String suffix)
     {
@@ -119,7 +120,7 @@ public record ConfiguredNode(Settings settings, NodeConfig config)
     }
 
     /**
-     * @return whether it speaks to other machines over a network that nobody has vouched for.
+     * Returns whether the node communicates with other machines over a network that is not declared as trusted.
      */
     public boolean needsSeal()
     {
@@ -127,7 +128,7 @@ public record ConfiguredNode(Settings settings, NodeConfig config)
     }
 
     /**
-     * @return what it warns of at its first start, as far as the settings tell.
+     * Returns the warnings that the node would log at its first start, as far as the settings determine them.
      */
     public List<String> warnings()
     {
@@ -142,8 +143,8 @@ public record ConfiguredNode(Settings settings, NodeConfig config)
     }
 
     /**
-     * @param market of the configuration.
-     * @return what holds for it, by {@link #MARKET_KEYS}; empty for what does not apply.
+     * Returns the effective settings of a configured market, keyed by {@link #MARKET_KEYS}. A value is empty if it does not
+     * apply.
      */
     public Map<String, String> valuesOf(final MarketDefinition market)
     {

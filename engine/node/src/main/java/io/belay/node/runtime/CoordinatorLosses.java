@@ -10,11 +10,12 @@ import io.belay.node.status.NodeErrors;
 import io.belay.replication.log.Notice;
 
 /**
- * Says when the coordinators cannot be asked: then this node does not go on alone. Of the thread that asks them.
+ * Reports when the coordinators are unreachable, in which case this node cannot obtain the permission to run degraded. Confined
+ * to the thread of the coordinator client.
  */
 final class CoordinatorLosses implements CoordinatorLog.Listener
 {
-    /** Coordinators that start with the node need so long for a leader, and nobody has to act on that. */
+    /** The time allowed for an election when the coordinators start together with the node. Nothing is reported during it. */
     private static final long ELECTION_NS = TimeUnit.SECONDS.toNanos(5);
 
     private final NodeErrors errors;
@@ -52,12 +53,15 @@ final class CoordinatorLosses implements CoordinatorLog.Listener
     {
         if (null != untold && (wasFound || System.nanoTime() - startNs >= ELECTION_NS))
         {
-            errors.onError(wasFound ? untold : new Notice(untold.getMessage())); // They may be started after the node.
+            // The coordinators may be started after the node.
+            errors.onError(wasFound ? untold : new Notice(untold.getMessage()));
             untold = null;
         }
     }
 
-    /** As a counter shows it, see {@code NodeCounters.NodeField.COORDINATOR}. */
+    /**
+     * Returns the value for {@link io.belay.node.NodeCounters.NodeField#COORDINATOR}, and reports a pending loss if it is due.
+     */
     int number(final GroupMembers.Member leader)
     {
         wasFound |= null != leader;

@@ -7,12 +7,13 @@ import io.belay.driver.BelayDriver;
 import io.belay.support.thread.Daemons;
 
 /**
- * Says what a node waits for whose media driver does not answer soon: until it gives up or has one, that says nothing else.
+ * Logs a message if the media driver does not respond promptly at startup. The node would otherwise print nothing until it
+ * connects or times out.
  */
 public final class DriverWait implements AutoCloseable
 {
     private static final long SOON_MS = 800;
-    /** Longer than a living driver takes to answer on a very busy machine. */
+    /** Longer than a running driver takes to respond, even on a very busy machine. */
     private static final long LATE_MS = 8_000;
 
     private final String directory;
@@ -47,7 +48,7 @@ public final class DriverWait implements AutoCloseable
             "' starts one"));
     }
 
-    /** The driver has answered, or the node has given up. */
+    /** Cancels the message, because the driver has responded or the node has stopped waiting. */
     @Override
     public void close()
     {

@@ -7,16 +7,18 @@ import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.NanoClock;
 
 /**
- * Takes appends by the batch: while one is on its way to the disks the next ones gather in their stream. So they share what
- * each costs alone: a wake-up of every thread on their way, and a sync of two disks.
+ * Implements group commit. While one batch of appends is being replicated and fsynced, new appends accumulate in their Aeron
+ * stream. The appends of a batch then share the fixed costs: one wake-up of each thread on the write path, and one fsync on each
+ * replica.
  * <p>
- * Who has an answer sends the next append a moment later. So a batch that is smaller than the last one waits for a moment
- * after each append, and lets those run who are to send it: else one batch would part into two that take turns. Where that
- * brings nothing, since appends come by themselves, the next batches go at once. So does a single append.
+ * A client that receives an outcome typically sends its next append shortly afterwards. While a batch is smaller than the
+ * previous one, this agent therefore yields briefly after each append, so that such clients can run. Otherwise a batch would
+ * split into two that alternate. If waiting does not help, because appends arrive independently of outcomes, the next batches are
+ * sent without waiting. A single append is also sent immediately.
  */
 final class GatheringAgent extends ForwardingAgent
 {
-    /** For that long a batch waits for the next append when the last batch had more. */
+    /** How long to wait for another append while the batch is smaller than the previous one. */
     static final long REFILL_NS = 100_000;
 
     private final Agent owner;
@@ -32,26 +34,29 @@ final class GatheringAgent extends ForwardingAgent
     private long seenCount;
     private long seenSyncs;
 
-    /** The appends of an owner. */
+    /** The owner's source of appends. */
     interface Intake
     {
         long takenCount();
 
-        /** Of those that were taken, how many await their outcome. */
+        /** Returns the number of accepted appends that await their outcome. */
         int awaitedCount();
 
-        /** How often the owner's thread has waited for the disk. */
+        /** Returns the number of fsyncs that the owner's thread has performed. */
         long syncCount();
 
-        /** Lets appends in, or lets them gather: said in each duty cycle for as long as they do. */
+        /** Pauses or resumes the polling of appends. Called in every duty cycle while polling is paused. */
         void letGather(boolean isToGather);
     }
 
     /**
-     * @param owner    who takes appends.
-     * @param yielding lets others run for a moment.
-     * @param gatherNs for how long appends gather at the most, when outcomes stay out. It counts from the end of the batch's sync
-     *                 where this thread makes that: else the standby's answer would come during the next one, and wait for it.
+     * Wraps the owner agent.
+     *
+     * @param owner    the agent that accepts appends.
+     * @param yielding yields the CPU to other threads.
+     * @param gatherNs the maximum time for which appends accumulate while outcomes are pending. If this thread performs the
+     *                 batch's fsync, the time counts from the end of that fsync. Otherwise the standby's acknowledgement would
+     *                 arrive during the next fsync, and be delayed by it.
      */
     GatheringAgent(final Agent owner, final Intake intake, final Runnable yielding, final NanoClock clock, final long gatherNs)
     {
@@ -90,8 +95,8 @@ final class GatheringAgent extends ForwardingAgent
     }
 
     /**
-     * Takes the rest of a batch, and lets the next one gather. Appends that trickle in prolong it for a limited time: where the
-     * owner's duty cycles are long, as during a catch-up, each of them finds some.
+     * Polls the rest of a batch, then pauses polling so that the next batch accumulates. Appends that trickle in extend the batch
+     * only for a limited time, because every duty cycle finds new ones when the cycles are long, as during a catch-up.
      */
     private int fill(final long first) throws Exception
     {
@@ -117,7 +122,7 @@ final class GatheringAgent extends ForwardingAgent
             if (more > 0)
             {
                 lastNs = clock.nanoTime();
-                waitedNs = waitedNs < WaitBackoff.LATE_NS ? 0 : waitedNs; // A late wait is the last one.
+                waitedNs = waitedNs < WaitBackoff.LATE_NS ? 0 : waitedNs; // A wait that took too long ends the waiting.
             }
         }
 

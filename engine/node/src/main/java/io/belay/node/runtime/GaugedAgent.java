@@ -8,8 +8,8 @@ import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.NanoClock;
 
 /**
- * Runs an agent and, ten times a second on the same thread, shows what it has come to: of many markets a quarter each
- * time, since their states lie in memory that is cold by then.
+ * Runs an agent, and refreshes its gauges on the same thread ten times a second. With many markets, each refresh covers only a
+ * quarter of them, because their state has usually been evicted from the CPU cache.
  */
 final class GaugedAgent extends ForwardingAgent
 {
@@ -41,7 +41,7 @@ final class GaugedAgent extends ForwardingAgent
         {
             nextNs = nowNs + INTERVAL_NS;
             final int end = Math.min(gauges.size(), next + Math.max(AT_ONCE_MIN, gauges.size() / PARTS + 1));
-            while (next < end) // Those of the whole node come last, and sum up the others.
+            while (next < end) // The node's gauges come last, because they sum those of the markets.
             {
                 gauges.get(next++).run();
             }

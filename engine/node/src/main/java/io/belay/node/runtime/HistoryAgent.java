@@ -2,7 +2,7 @@ package io.belay.node.runtime;
 
 import org.agrona.concurrent.Agent;
 
-/** Writes a node's events on a thread of its own, so that a slow fsync delays neither appends nor status reports. */
+/** Writes a node's event log on a dedicated thread, so that a slow fsync delays neither appends nor status reports. */
 final class HistoryAgent implements Agent
 {
     private final NodeHistory history;

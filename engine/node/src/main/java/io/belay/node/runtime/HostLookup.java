@@ -13,10 +13,10 @@ import io.belay.support.thread.Daemons;
 import org.agrona.ErrorHandler;
 
 /**
- * Looks a node's host up until its name is known, on a thread of its own.
+ * Resolves a node's host name on a dedicated thread, retrying until it succeeds.
  * <p>
- * The media driver does that too, but serves no client as long as it waits for a name service that is away, which may
- * be half a minute. So it is asked only once the name service answers, whatever it says.
+ * The media driver also resolves names, but it serves no client while it waits for an unreachable name service, which can take
+ * half a minute. A name is therefore passed to the driver only after the name service has responded, even if negatively.
  */
 final class HostLookup implements AutoCloseable
 {
@@ -35,7 +35,7 @@ final class HostLookup implements AutoCloseable
     @FunctionalInterface
     interface Names
     {
-        /** Throws when a host has no address now. */
+        /** Resolves a host name, and throws if the host currently has no address. */
         void lookUp(String host) throws IOException;
     }
 
@@ -74,7 +74,7 @@ final class HostLookup implements AutoCloseable
             isKnown = false;
             if (isMissed)
             {
-                report(); // For a status that shows what goes on.
+                report(); // Reported repeatedly, so that the node's status shows the error as current.
             }
         }
 
@@ -86,7 +86,7 @@ final class HostLookup implements AutoCloseable
         return isKnown;
     }
 
-    /** Whether the name service answers, which is waited for once, for as long as one that works may take. */
+    /** Returns whether the name service has responded. Until {@link #miss} is called, waits as long as a working one may take. */
     boolean isAnswered()
     {
         try
@@ -107,7 +107,7 @@ final class HostLookup implements AutoCloseable
         }
     }
 
-    /** The host has no known address, which somebody waits for: from now on that is said. */
+    /** Records that a caller needs the unresolved address. This failure and each later one are reported. */
     void miss()
     {
         if (!isMissed)
@@ -117,8 +117,8 @@ final class HostLookup implements AutoCloseable
         }
     }
 
-    /** Does something once the name service answers, maybe at once. */
-    @SuppressWarnings("FutureReturnValueIgnored") // What the action throws is told here.
+    /** Runs an action once the name service has responded, which may be immediately. */
+    @SuppressWarnings("FutureReturnValueIgnored") // Exceptions from the action are reported here.
     void whenAnswered(final Runnable onAnswer)
     {
         answer.thenRun(() ->
@@ -148,7 +148,9 @@ final class HostLookup implements AutoCloseable
         }
     }
 
-    /** The thread may hang in the name service for a while, and says nothing any more: who would hear it is closed next. */
+    /**
+     * Stops the reports without waiting for the thread, which may be blocked in the name service. The error log is closed next.
+     */
     @Override
     public synchronized void close()
     {

@@ -20,13 +20,13 @@ import org.agrona.CloseHelper;
 import org.agrona.collections.MutableBoolean;
 
 /**
- * The media driver that carries a node's links to other nodes: a {@link PrivateDriver} where possible, else the driver that the
- * node shares with its clients.
+ * The media driver that carries a node's links to other nodes: a {@link PrivateDriver} if possible, and otherwise the driver that
+ * the node shares with its clients.
  */
 public final class LinkDriver implements AutoCloseable
 {
     private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(10);
-    /** Delays only a peer's first message. Each wake-up can preempt the node's thread. */
+    /** This sleep delays only a peer's first message. It is long because each wake-up can preempt the node's thread. */
     private static final long CONDUCTOR_SLEEP_NS = TimeUnit.MILLISECONDS.toNanos(16);
 
     private final BelayDriver privateDriver;
@@ -41,6 +41,8 @@ public final class LinkDriver implements AutoCloseable
     }
 
     /**
+     * Launches a private driver if possible, and otherwise selects the shared driver.
+     *
      * @param shared        the driver of the node's clients, on which no other node has this node's id.
      * @param sharedStreams the node's connection to that driver.
      */
@@ -93,7 +95,7 @@ public final class LinkDriver implements AutoCloseable
         }
     }
 
-    /** If the node last ran without a private driver, the machine's driver holds its port until it has removed that client. */
+    /** If the node last ran without a private driver, the shared driver keeps the port bound until it has removed that client. */
     private static void awaitPortRelease(final AeronStreams shared, final String endpoint)
     {
         final long deadlineNs = System.nanoTime() + shared.aeron().context().interServiceTimeoutNs();
@@ -117,7 +119,7 @@ public final class LinkDriver implements AutoCloseable
         return null != privateDriver;
     }
 
-    /** Returns the driver for the node's thread to run, or null if it has its own threads. */
+    /** Returns the driver that the node's thread must invoke, or null if the driver has its own threads. */
     LentDriver lent()
     {
         return lent;

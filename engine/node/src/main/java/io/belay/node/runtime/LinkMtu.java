@@ -15,12 +15,12 @@ import io.belay.node.config.Endpoint;
 import org.agrona.SystemUtil;
 
 /**
- * Chooses the length of the datagrams between nodes. Only over loopback is the MTU of the whole path known, so only there is the
- * default raised, which lets a batch travel in one datagram.
+ * Chooses the MTU for datagrams between nodes. The path MTU is known only on loopback, so only there is the default raised, which
+ * lets a batch fit into one datagram.
  */
 final class LinkMtu
 {
-    /** IPv6, UDP and encryption. */
+    /** The overhead of IPv6, UDP and encryption. */
     private static final int HEADER_BYTES = 40 + 8 + Datagram.OVERHEAD;
     private static final int DATAGRAMS_PER_BUFFER = 8;
     private static final List<String> BUFFER_KEYS = List.of(
@@ -33,6 +33,8 @@ final class LinkMtu
     }
 
     /**
+     * Returns the MTU in bytes.
+     *
      * @param driver the settings of the private driver.
      */
     static int of(final NodeConfig config, final DriverConfig driver)
@@ -55,7 +57,7 @@ final class LinkMtu
         return Math.min(config.loopbackMtuBytes(), Math.max(config.walMtuBytes(), (int)bytes)) & -FrameDescriptor.FRAME_ALIGNMENT;
     }
 
-    /** Returns 0 if it is unknown. */
+    /** Returns the MTU of the loopback interface, or 0 if it is unknown. */
     private static int loopbackMtu()
     {
         try

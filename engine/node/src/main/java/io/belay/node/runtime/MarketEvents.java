@@ -13,7 +13,7 @@ import org.agrona.SystemUtil;
 import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.concurrent.NanoClock;
 
-/** Makes events of the states that a node's markets go through. Of the owner agent's thread. */
+/** Turns the state transitions of a node's markets into entries of the event log. Confined to the owner agent's thread. */
 final class MarketEvents implements OwnerEvents
 {
     private final NodeHistory history;
@@ -22,7 +22,7 @@ final class MarketEvents implements OwnerEvents
     private final NanoClock clock;
     private final Long2ObjectHashMap<Course> markets = new Long2ObjectHashMap<>();
 
-    /** Of one market. */
+    /** The tracked state of one market. */
     private static final class Course
     {
         private final MarketDefinition configured;
@@ -74,7 +74,7 @@ final class MarketEvents implements OwnerEvents
         final Course market = markets.get(marketId);
         if (null == market)
         {
-            return; // Its first term begins while it is added.
+            return; // The market's first term starts before add() is called for it.
         }
 
         final long nowNs = clock.nanoTime();
@@ -84,7 +84,7 @@ final class MarketEvents implements OwnerEvents
             market.formerOwnerId = market.view.establishedNodeId();
         }
 
-        // The reason of a term is given when it begins; later ones say what it waits for.
+        // Only the first transition of a term or a repair gives the cause. Later ones describe what the market is waiting for.
         market.cause = OwnerState.OPENING_OWN == state || OwnerState.REPAIRING == state ? why : market.cause;
         market.state = state;
         switch (state)

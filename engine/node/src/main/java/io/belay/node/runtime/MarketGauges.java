@@ -18,8 +18,8 @@ import io.belay.replication.ReplicaView;
 /**
  * Publishes the state of one market in the {@link MarketTable}.
  * <p>
- * Role, state, epoch, W and nodes always come from one thread at one moment: from the owner agent while this node owns the
- * market, otherwise from the journal agent. An agent never waits for the row. If another thread is writing it, the agent
+ * The role, state, epoch, W and nodes are always sampled together by one thread: the owner agent's while this node owns the
+ * market, and otherwise the journal agent's. These agents never block on the row. If another thread is writing it, the agent
  * publishes at its next refresh.
  */
 final class MarketGauges
@@ -29,13 +29,16 @@ final class MarketGauges
     private static final int NEITHER = 3;
 
     private static final int WAITING = 0;
-    /** A standby's state when all is well, and in its place when its owner is silent. */
+    /** The state of a healthy standby. The following codes replace it if the standby is not receiving the market normally. */
     private static final int FOLLOWING = 2;
     private static final int OWNER_SILENT = 5;
     private static final int RELEASED = 6;
     private static final int BEHIND = 7;
 
-    /** How many heartbeats may miss before an owner counts as silent of a market, beside twice its turn. */
+    /**
+     * A standby counts as RELEASED once this many of the owner's heartbeats have omitted the market. Heartbeats list the markets
+     * in rotation, so two full rotations are allowed in addition.
+     */
     private static final int HEARTBEATS_MAX = 20;
 
     private static final MarketField[] OWNER_ONLY = {
@@ -58,13 +61,13 @@ final class MarketGauges
     private long snapshotTxid;
     private long ackP50Ns;
     private long ackP99Ns;
-    /** What the owner agent knew at its last refresh. */
+    /** The owner agent's view at its last refresh. */
     private volatile boolean isOwner;
     private volatile int knownOwnerId;
-    /** The owner that has confirmed that this node is a spare, and its W. */
+    /** The owner that has confirmed that this node is a spare, and the W that it reported. */
     private volatile int spareOfNodeId = MarketDefinition.NOBODY;
     private volatile int spareW;
-    /** Whether the journal agent, at its last refresh, received the market from no owner. */
+    /** Whether no owner was replicating the market to this node at the journal agent's last refresh. */
     private volatile boolean isUnfed;
 
     MarketGauges(
@@ -100,12 +103,12 @@ final class MarketGauges
         }
     }
 
-    /** On the journal agent's thread: of a market that another node owns. */
+    /** Publishes the state of a market that another node owns. Called on the journal agent's thread. */
     void refreshReplica(final SilentOwners silentOwners)
     {
         final int followed = replica.ownerNodeId();
         final boolean followsAnother = nodeId != followed && MarketDefinition.NOBODY != followed;
-        if (replica.isOwned() || (isOwner && !followsAnother)) // In the second case only the owner agent knows the successor.
+        if (replica.isOwned() || (isOwner && !followsAnother)) // In the second case, only the owner agent knows the successor.
         {
             return;
         }
@@ -138,7 +141,7 @@ final class MarketGauges
         }
     }
 
-    /** A session counts as FOLLOWING only once its epoch is established: until then W and nodes are those of an earlier one. */
+    /** A session counts as FOLLOWING only once its epoch is established. Until then, W and the nodes are an earlier epoch's. */
     private void publishReplica(final int state, final int ownerNodeId)
     {
         final EpochChain chain = replica.chain();
@@ -149,7 +152,7 @@ final class MarketGauges
             newest < 0 ? initialW : chain.w(newest), ownerNodeId, chain);
     }
 
-    /** The local journal is out of date, so the standby that it names is not shown. */
+    /** Publishes this node as a spare. The local journal is out of date, so the standby that it records is omitted. */
     private void publishSpare(final int ownerNodeId)
     {
         setReplicaFields();
@@ -197,7 +200,7 @@ final class MarketGauges
         }
     }
 
-    /** Whoever owns the market may be silent, or speak and feed another node in place of this one. */
+    /** Returns the standby's state. The owner may be unresponsive, or may be alive but replicating to another node instead. */
     private int stateOfStandby(final SilentOwners silentOwners)
     {
         final int ownerNodeId = replica.ownerNodeId();
@@ -211,10 +214,10 @@ final class MarketGauges
         final int state = replica.stateCode();
         if (FOLLOWING == state && nodeId == ownerNodeId)
         {
-            return WAITING; // What it follows is an attempt of its own, which has ended.
+            return WAITING; // The session belongs to this node's own attempt to take over, which has ended.
         }
 
-        // The stream of an owner that died ends some seconds later, and no other owner has come for that.
+        // A dead owner's stream closes several seconds later. The state is then WAITING, although no other owner has taken over.
         final boolean isLeft = WAITING == state && nodeId != ownerNodeId && replica.durablePosition() > 0;
         if (FOLLOWING != state && !isLeft)
         {
@@ -226,7 +229,10 @@ final class MarketGauges
             FOLLOWING == state && replica.isBehind() ? BEHIND : state;
     }
 
-    /** On the thread of the snapshots: the newest one, or null. Answers whether it is older than the one before. */
+    /**
+     * Publishes the newest snapshot, or null if there is none. Returns whether it is older than the previously published one.
+     * Called on the snapshot agent's thread.
+     */
     boolean showSnapshot(final StoredSnapshot snapshot)
     {
         final long lastTxid = snapshotTxid;
@@ -246,7 +252,7 @@ final class MarketGauges
         return snapshotTxid < lastTxid;
     }
 
-    /** On the owner agent's thread. */
+    /** Publishes the owner's view of the market, and adds its counts to the totals. Called on the owner agent's thread. */
     void refreshOwner(final OwnerTotals totals)
     {
         final boolean wasOwner = isOwner;
@@ -265,7 +271,7 @@ final class MarketGauges
         {
             try
             {
-                if (OWNER != role) // A new ownership must not show the times of the previous one.
+                if (OWNER != role) // A new term must not show the previous term's latencies.
                 {
                     refreshTimes(totals);
                     ackP50Ns = 0;
@@ -288,11 +294,14 @@ final class MarketGauges
         }
     }
 
-    /** The journal agent has missed a whole refresh, as with a stalled disk. The row must not keep showing a live owner. */
+    /**
+     * Publishes the loss of ownership when the journal agent has missed a whole refresh, for example because its disk has
+     * stalled. The row must not keep showing a live owner.
+     */
     private void publishSteppedDown()
     {
         role = STANDBY;
-        row.set(MarketField.POSITION, replica.durablePosition()); // Any thread may read these two.
+        row.set(MarketField.POSITION, replica.durablePosition()); // These two values are safe to read from any thread.
         row.set(MarketField.TXID, replica.durableTxid());
         publish(WAITING, owner.w(), knownOwnerId, owner.chain());
     }
@@ -315,7 +324,9 @@ final class MarketGauges
         publish(owner.state().code(), owner.w(), nodeId, owner.chain());
     }
 
-    /** Also of a market that has just passed to another node: those times are of this second, and of no later one. */
+    /**
+     * Samples and resets the latencies. This includes a market that was just handed over, so they do not count in a later second.
+     */
     private void refreshTimes(final OwnerTotals totals)
     {
         final TimeBuckets times = owner.outcomeTimes();

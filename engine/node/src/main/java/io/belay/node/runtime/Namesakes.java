@@ -19,20 +19,20 @@ import org.agrona.concurrent.SleepingMillisIdleStrategy;
 import org.agrona.concurrent.status.CountersReader;
 
 /**
- * The nodes of one media driver that have the id or the name of this one. Two at a time would take each other's appends
- * and acks, so the later one refuses to start.
+ * Detects another node on the same media driver that has this node's id or name. Two such nodes would receive each other's
+ * appends and acknowledgements, so the later one refuses to start.
  * <p>
- * Each shows its counters first and looks for those of others then, so that of two which start at once the later sees
- * the earlier. The counters of a killed node stay until the driver misses it, for 10 s unless configured. When it was
- * the one before in the same directory, whose journal's lock this one now holds, it is known to be dead: then the
- * driver is told so, and nobody waits. Of another one it is awaited whether it still says that it lives.
+ * Each node registers its counters before it looks for those of others, so if two nodes start concurrently, the later one sees
+ * the earlier one. The counters of a killed node remain until the driver times it out, by default after 10 s. If that node
+ * previously ran in the same directory, it must be dead, because this node holds the journal lock. Its Aeron client is then
+ * closed immediately. For any other node, the check waits until the node either sends a heartbeat or is timed out.
  */
 public final class Namesakes
 {
     private static final long LOOK_MS = 10;
     private static final long QUIET_NS = TimeUnit.SECONDS.toNanos(1);
 
-    /** Beyond the time after which the driver misses a client. */
+    /** The time to wait in addition to the driver's client liveness timeout. */
     private static final long GRACE_NS = TimeUnit.SECONDS.toNanos(5);
 
     private final CountersReader counters;
@@ -44,7 +44,7 @@ public final class Namesakes
     private final Runnable signOfLife;
     private final IdleStrategy idleStrategy = new SleepingMillisIdleStrategy(LOOK_MS);
 
-    /** Another one, by its Aeron client, with the words for people. */
+    /** A conflicting node: a description for messages, and the last heartbeat time of its Aeron client. */
     private record Namesake(String words, long heartbeatMs)
     {
     }
@@ -66,11 +66,11 @@ public final class Namesakes
     }
 
     /**
-     * Returns when there is none but this one.
+     * Blocks until no other node with this node's id or name is registered with the driver.
      *
-     * @param predecessor       instance of the node that ran in the same directory before, and is dead.
-     * @param ownRegistrationId of a counter that shows this one.
-     * @throws NodeRefusedException naming the other one that runs.
+     * @param predecessor       the instance of the dead node that previously ran in the same directory.
+     * @param ownRegistrationId the registration id of one of this node's counters.
+     * @throws NodeRefusedException if a conflicting node is running.
      */
     public void settle(final long predecessor, final long ownRegistrationId)
     {
@@ -112,7 +112,9 @@ public final class Namesakes
         }
     }
 
-    /** Those that were there before this one, without the dead predecessor, which is buried. */
+    /**
+     * Returns the conflicting nodes that registered earlier, by Aeron client id. Closes and omits the dead predecessor's client.
+     */
     private Map<Long, Namesake> find(final long predecessor, final long ownRegistrationId)
     {
         final Map<Long, Namesake> earlier = new HashMap<>();

@@ -25,11 +25,14 @@ import org.agrona.CloseHelper;
 import org.agrona.ErrorHandler;
 
 /**
- * The media driver that a node uses: one that runs already, or one inside the node.
+ * The media driver that a node uses, which is either external or embedded in the node's process.
  */
 public final class NodeDriver implements AutoCloseable
 {
-    /** A client that comes waits for this once: when a market has changed its owner, so do appends. */
+    /**
+     * The idle sleep of the Aeron client conductor. It delays each new client once, and so delays appends after a change of
+     * owner.
+     */
     private static final String HEARING_TIME = "4ms";
 
     private final NodeConfig config;
@@ -43,7 +46,7 @@ public final class NodeDriver implements AutoCloseable
         this.directory = directory;
     }
 
-    /** Starts the driver if it is to be inside the node. */
+    /** Returns the configured driver, and launches it if it is embedded. */
     public static NodeDriver of(final NodeConfig config, final PrintStream err)
     {
         if (!config.driverEmbedded())
@@ -63,7 +66,8 @@ public final class NodeDriver implements AutoCloseable
     {
         if (null != driver.link())
         {
-            driver.link().reportTo((change) -> err.println("belay: " + change), (refusals) -> {}); // The node has those.
+            // The node reports rejected datagrams itself.
+            driver.link().reportTo((change) -> err.println("belay: " + change), (refusals) -> {});
             driver.link().warmUp();
         }
     }
@@ -91,7 +95,7 @@ public final class NodeDriver implements AutoCloseable
             "aeron.dir", config.driverEmbedded() ? embeddedDirectory(config) : CommonContext.getAeronDirectoryName());
     }
 
-    /** The same at every start, so that what a killed node has left there is replaced. */
+    /** Returns a directory that is the same at every start, so that the files left by a killed node are replaced. */
     private static String embeddedDirectory(final NodeConfig config)
     {
         final String path = config.directory().toAbsolutePath().normalize().toString();
@@ -100,7 +104,7 @@ public final class NodeDriver implements AutoCloseable
             Integer.toHexString(path.hashCode());
     }
 
-    /** The driver that the node's one thread is to run; null where it has threads of its own. */
+    /** Returns the driver that the node's shared thread must invoke, or null if the driver has its own threads. */
     LentDriver lent()
     {
         return null == embedded ? null : embedded.lent();
@@ -111,7 +115,7 @@ public final class NodeDriver implements AutoCloseable
         return directory;
     }
 
-    /** Connects to the driver, also to one that comes while the caller goes on waiting for it. */
+    /** Connects to the driver, waiting for it to start for as long as the predicate allows. */
     public AeronStreams connect(final ErrorHandler errors, final DriverListener listener, final LongPredicate isToGoOn)
     {
         final long startNs = System.nanoTime();
@@ -133,7 +137,7 @@ public final class NodeDriver implements AutoCloseable
         }
     }
 
-    /** Returns the settings for the node's client of the driver in a directory. */
+    /** Returns the context for the node's Aeron client of the driver in the given directory. */
     Aeron.Context context(final String driverDirectory)
     {
         try

@@ -21,15 +21,15 @@ import io.belay.transport.DriverListener;
 import io.belay.transport.TransportException;
 
 /**
- * Tells why a node can no longer do its work: what an agent meets may be its own defect, or the loss of the driver, or
- * come from this process having stood still.
+ * Classifies a node's first fatal error and reports it to the failure callback. An agent's exception may be caused by a bug, by
+ * the loss of the media driver, or by a long pause of this process.
  */
 public final class NodeFailures implements DriverListener
 {
-    /** Of a driver that nobody configured otherwise; it tells its own when it is asked. */
+    /** Aeron's default client liveness timeout, which is used until the node is connected and knows the driver's actual value. */
     private static final long SERVICE_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(10);
 
-    /** Within which Aeron's client has told why it closed its streams. */
+    /** The time within which the Aeron client reports why it closed its streams. */
     private static final long REASON_NS = TimeUnit.SECONDS.toNanos(1);
     private static final long LOOK_NS = TimeUnit.MILLISECONDS.toNanos(1);
 
@@ -38,7 +38,7 @@ public final class NodeFailures implements DriverListener
     private final NodeErrors errors;
     private final Consumer<NodeFailure> listener;
     private final AtomicBoolean isTold = new AtomicBoolean();
-    /** One for each driver; the first is the machine's. */
+    /** One Aeron client for each driver. The first belongs to the driver that is shared with the node's clients. */
     private final List<AeronStreams> clients = new CopyOnWriteArrayList<>();
     private volatile NodePulse pulse;
     private volatile AgentThreads threads;
@@ -55,19 +55,19 @@ public final class NodeFailures implements DriverListener
         this.listener = listener;
     }
 
-    /** From now on it is seen whether the driver lives. */
+    /** Starts monitoring whether the driver of these streams is alive. */
     public void watch(final AeronStreams of)
     {
         clients.add(of);
     }
 
-    /** From now on it is seen whether the process is run. */
+    /** Starts using the agents' heartbeats to detect pauses of this process. */
     public void watch(final NodePulse of)
     {
         pulse = of;
     }
 
-    /** From now on the streams are theirs, too. */
+    /** Registers the agents' threads, which also use the streams, so that {@link #isAtWork} covers them. */
     void watch(final AgentThreads of)
     {
         threads = of;
@@ -81,7 +81,7 @@ public final class NodeFailures implements DriverListener
         return null != seen && seen.isAtWork();
     }
 
-    /** On the thread of Aeron's client, which tells the loss of the driver in another way too. */
+    /** Logs an error on the Aeron client's thread. Ignores the loss of the driver, which is reported to {@link #onDriverLost}. */
     public void onAeronError(final Throwable error)
     {
         if (!AeronStreams.isDriverLost(error))
@@ -90,7 +90,7 @@ public final class NodeFailures implements DriverListener
         }
     }
 
-    /** On any thread. */
+    /** May be called on any thread. */
     @Override
     public void onDriverLost(final Throwable cause)
     {
@@ -98,7 +98,7 @@ public final class NodeFailures implements DriverListener
             "the media driver in " + aeronDirectory + " is gone or stands still; start it, then start the node again", cause));
     }
 
-    /** On the thread of the agent, which is called no more. */
+    /** Handles an agent's exception on that agent's thread. The agent does not run again. */
     void onAgentError(final Throwable error)
     {
         if (isOfTheLoss(error))
@@ -118,13 +118,13 @@ public final class NodeFailures implements DriverListener
         }
     }
 
-    /** Whether the node can no longer do its work. */
+    /** Returns whether a fatal error has been reported. */
     boolean hasFailed()
     {
         return isTold.get();
     }
 
-    /** On the thread of the journal's agent. */
+    /** Called on the journal agent's thread. */
     void onJournalFailed()
     {
         tell(new NodeFailure(NodeFailure.Kind.JOURNAL_FAILED, journalFailed(config.directory()), null));
@@ -135,7 +135,7 @@ public final class NodeFailures implements DriverListener
         return "the journal in " + directory + " has failed; start the node again, it then verifies and recovers it";
     }
 
-    /** Once, on a thread of its own: whoever hears it may close the node at once, which waits for all others. */
+    /** Reports only the first failure, on a new thread, because the listener may close the node, which joins all its threads. */
     private void tell(final NodeFailure failure)
     {
         if (isTold.compareAndSet(false, true))
@@ -147,14 +147,15 @@ public final class NodeFailures implements DriverListener
             }
             catch (final OutOfMemoryError ex)
             {
-                listener.accept(failure); // Where no thread can be made a node may fail, and must say so all the more.
+                listener.accept(failure); // The node may be failing because no thread can be created, and must still report it.
             }
         }
     }
 
     /**
-     * No stream is closed before its agent was, but by the loss. Aeron's client closes them first and says a moment later
-     * why, so that is awaited. An agent that asks the driver for something at that time may wait for the answer in vain.
+     * Returns whether an error was caused by the loss of the driver, which is the only reason for a stream to close before its
+     * agent. The Aeron client closes the streams first and reports the reason shortly afterwards, so this method may wait for
+     * that report. An agent's request to the driver may also time out during the loss.
      */
     public boolean isOfTheLoss(final Throwable error)
     {
@@ -170,7 +171,7 @@ public final class NodeFailures implements DriverListener
             LockSupport.parkNanos(LOOK_NS);
         }
 
-        // On a busy machine the reason may come late.
+        // On a busy machine, the reason may be reported late.
         return !areDriversAlive() || (isOfAStream && clients.stream().anyMatch(AeronStreams::hasEnded));
     }
 
@@ -201,7 +202,7 @@ public final class NodeFailures implements DriverListener
         return null == seen ? 0 : seen.standstillNs();
     }
 
-    /** Told to the client by the driver. */
+    /** Returns the client liveness timeout, which the Aeron client obtains from the driver. */
     private long serviceTimeoutNs()
     {
         return clients.isEmpty() ? SERVICE_TIMEOUT_NS : clients.get(0).aeron().context().interServiceTimeoutNs();

@@ -24,7 +24,7 @@ import io.belay.sbe.client.RefusalCode;
 import org.agrona.CloseHelper;
 
 /**
- * The counters of a whole node. Each is set by the thread of the agent that it shows.
+ * Updates the node's Aeron counters. Each counter is written by the thread of the agent that it describes.
  */
 public final class NodeGauges implements AutoCloseable
 {
@@ -35,7 +35,7 @@ public final class NodeGauges implements AutoCloseable
     private final ThreadAllocation ownerAllocation = new ThreadAllocation();
     private final ThreadAllocation journalAllocation = new ThreadAllocation();
     private final ObjLongConsumer<NodeField> setter = this::set;
-    /** The same again, since the driver's memory may go while another thread reads. */
+    /** A copy of the values on the heap, because the driver's counters may be unmapped while another thread reads them. */
     private final AtomicLongArray shown =
         new AtomicLongArray(1 + Stream.of(NodeField.values()).mapToInt((field) -> field.code).max().orElseThrow());
     private NodeTotals nodeTotals;
@@ -49,25 +49,25 @@ public final class NodeGauges implements AutoCloseable
         }
     }
 
-    /** Before the agents start. */
+    /** Sets the totals to which histograms and refusals are published. Call this before the agents start. */
     void addTo(final NodeTotals totals)
     {
         nodeTotals = totals;
     }
 
-    /** Before the agents start. */
+    /** Publishes whether a cold tier is configured. Call this before the agents start. */
     void coldTier(final boolean isConfigured)
     {
         set(NodeField.COLD_TIER, isConfigured ? 1 : 0);
     }
 
-    /** When the driver was asked for the first of them: the later of two nodes has the higher number. */
+    /** Returns the registration id of the first counter. Of two nodes on one driver, the later one has the higher id. */
     public long registrationId()
     {
         return counters.get(NodeField.JOURNAL_SEQUENCE).registrationId();
     }
 
-    /** After the gauges of all markets. */
+    /** Publishes the owner agent's counters. Call this after the gauges of all markets have been refreshed. */
     void owner(final OwnerAgent agent, final OwnerTotals totals, final LastSecond second, final NodeErrors errors)
     {
         set(NodeField.CLIENTS, agent.sessionCount());
@@ -126,13 +126,13 @@ public final class NodeGauges implements AutoCloseable
         replicaDefects = agent.defectCount();
     }
 
-    /** On the journal's thread. */
+    /** Called on the journal agent's thread. */
     void batchStorage(final BatchStorage state)
     {
         set(NodeField.BATCH_STORAGE, state.code);
     }
 
-    /** On the owner's thread. */
+    /** Called on the owner agent's thread. */
     void link(final NodeLink link, final LastSecond second)
     {
         if (!counters.get(NodeField.LINK_NETWORK).isClosed())
@@ -141,14 +141,14 @@ public final class NodeGauges implements AutoCloseable
         }
     }
 
-    /** On the thread that asks the coordinators. */
+    /** Called on the thread of the coordinator client. */
     void coordinators(final int leader, final int away)
     {
-        set(NodeField.COORDINATORS_AWAY, away); // First, since readers take the leader first.
+        set(NodeField.COORDINATORS_AWAY, away); // Written first, because readers read the leader first.
         set(NodeField.COORDINATOR, leader);
     }
 
-    /** By any thread. */
+    /** Returns the last published value of a counter. Thread-safe. */
     long get(final NodeField field)
     {
         return shown.get(field.code);

@@ -22,12 +22,12 @@ import io.belay.replication.log.Caller;
 import io.belay.replication.log.CommandAuthoriser;
 import io.belay.sbe.client.CommandCode;
 
-/** Takes a node's events from any thread, and writes them on one that may wait for the disk. */
+/** Accepts a node's events from any thread, and writes them to the event log on a thread that may block on the disk. */
 public final class NodeHistory
 {
-    /** While the disk takes none. Later ones are left out. */
+    /** The maximum number of events that are buffered while writes fail. Further events are dropped. */
     private static final int WAITING_MAX = 100_000;
-    /** A command may be the remedy for a stalled disk, so it waits no longer than this for its fsync. */
+    /** The maximum time that a command waits for its fsync, because the command may be the remedy for a stalled disk. */
     private static final long SYNC_TIMEOUT_MS = 1_000;
 
     private final String node;
@@ -50,10 +50,10 @@ public final class NodeHistory
     }
 
     /**
-     * Notes why a node did not start, if one has ever run in its directory: any other is left as it is.
+     * Logs why a node did not start. Leaves the directory unchanged if no node has ever run in it.
      *
-     * @param directory of the node.
-     * @param why       for people.
+     * @param directory the node directory.
+     * @param why       the reason, for operators.
      */
     public static void refuse(final Path directory, final String why)
     {
@@ -64,11 +64,11 @@ public final class NodeHistory
         }
         catch (final IOException | RuntimeException ignore)
         {
-            // The refusal itself is what its caller tells.
+            // The caller reports the failure to start in any case.
         }
     }
 
-    /** When the node that ran in a directory before was last at work; 0 when none has. */
+    /** Returns when the previous node in a directory was last active, in Unix milliseconds; 0 if no node has run there. */
     public static long lastActivityMs(final Path directory)
     {
         try (NodeMarkFile mark = NodeMarkFile.open(directory))
@@ -98,7 +98,7 @@ public final class NodeHistory
         }
     }
 
-    /** Logs how a command has ended. Does not block. */
+    /** Logs the result of a command. Does not block. */
     void onResult(
         final String market,
         final String command,
@@ -111,7 +111,7 @@ public final class NodeHistory
             CommandCode.REFUSED.name().equals(result) ? refusals.admit(cause, System.nanoTime()) : cause, durationNs, caller);
     }
 
-    /** The writer fsyncs the event at once. An event whose cause is null is skipped. */
+    /** Queues a command event and wakes the writer, which fsyncs it immediately. Skips the event if the cause is null. */
     private void addCommand(
         final Event.Kind kind,
         final String market,
@@ -147,7 +147,7 @@ public final class NodeHistory
         }
     }
 
-    /** Names the thread that calls {@link #write} periodically, and parks in between. */
+    /** Sets the thread that calls {@link #write} periodically and parks in between. */
     void writer(final Thread thread)
     {
         writer = thread;
@@ -177,7 +177,7 @@ public final class NodeHistory
         }
     }
 
-    /** It will end for that. */
+    /** Records the first failure, which is logged as the cause when the node stops. */
     public void onFailure(final String why)
     {
         failure = null == failure ? why : failure;
@@ -189,10 +189,11 @@ public final class NodeHistory
         write();
     }
 
-    /** By one thread at a time. */
+    /** Writes the queued events. Only one thread at a time may call this. */
     void write()
     {
-        final CountDownLatch written = waiter.getAndSet(null); // Taken first, so that the events it waits for are queued.
+        // Read first, so that the events that it awaits are already queued.
+        final CountDownLatch written = waiter.getAndSet(null);
         writeQueued();
         if (null != written)
         {

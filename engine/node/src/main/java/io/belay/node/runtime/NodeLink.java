@@ -23,8 +23,8 @@ import io.belay.node.status.SeenLink;
 import io.belay.replication.log.TroubleHandler;
 
 /**
- * The links of a node's driver: holds them against the configuration, shows them, and says what keeps being refused. Of the owner
- * agent's thread.
+ * Monitors the encryption of a node's links. Checks the media driver's state against the node's configuration, publishes that
+ * state in the node's counters, and reports persistent rejections of datagrams. Confined to the owner agent's thread.
  */
 public final class NodeLink implements RefusalWatch.Listener
 {
@@ -37,7 +37,10 @@ public final class NodeLink implements RefusalWatch.Listener
     private boolean isPlainReported;
 
     /**
-     * @throws NodeRefusedException when the driver does not seal and must, or cannot seal datagrams of that length.
+     * Checks the driver's encryption against the configuration.
+     *
+     * @throws NodeRefusedException if encryption is required but the driver does not encrypt, or if the MTU leaves no space for
+     *         the encryption overhead.
      */
     public NodeLink(final NodeConfig node, final String directory, final LinkCounters counters, final TroubleHandler errors)
     {
@@ -72,7 +75,7 @@ public final class NodeLink implements RefusalWatch.Listener
             " (see 'belay link'), or " + LinkConfig.MODE_KEY + "=network where the network keeps strangers out");
     }
 
-    /** By their text, for no start waits for a name service here. */
+    /** Returns the configured hosts without resolving them, so that startup does not wait for the name service here. */
     private static Stream<String> hosts(final NodeConfig node)
     {
         return Stream.concat(
@@ -92,7 +95,7 @@ public final class NodeLink implements RefusalWatch.Listener
             "put a secret into the first line of its secret file" : "start it with " + LinkConfig.FILE_KEY);
     }
 
-    /** What an operator must not overlook at the start. */
+    /** Logs the startup warnings about encryption. */
     public void warn(final PrintStream err)
     {
         if (null != config.secretFile() && !counters.hasSecretFile())
@@ -121,11 +124,13 @@ public final class NodeLink implements RefusalWatch.Listener
         }
         catch (final DriverRefusedException ex)
         {
-            return List.of(); // A node need not be able to read the file. The driver reports on it in any case.
+            return List.of(); // A node need not be able to read the file. The driver reports problems with it in any case.
         }
     }
 
-    /** Only while the node is a client of that driver: its counters are unmapped afterwards. */
+    /**
+     * Publishes the link counters. Call this only while connected to the driver, because its counters are unmapped afterwards.
+     */
     void show(final ObjLongConsumer<NodeField> gauges, final boolean isSecondOver)
     {
         gauges.accept(NodeField.LINK_NETWORK, network.code);

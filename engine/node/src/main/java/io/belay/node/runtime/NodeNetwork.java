@@ -4,11 +4,14 @@ import io.belay.driver.LentDriver;
 import io.belay.wake.Sleeper;
 
 /**
- * The way of a node's one thread to others: it runs a driver that it has borrowed, and wakes one that has a thread.
+ * Performs the network I/O of the node's shared thread. Invokes an invoker-mode driver, or wakes a driver that has its own
+ * threads.
  */
 final class NodeNetwork implements OneThread.Network
 {
-    /** A thread that is never idle runs the whole driver after this many duty cycles with datagrams, or after the interval. */
+    /**
+     * A thread that is never idle runs the full driver after this many duty cycles with datagrams, or after the interval below.
+     */
     private static final int CYCLES_PER_MAINTENANCE = 4;
     private static final long MAINTENANCE_INTERVAL_NS = 2_000_000;
 
@@ -18,7 +21,9 @@ final class NodeNetwork implements OneThread.Network
     private long maintainedNs;
 
     /**
-     * @param driver to be borrowed until this is closed; null where it runs by itself.
+     * Takes over the invocation of the driver until this object is closed.
+     *
+     * @param driver the invoker-mode driver, or null if the driver has its own threads.
      */
     NodeNetwork(final NodeSleepers sleepers, final LentDriver driver, final int mtuBytes)
     {
@@ -69,7 +74,7 @@ final class NodeNetwork implements OneThread.Network
             (sleeper.isWaitingForDriver() ? maintain() : driver.send());
         if (hasMore)
         {
-            cyclesSinceMaintenance = CYCLES_PER_MAINTENANCE; // The sender may have stopped at its limit of datagrams.
+            cyclesSinceMaintenance = CYCLES_PER_MAINTENANCE; // The sender may have stopped at its datagram limit.
         }
 
         sleeper.ring();

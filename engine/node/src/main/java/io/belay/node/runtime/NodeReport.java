@@ -17,24 +17,26 @@ import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * What a node says of itself to another machine: int64 start in ms, int64 how long one of its agents has not run in ms, int32 how
- * many counters, of each int32 number and int64 value, then its table of markets. All little-endian.
+ * The status that a node sends to a remote client on request. It consists of: int64 start time in ms, int64
+ * {@link NodeStatus#silentMs}, int32 number of counters, the int32 code and int64 value of each counter, and then the market
+ * table. All values are little-endian.
  * <p>
- * The counter with number -1 is the offset of what follows the table: int64 Unix time of the node in ms, int32 code of a
- * {@link ColdTierFile.Kind}, int32 length and UTF-8 of that file's text. Releases up to 4599dc31 neither send nor read this part.
+ * The counter with the code -1 gives the offset of a section after the table: int64 Unix time of the node in ms, int32 code of a
+ * {@link ColdTierFile.Kind}, and the int32 length and UTF-8 bytes of that file's text. Releases up to 4599dc31 neither send nor
+ * read this section.
  *
- * @param startMs  when it was started.
- * @param silentMs as {@link NodeStatus#silentMs}.
- * @param values   of the whole node.
- * @param markets  by name.
- * @param backups  of those markets.
+ * @param startMs  the start time of the node, in milliseconds since the Unix epoch.
+ * @param silentMs see {@link NodeStatus#silentMs}.
+ * @param values   the node's counters, by field.
+ * @param markets  the markets, sorted by name.
+ * @param backups  the status of the markets' backups.
  */
 public record NodeReport(
     long startMs, long silentMs, Map<NodeField, Long> values, List<NodeStatus.Market> markets, NodeBackups backups)
 {
-    /** At a node's endpoint. The messages are those by which a coordinator is asked. */
+    /** The stream for requests, at the node's endpoint. The protocol is the same as for a coordinator's status. */
     public static final int REQUEST_STREAM_ID = 1007;
-    /** At the address that a request names. */
+    /** The stream for responses, at the address given in the request. */
     public static final int ANSWER_STREAM_ID = 1008;
     /** Nodes of all versions subscribe to this stream, including those that cannot send a report. */
     public static final int PROBE_STREAM_ID = NodeStreams.PEER_STREAM_ID;
@@ -47,7 +49,7 @@ public record NodeReport(
     private static final int KIND_OFFSET = Long.BYTES;
     private static final int TEXT_OFFSET = KIND_OFFSET + Integer.BYTES;
 
-    /** Returns the length. */
+    /** Encodes a report at offset 0 of the target, and returns its length in bytes. */
     static int encode(
         final MutableDirectBuffer target,
         final NodeMarkFile mark,
@@ -76,9 +78,11 @@ public record NodeReport(
     }
 
     /**
-     * @param bytes  from 0 on.
-     * @param length of the report.
-     * @return null when it is none.
+     * Decodes a report.
+     *
+     * @param bytes  the encoded report, starting at offset 0.
+     * @param length the length of the report in bytes.
+     * @return the report, or null if it is malformed.
      */
     public static NodeReport decode(final byte[] bytes, final int length)
     {
@@ -114,7 +118,7 @@ public record NodeReport(
         }
     }
 
-    /** Ages are measured by the node's clock, since that of the asking machine may differ. */
+    /** Decodes the backups. Ages are measured by the node's clock, because the requesting machine's clock may differ. */
     private static NodeBackups decodeBackups(
         final UnsafeBuffer buffer, final int offset, final Map<NodeField, Long> values, final List<NodeStatus.Market> markets)
     {
@@ -126,8 +130,7 @@ public record NodeReport(
     }
 
     /**
-     * @param field of the whole node.
-     * @return its value, 0 when the node does not show it.
+     * Returns one of the node's counters, or 0 if the node does not publish it.
      */
     public long value(final NodeField field)
     {
@@ -135,7 +138,7 @@ public record NodeReport(
     }
 
     /**
-     * @return as {@link NodeStatus#isStalled}.
+     * Returns whether an agent of the node is not running; see {@link NodeStatus#isStalled}.
      */
     public boolean isStalled()
     {

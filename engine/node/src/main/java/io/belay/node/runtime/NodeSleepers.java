@@ -8,11 +8,11 @@ import io.belay.wake.Sleeper;
 import org.agrona.CloseHelper;
 
 /**
- * By whom the threads of a node are woken, when they sleep, and wake others.
+ * The {@link Sleeper} of each of a node's threads, through which the thread blocks when idle and wakes other threads.
  *
- * @param owner     of the thread that takes appends.
- * @param journal   of the thread that stores entries, which may be the same.
- * @param snapshots of the thread that keeps snapshots.
+ * @param owner     for the thread that accepts appends.
+ * @param journal   for the thread that writes the journal, which may be the same thread.
+ * @param snapshots for the thread that stores snapshots.
  */
 record NodeSleepers(Sleeper owner, Sleeper journal, Sleeper snapshots) implements AutoCloseable
 {

@@ -27,12 +27,12 @@ import org.agrona.CloseHelper;
 import org.agrona.ErrorHandler;
 
 /**
- * The channels and stream ids of a node.
+ * Opens a node's Aeron streams, and defines their channels and stream ids.
  * <p>
- * Between nodes the endpoint tells nodes apart, so stream ids are the same everywhere. Inside one driver, which several
- * nodes may share, the node id is part of the stream id.
+ * UDP streams between nodes are distinguished by their endpoint, so all nodes use the same stream ids. IPC streams include the
+ * node id in the stream id, because several nodes may share a driver.
  * <p>
- * Streams of clients, local or remote, are on the machine's driver. All others are on the {@link LinkDriver}.
+ * The streams of local and remote clients use the machine's shared driver. All other streams use the {@link LinkDriver}.
  */
 public final class NodeStreams implements ReplicationStreams, AutoCloseable
 {
@@ -42,7 +42,7 @@ public final class NodeStreams implements ReplicationStreams, AutoCloseable
     public static final int SNAPSHOT_STREAM_ID = 1004;
     private static final int SNAPSHOT_TERM_BYTES = 1 << 20;
     private static final int PEER_TERM_BYTES = 1 << 16;
-    /** Unlike the acknowledgements of a standby, this stream never carries an entry. */
+    /** Unlike a standby's acknowledgement stream, the local one never carries an entry. */
     private static final int OWN_ACK_TERM_BYTES = 512 << 10;
     private static final int SOLO_WAL_STREAM_BASE = 0x10_0000;
     private static final int OWN_ACK_STREAM_BASE = 0x20_0000;
@@ -87,7 +87,7 @@ public final class NodeStreams implements ReplicationStreams, AutoCloseable
         }
     }
 
-    /** Ends the search for hosts; the streams belong to who uses them. */
+    /** Stops the host name lookups. The streams are closed by the agents that use them. */
     @Override
     public void close()
     {
@@ -137,7 +137,7 @@ public final class NodeStreams implements ReplicationStreams, AutoCloseable
             peerOf(nodeId).endpoint(), walSessionIds.get(nodeId), mtuBytes, config.walTermBytes());
     }
 
-    /** A peer whose host has no known address now is like one that is down: its markets wait for it, the others not. */
+    /** Opens a stream to a peer. A peer whose host name cannot be resolved is treated as down, so that only its markets wait. */
     private OutboundStream to(
         final Streams thread, final NodeAddress peer, final String channel, final int streamId)
     {
@@ -164,7 +164,7 @@ public final class NodeStreams implements ReplicationStreams, AutoCloseable
         return stream;
     }
 
-    /** Of which kind the address will be nobody knows: IPv6 sends to both, where the machine has it. */
+    /** Opens a stream without a destination. The address family is not yet known, so this prefers a dual-stack IPv6 socket. */
     private OutboundStream unconnected(final Streams thread, final String channel, final int streamId)
     {
         try
@@ -187,7 +187,7 @@ public final class NodeStreams implements ReplicationStreams, AutoCloseable
         return stream;
     }
 
-    /** Names the key of an endpoint that the driver refuses. */
+    /** Creates the exception for an endpoint that the driver rejects. The message names the setting. */
     static NodeRefusedException refusal(final Endpoint endpoint, final String why, final Throwable cause)
     {
         return new NodeRefusedException(NodeFailure.Kind.NOT_USABLE, endpoint + " cannot be used: " + why, cause);
@@ -205,7 +205,7 @@ public final class NodeStreams implements ReplicationStreams, AutoCloseable
         return fromPeers(ownerStreams, ACK_STREAM_ID, SourceListener.NONE);
     }
 
-    /** Of those who ask how the node is. */
+    /** Opens the stream of status requests. */
     InboundStream reportRequests()
     {
         return fromPeers(streams, NodeReport.REQUEST_STREAM_ID, SourceListener.NONE);
@@ -292,8 +292,8 @@ public final class NodeStreams implements ReplicationStreams, AutoCloseable
     }
 
     /**
-     * The stream to one client, so large that all outcomes of its window fit into it unread. Appends of the others do not wait
-     * until the driver has opened it.
+     * Opens the outcome stream to one client, large enough to buffer the outcomes of the client's whole window. The stream is
+     * opened asynchronously, so other clients' appends do not wait for the driver.
      */
     @Override
     public OutboundStream outcomes(final int responseStreamId)
@@ -334,7 +334,9 @@ public final class NodeStreams implements ReplicationStreams, AutoCloseable
         return ipc(config.walTermBytes());
     }
 
-    /** What can be claimed is as long as a message can be, up to Aeron's own limit. */
+    /**
+     * Returns an IPC channel whose MTU, which limits the length of a claim, is the maximum message length up to Aeron's limit.
+     */
     private static String ipc(final int termBytes)
     {
         return Channels.ipc(termBytes, Math.min(IPC_MTU_BYTES_MAX, FrameDescriptor.computeMaxMessageLength(termBytes)));

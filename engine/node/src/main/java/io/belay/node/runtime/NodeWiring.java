@@ -74,12 +74,12 @@ import org.agrona.concurrent.SystemNanoClock;
 import org.agrona.concurrent.YieldingIdleStrategy;
 
 /**
- * The agents of a node, the streams and gauges that they are wired to, and their threads.
+ * Creates a node's agents, connects them to their streams and gauges, and starts their threads.
  */
 public final class NodeWiring implements AutoCloseable
 {
     private static final long SNAPSHOT_PARK_MIN_NS = 50_000;
-    /** Each waking pushes another thread off its core, and snapshots are rare. */
+    /** A long park, because each wake-up preempts another thread, and snapshots are rare. */
     private static final long SNAPSHOT_PARK_MAX_NS = 100_000_000;
 
     private static final long LEAVE_LOOK_NS = 1_000_000;
@@ -138,7 +138,8 @@ public final class NodeWiring implements AutoCloseable
         closeables.push(sleepers);
         streams = new NodeStreams(aeronStreams, links, sleepers, config, errors);
         closeables.push(streams);
-        reportRequests = streams.reportRequests(); // First: a node that has only its other streams looks like an earlier version.
+        // Opened first: a node that has only its other streams looks like an earlier version.
+        reportRequests = streams.reportRequests();
         live = liveLog();
         sink = new JournalFrameSink(journal, live);
         replication = new Replication(
@@ -151,7 +152,7 @@ public final class NodeWiring implements AutoCloseable
             snapshots, SystemEpochClock.INSTANCE, journal.newHolder("snapshots")::holdFrom, this::onNewestSnapshot);
     }
 
-    /** On the snapshots' thread, and before that starts. */
+    /** Called on the snapshot agent's thread, and also before that thread starts. */
     private void onNewestSnapshot(final long marketId, final StoredSnapshot snapshot)
     {
         final boolean isOlder = shownMarkets.get(marketId).showSnapshot(snapshot);
@@ -161,7 +162,7 @@ public final class NodeWiring implements AutoCloseable
         }
     }
 
-    /** For readers on this machine. */
+    /** Creates the shared-memory log from which local readers receive entries. */
     private LiveLogWriter liveLog()
     {
         final List<String> markets = roles.stream().map((role) -> role.effective().name()).toList();
@@ -180,7 +181,10 @@ public final class NodeWiring implements AutoCloseable
         return () -> sleeper.wrote(route);
     }
 
-    /** It waits awake for the commit then. Several would take the processors that this needs. */
+    /**
+     * Returns an action that wakes a reader before the commit, so that it is already running when the commit arrives. This is
+     * done only for a single reader, because several would take the CPUs that the commit needs.
+     */
     private Runnable loneReaderOf(final Sleeper sleeper)
     {
         final Sleeper.Route all = LiveLogWriter.route(instance);
@@ -210,7 +214,7 @@ public final class NodeWiring implements AutoCloseable
             config.retryIntervalNs());
     }
 
-    /** Opens the streams, starts the threads, and shows the node to clients when all listen. */
+    /** Opens the streams and starts the threads. Once all agents are listening, makes the node discoverable by clients. */
     public void run(
         final NodeGauges gauges,
         final NodePulse pulse,
@@ -297,7 +301,7 @@ public final class NodeWiring implements AutoCloseable
         errors.onError(new IllegalStateException(text));
     }
 
-    /** Works as ever meanwhile. */
+    /** Starts a graceful shutdown, and waits until it completes or times out. The node keeps working in the meantime. */
     public void leave(final long timeoutNs)
     {
         replication.owner().leave();
@@ -308,7 +312,7 @@ public final class NodeWiring implements AutoCloseable
         }
     }
 
-    /** To clients that may go to other machines, before they find this node. */
+    /** Publishes the client addresses of the other nodes, so that clients know them by the time they discover this node. */
     private void showOthers()
     {
         for (final NodeConfig.NodeAddress node : config.nodes().values())
@@ -385,7 +389,7 @@ public final class NodeWiring implements AutoCloseable
         return table;
     }
 
-    /** Names for those who see the status: coordinators are numbered below 0. */
+    /** Returns the names of the nodes and coordinators by id, for status output. Coordinators have negative ids. */
     private Map<Integer, String> others()
     {
         final Map<Integer, String> names = new LinkedHashMap<>();
@@ -416,7 +420,8 @@ public final class NodeWiring implements AutoCloseable
         final AgentThreads threads = new AgentThreads(failures::onAgentError);
         failures.watch(threads);
         closeables.push(threads);
-        threads.start(new HistoryAgent(history), new SleepingIdleStrategy(GaugedAgent.INTERVAL_NS)); // A command unparks it.
+        // A command unparks this thread.
+        threads.start(new HistoryAgent(history), new SleepingIdleStrategy(GaugedAgent.INTERVAL_NS));
         threads.start(reports, reports.idleStrategy());
         threads.start(journal.housekeeping(), new HousekeepingIdleStrategy());
         threads.start(snapshots, new BackoffIdleStrategy(0, 0, SNAPSHOT_PARK_MIN_NS, SNAPSHOT_PARK_MAX_NS));
@@ -452,7 +457,7 @@ public final class NodeWiring implements AutoCloseable
             config.heartbeatIntervalNs() / OwnDisk.LOOKS_A_BEAT);
     }
 
-    /** Before housekeeping starts, so that this deletes nothing that is needed. */
+    /** Must be called before housekeeping starts, so that retention does not delete files that readers still need. */
     private Agent snapshotsAndReaders()
     {
         final List<Agent> agents = new ArrayList<>(readerAgents);

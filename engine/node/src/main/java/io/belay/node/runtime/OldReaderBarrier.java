@@ -20,8 +20,8 @@ import org.agrona.concurrent.NanoClock;
  * Rejects local readers of earlier versions while the journal retains a file with stored batches. Such readers ignore files of a
  * newer format, so they would wait forever or treat the frames as deleted. Runs on a thread that may block.
  * <p>
- * The barrier rises before the first such file is started: the journal's thread requests it, and stores single frames until this
- * agent has granted the request.
+ * The barrier is raised before the first such file is created: the journal's thread requests it, and stores single frames until
+ * this agent has granted the request.
  */
 final class OldReaderBarrier implements Agent
 {
@@ -45,7 +45,7 @@ final class OldReaderBarrier implements Agent
     private boolean hadBatches;
     private volatile boolean hasFailed;
 
-    /** Checks the journal at once, so create it before the live log is opened. */
+    /** Checks the journal immediately. Create the barrier before the live log is opened. */
     OldReaderBarrier(final Supplier<List<Cycle>> cycles, final LiveLogWriter live, final NanoClock clock, final NodeErrors errors)
     {
         this.cycles = cycles;
@@ -56,9 +56,9 @@ final class OldReaderBarrier implements Agent
     }
 
     /**
-     * Requests the barrier, and returns whether the journal may start a file for batches now. On the journal's thread.
+     * Requests the barrier, and returns whether the journal may now start a file for batches. Called on the journal's thread.
      *
-     * @param isGateOpen checked again once the barrier is up, because an old reader may have connected just before.
+     * @param isGateOpen checked again once the barrier is raised, because an old reader may have connected just before.
      */
     boolean request(final BooleanSupplier isGateOpen)
     {
@@ -70,13 +70,13 @@ final class OldReaderBarrier implements Agent
         return Request.GRANTED == request.get() && isGateOpen.getAsBoolean();
     }
 
-    /** Withdraws the request, so that only existing files keep the barrier up. On the journal's thread. */
+    /** Withdraws the request, so that only existing files keep the barrier raised. Called on the journal's thread. */
     void withdraw()
     {
         request.set(Request.ABSENT);
     }
 
-    /** Thread-safe. */
+    /** Returns whether the last check failed. Thread-safe. */
     boolean hasFailed()
     {
         return hasFailed;

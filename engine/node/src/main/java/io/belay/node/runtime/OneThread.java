@@ -9,12 +9,14 @@ import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.CompositeAgent;
 
 /**
- * Owner and journal on one thread, and the media driver too where that is inside the node. What the owner has written leaves
- * before this thread waits for its disk: so both disks sync at the same time.
+ * Runs the owner agent and the journal agent on one thread, together with the media driver if that is in invoker mode. The
+ * owner's entries are sent before this thread blocks in the local fsync, so that both replicas fsync concurrently.
  */
 final class OneThread implements Agent
 {
-    /** Of the owner's duty cycles before one sync, while each takes as many appends as it can. Other work does not count. */
+    /**
+     * The maximum number of owner duty cycles per fsync. Another cycle runs only if the last one polled a full batch of appends.
+     */
     private static final int OWNER_CYCLES_MAX = 8;
 
     private final Agent owner;
@@ -25,19 +27,21 @@ final class OneThread implements Agent
     private final YieldAfterWork awake;
     private final OwnerStandIn standIn;
 
-    /** The way of messages to other threads and machines. */
+    /** Moves messages between this thread and other threads and machines. */
     interface Network extends AutoCloseable
     {
-        /** Takes what has come, and answers whether there was something. */
+        /** Receives pending datagrams. Returns whether any have arrived. */
         boolean receive();
 
-        /** What the owner has written leaves, and its readers are woken. Answers whether something has come meanwhile. */
+        /** Sends the owner's messages and wakes their readers. Returns whether anything has arrived in the meantime. */
         boolean sendForOwner();
 
-        /** The same for the journal. */
+        /** Does the same as {@link #sendForOwner} for the journal's messages. */
         boolean sendForJournal();
 
-        /** Does the work that no message is waiting for. Returns whether something has arrived meanwhile. */
+        /**
+         * Runs the driver's background work, on which no message depends. Returns whether anything has arrived in the meantime.
+         */
         boolean maintain();
 
         @Override
@@ -45,8 +49,10 @@ final class OneThread implements Agent
     }
 
     /**
-     * @param takenCount how many appends the owner has taken.
-     * @param lookNs     of the owner's stand-in.
+     * Combines the two agents.
+     *
+     * @param takenCount returns the number of appends that the owner has polled.
+     * @param lookNs     the poll interval of the {@link OwnerStandIn}.
      */
     OneThread(
         final Agent owner,
@@ -65,7 +71,7 @@ final class OneThread implements Agent
         standIn = new OwnerStandIn(this::ownersTurn, lookNs);
     }
 
-    /** For another thread. */
+    /** Returns the fallback agent, which must run on another thread. */
     OwnerStandIn standIn()
     {
         return standIn;
@@ -77,7 +83,10 @@ final class OneThread implements Agent
         both.onStart();
     }
 
-    /** What the driver does by its timers is no work: a thread that keeps finding some after its sleep distrusts its bell. */
+    /**
+     * The driver's timer work is not counted as work. A thread that repeatedly finds work without having been notified stops
+     * relying on its wake-up signal.
+     */
     @Override
     public int doWork() throws Exception
     {

@@ -12,10 +12,10 @@ import io.belay.transport.UdpPorts;
 import org.agrona.ErrorHandler;
 
 /**
- * Where this node listens, which is waited for: when a machine starts its network may come later than the node, and a
- * process that ends may hold its port for a moment.
+ * Waits until this node's listening address can be bound. During a boot the network may come up after the node, and an exiting
+ * process may still hold the port briefly.
  * <p>
- * The driver tells the reason in the language of the system. So the address is tried here, which needs no words.
+ * The driver's error text depends on the system's locale, so this class finds the cause by binding the address itself.
  */
 final class OwnEndpoint
 {
@@ -35,7 +35,7 @@ final class OwnEndpoint
         this.errorHandler = errorHandler;
     }
 
-    /** Returns when the name service answers. */
+    /** Blocks until the name service has responded. */
     void awaitAnswer()
     {
         while (!host.isAnswered())
@@ -46,7 +46,7 @@ final class OwnEndpoint
         }
     }
 
-    /** Returns when it may be tried again; throws when that would be of no use. */
+    /** Waits before the next attempt to bind, or throws if a retry cannot succeed. */
     void awaitAfter(final RegistrationException refusal)
     {
         requireNoInterrupt(refusal);

@@ -6,11 +6,11 @@ import io.belay.replication.OwnerAgent;
 import io.belay.wake.Sleeper;
 
 /**
- * The appends of a running node, for the agent that lets them gather. Of the owner's thread.
+ * Adapts the owner agent for the {@link GatheringAgent}. Confined to the owner agent's thread.
  *
- * @param owner    who takes them.
- * @param sleeper  of that thread.
- * @param ownSyncs how often that thread has waited for the disk.
+ * @param owner    the agent that accepts appends.
+ * @param sleeper  the sleeper of that thread.
+ * @param ownSyncs returns the number of fsyncs that the thread has performed.
  */
 record OwnerIntake(OwnerAgent owner, Sleeper sleeper, LongSupplier ownSyncs) implements GatheringAgent.Intake
 {
@@ -39,7 +39,7 @@ record OwnerIntake(OwnerAgent owner, Sleeper sleeper, LongSupplier ownSyncs) imp
         sleeper.letCallersWait(isToGather);
         if (isToGather)
         {
-            sleeper.expects(); // Nobody rings when their time is up.
+            sleeper.expects(); // No wake-up signal arrives when the batching time ends.
         }
     }
 }

@@ -7,24 +7,25 @@ import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.IdleStrategy;
 
 /**
- * Runs the owner on a thread of its own while the node's one thread waits long for its disk. So a slow disk stops no heartbeat,
- * and one that hangs is noticed, as where owner and journal have a thread each.
+ * Runs the owner agent on a fallback thread while the node's shared thread is blocked on the disk for a long time. As with
+ * dedicated threads, a slow disk then does not stop heartbeats, and a stalled disk is detected.
  * <p>
- * The node's thread offers the owner for each duty cycle of the journal. This agent takes an offer that it finds twice.
+ * The shared thread offers the owner agent during each duty cycle of the journal. This agent accepts an offer that it observes in
+ * two consecutive polls.
  */
 final class OwnerStandIn implements Agent, IdleStrategy
 {
-    /** Nothing is committed while the own disk is waited for, so nobody is in a hurry. */
+    /** Latency is unimportant here, because nothing can be committed while the local disk is blocked. */
     private static final long PARK_NS = 1_000_000;
     private static final long TAKEN = -2;
 
-    /** Counts up, and is odd while the owner is offered. */
+    /** A sequence that is odd while the owner agent is offered, or {@link #TAKEN} while the fallback thread runs the agent. */
     private final AtomicLong offers = new AtomicLong();
     private final Turn owner;
     private final long lookNs;
     private long seenOffer;
 
-    /** A duty cycle of the owner, with its messages received and sent. */
+    /** One duty cycle of the owner agent, including the receiving and sending of its messages. */
     @FunctionalInterface
     interface Turn
     {
@@ -32,7 +33,9 @@ final class OwnerStandIn implements Agent, IdleStrategy
     }
 
     /**
-     * @param lookNs between two looks: the stand-in begins after once or twice that time.
+     * Creates the fallback agent.
+     *
+     * @param lookNs the poll interval. The fallback thread takes over after one to two intervals.
      */
     OwnerStandIn(final Turn owner, final long lookNs)
     {
@@ -40,7 +43,10 @@ final class OwnerStandIn implements Agent, IdleStrategy
         this.lookNs = lookNs;
     }
 
-    /** For the node's thread: a duty cycle of an agent that may block, and that shares with the owner only what threads may. */
+    /**
+     * Runs one duty cycle of an agent that may block, and offers the owner agent in the meantime. Any state that the two agents
+     * share must be thread-safe. Called on the shared thread.
+     */
     int offerDuring(final Agent journal) throws Exception
     {
         final long offer = offers.getPlain() + 1;
@@ -58,7 +64,7 @@ final class OwnerStandIn implements Agent, IdleStrategy
         }
     }
 
-    /** Answers 1 while it stands in. */
+    /** Returns 1 if it ran the owner agent, and otherwise 0. */
     @Override
     public int doWork() throws Exception
     {

@@ -21,13 +21,14 @@ import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.NanoClock;
 
 /**
- * Keeps retention from deleting what readers with a name still need, up to a limit. Once a second it looks at what they say of
- * themselves; whatever stands there can cost no more than that limit. On a thread that may wait.
+ * Prevents retention from deleting journal files that named readers still need, up to {@code belay.readers.keep.bytes}. Reads the
+ * readers' progress files once a second. Whatever those files contain, the retained size cannot exceed the limit. Runs on a
+ * thread that may block.
  */
 final class ReaderHolds implements Agent
 {
     private static final long LOOK_INTERVAL_NS = 1_000_000_000L;
-    /** Readers of a node that begins anew find it in this time, and a new driver knows none before. */
+    /** The time that readers have to reconnect after a restart. A restarted driver has no progress files until they do. */
     private static final long RETURN_NS = 5_000_000_000L;
 
     private final Path driverDirectory;
@@ -44,13 +45,15 @@ final class ReaderHolds implements Agent
     private long lookedNs;
 
     /**
-     * @param driverDirectory in which readers say where they stand.
-     * @param shown           that tells what is kept for whom.
-     * @param marketIds       that the node keeps.
-     * @param journal         of the node.
-     * @param config          of the node.
-     * @param clock           monotonic time.
-     * @param log             of the node.
+     * Creates the agent, which retains all files up to the limit until its first check.
+     *
+     * @param driverDirectory the directory that contains the readers' progress files.
+     * @param shown           publishes the size retained for each reader.
+     * @param marketIds       the ids of the node's markets.
+     * @param journal         the node's journal.
+     * @param config          the node's configuration.
+     * @param clock           a monotonic clock.
+     * @param log             receives log messages.
      */
     ReaderHolds(
         final Path driverDirectory,
@@ -85,7 +88,7 @@ final class ReaderHolds implements Agent
             look(nowNs - startNs < RETURN_NS);
         }
 
-        return 0; // Nothing of it is urgent.
+        return 0; // This work is never urgent.
     }
 
     private void look(final boolean mayReturn)
@@ -98,7 +101,7 @@ final class ReaderHolds implements Agent
             reportUnreadable(named);
             for (final SeenReader reader : named)
             {
-                if (reader.nodeId() > 0 || reader.isUnreadable()) // A copy keeps all that its readers need.
+                if (reader.nodeId() > 0 || reader.isUnreadable()) // A reader of another reader's journal needs no files here.
                 {
                     final long needed = reader.isUnreadable() ? 1 : neededFrom(reader);
                     from = Math.min(from, needed);
@@ -108,7 +111,7 @@ final class ReaderHolds implements Agent
 
             if (hasColdTier && !keptBytes.containsKey(coldReader))
             {
-                // The process has not read since the driver started, so nothing is known to be stored.
+                // The uploader has not read since the driver started, so nothing is known to be in the cold tier.
                 from = 1;
                 keptBytes.put(coldReader, journal.heldBytes(from));
             }
@@ -118,7 +121,7 @@ final class ReaderHolds implements Agent
         }
         catch (final IOException ignore)
         {
-            // The driver and its directory are gone, and the node will notice. Until then all is held as it was.
+            // The driver and its directory are gone, which the node will detect. Until then the same files are retained.
         }
     }
 
@@ -137,7 +140,10 @@ final class ReaderHolds implements Agent
         unreadable = names;
     }
 
-    /** A reader that has lost its place needs a snapshot and no old file. The cold tier's takes whatever is left. */
+    /**
+     * Returns the first journal sequence that a reader needs. A reader whose position has already been deleted needs a snapshot
+     * instead of old files, except for the cold tier's reader, which uploads whatever remains.
+     */
     private long neededFrom(final SeenReader reader)
     {
         long from = Long.MAX_VALUE;
@@ -156,7 +162,7 @@ final class ReaderHolds implements Agent
         return Long.MAX_VALUE == from ? from : fileBefore(from);
     }
 
-    /** One file more: who was killed goes on from where it had stored its place, a little earlier. */
+    /** Retains one more file, because a killed reader resumes from its last saved position, which is slightly earlier. */
     private long fileBefore(final long sequence)
     {
         long before = sequence;

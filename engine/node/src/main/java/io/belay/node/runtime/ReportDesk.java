@@ -16,21 +16,25 @@ import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.SystemNanoClock;
 
 /**
- * Tells who asks at the node's endpoint how the node is. An agent with a thread of its own, so that it holds up no other and
- * answers for one that hangs. It copies what the others show anyway.
+ * Serves status requests at the node's endpoint, by copying the values that the other agents publish. It has its own thread, so
+ * that it does not delay those agents, and still responds when one of them hangs.
  */
 final class ReportDesk implements Agent
 {
     private static final StatusServer.Limits LIMITS = new StatusServer.Limits(16, TimeUnit.SECONDS.toNanos(5), 16 << 10);
     private static final int MTU_BYTES = 1408;
     private static final int TERM_BYTES = 256 << 10;
-    /** So long it looks often for room in a stream. */
+    /** How long the agent polls at the fast rate while a response is back pressured. */
     private static final long HURRY_NS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final long BUSY_PARK_NS = TimeUnit.MILLISECONDS.toNanos(2);
 
     private final StatusServer server;
 
-    /** @param report writes one from 0 on, and answers its length. */
+    /**
+     * Creates the agent.
+     *
+     * @param report encodes a report at offset 0 of a buffer, and returns its length.
+     */
     ReportDesk(
         final String name,
         final Streams streams,
@@ -57,7 +61,7 @@ final class ReportDesk implements Agent
         return 0;
     }
 
-    /** It is not woken: a client can wait for a tenth of a second. */
+    /** Returns an idle strategy that polls. No wake-up signal is needed, because a client can wait for 100 ms. */
     IdleStrategy idleStrategy()
     {
         return new TwoRateIdleStrategy(BUSY_PARK_NS, GaugedAgent.INTERVAL_NS)

@@ -10,12 +10,12 @@ import io.belay.replication.log.TroubleHandler;
 import org.agrona.collections.Int2ObjectHashMap;
 
 /**
- * Which other nodes a standby has not heard for too long. Aeron tells it of an owner that was killed only when the driver
- * there has given that up, after ten seconds. Of the journal agent's thread.
+ * Detects, on a standby, which other nodes have stopped sending heartbeats. Aeron would report a killed owner only after the
+ * owner's media driver has timed it out, which takes ten seconds. Confined to the journal agent's thread.
  */
 final class SilentOwners
 {
-    /** What passes between two looks counts as no more: this node was not run, or its disk was slow. */
+    /** The maximum time counted between two polls. A longer gap means that this node was paused, or that its disk was slow. */
     private static final long STEP_NS_MAX = 2 * GaugedAgent.INTERVAL_NS;
 
     private final IntUnaryOperator heardCounts;
@@ -40,11 +40,13 @@ final class SilentOwners
     }
 
     /**
-     * @param heardCounts  how often a node was heard, by its id.
-     * @param isStopped    whether a node has announced that it stops, by its id.
-     * @param second       that tells the time.
-     * @param timeoutNs    after which a node counts as silent.
-     * @param errorHandler is told once a silence, and when that is over.
+     * Creates the monitor.
+     *
+     * @param heardCounts  returns the number of heartbeats received from a node, given its id.
+     * @param isStopped    returns whether a node has announced its shutdown, given its id.
+     * @param second       supplies the current time.
+     * @param timeoutNs    the time without a heartbeat after which a node is considered unresponsive.
+     * @param errorHandler notified once when a node becomes unresponsive, and once when it recovers.
      */
     SilentOwners(
         final IntUnaryOperator heardCounts,
@@ -61,13 +63,13 @@ final class SilentOwners
         lookNs = second.nowNs();
     }
 
-    /** Before the agent starts. */
+    /** Adds a node to monitor. Call this before the agent starts. */
     void add(final int nodeId, final String name)
     {
         owners.put(nodeId, new Owner(name));
     }
 
-    /** Before the gauges of the markets. */
+    /** Updates the time since each node's last heartbeat. Call this before refreshing the gauges of the markets. */
     void look()
     {
         final long passedNs = Math.min(second.nowNs() - lookNs, STEP_NS_MAX);
@@ -94,13 +96,13 @@ final class SilentOwners
         }
     }
 
-    /** How often a node was heard, whatever it spoke of. */
+    /** Returns the number of heartbeats received from a node, regardless of the markets that they listed. */
     int heardCount(final int nodeId)
     {
         return heardCounts.applyAsInt(nodeId);
     }
 
-    /** Whether a node from which a market is taken is silent. */
+    /** Returns whether a market's owner is unresponsive, and reports this the first time. */
     boolean isMissed(final int nodeId)
     {
         final Owner owner = owners.get(nodeId);
@@ -108,7 +110,7 @@ final class SilentOwners
         if (isMissed && !owner.isTold)
         {
             owner.isTold = true;
-            // An owner that was never heard may simply be started later than this node.
+            // An owner that has never sent a heartbeat may simply not have been started yet.
             final boolean isExpected = 0 == owner.heardCount || isStopped.test(nodeId);
             errorHandler.onError(isExpected ? new Notice(silence(owner).getMessage()) : silence(owner));
         }

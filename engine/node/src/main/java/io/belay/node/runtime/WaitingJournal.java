@@ -5,7 +5,7 @@ import io.belay.journal.JournalFullException;
 import io.belay.node.status.NodeErrors;
 
 /**
- * Says when a journal begins to wait for its disk, and when that is over, each once. Of the journal agent's thread.
+ * Reports once when the journal starts waiting for its disk, and once when it resumes. Confined to the journal agent's thread.
  */
 final class WaitingJournal
 {
@@ -19,7 +19,7 @@ final class WaitingJournal
         this.errors = errors;
     }
 
-    /** @return whether it waits now. */
+    /** Reports any change, and returns whether the journal is currently waiting. */
     boolean look()
     {
         final String words = journal.refusal();

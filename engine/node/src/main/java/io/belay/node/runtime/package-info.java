@@ -1,6 +1,6 @@
 /**
- * A running node's agents, threads and streams.
+ * The agents, threads and streams of a running node.
  * <p>
- * Where to begin: {@code NodeWiring} creates the agents, and {@code AgentThreads} runs them.
+ * Where to begin: {@link io.belay.node.runtime.NodeWiring} creates the agents, and {@code AgentThreads} runs them.
  */
 package io.belay.node.runtime;

@@ -13,10 +13,10 @@ import io.belay.files.cold.ColdTierStatus;
 import io.belay.journal.Permission;
 
 /**
- * The result of reading a node's {@link ColdTierStatus} file. It is not parsed here, so a node can forward it cheaply.
+ * The result of reading a node's {@link ColdTierStatus} file. The text is not parsed here, so a node can forward it cheaply.
  *
- * @param kind of the result.
- * @param text the file's contents, or why it is unreadable.
+ * @param kind whether the file was absent, read or unreadable.
+ * @param text the file's contents, or the reason why it is unreadable.
  */
 public record ColdTierFile(Kind kind, String text)
 {
@@ -24,7 +24,7 @@ public record ColdTierFile(Kind kind, String text)
 
     private static final int LENGTH_MAX = 16 << 20;
 
-    /** Reports hold the code, which never changes. */
+    /** The outcome of the read. The codes are sent in status reports and must not change. */
     public enum Kind
     {
         ABSENT(0), READ(1), UNREADABLE(2);

@@ -11,8 +11,8 @@ import io.belay.support.thread.Daemons;
 import org.agrona.concurrent.NanoClock;
 
 /**
- * Supplies the cold tier's status file for a node's reports. It is read on demand, at most once a second, and on a separate
- * thread, so that a node with a stalled disk still answers. Not thread-safe.
+ * Supplies the cold tier's status file for a node's reports. The file is read on demand, at most once a second, and on a separate
+ * thread, so that a node with a stalled disk still responds. Not thread-safe.
  */
 public final class ColdTierFileCache implements AutoCloseable
 {
@@ -20,7 +20,7 @@ public final class ColdTierFileCache implements AutoCloseable
     private static final long WAIT_NS = TimeUnit.MILLISECONDS.toNanos(200);
     private static final long POLL_NS = TimeUnit.MICROSECONDS.toNanos(500);
 
-    /** Its thread exists only while reports are requested. */
+    /** The executor's thread exists only while reports are being requested. */
     private final ThreadPoolExecutor executor = new ThreadPoolExecutor(0, 1, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(),
         Daemons.factory("belay-cold-status"));
     private final Supplier<ColdTierFile> source;
@@ -38,7 +38,10 @@ public final class ColdTierFileCache implements AutoCloseable
         startedNs = clock.nanoTime() - REFRESH_NS;
     }
 
-    /** Waits briefly for a new read. If that takes longer, returns the previous result, which ages like the file itself. */
+    /**
+     * Waits briefly for a new read. If the read takes longer, returns the previous result, whose timestamp eventually becomes
+     * stale.
+     */
     public ColdTierFile get()
     {
         collect();

@@ -4,7 +4,7 @@ import io.belay.clock.TimeBuckets;
 import io.belay.journal.JournalListener;
 
 /**
- * Counts a journal's forces and how long they take. Of the journal's thread.
+ * Records the number and duration of the journal's fsyncs. Confined to the journal agent's thread.
  */
 public final class ForceTimes implements JournalListener
 {
@@ -23,7 +23,7 @@ public final class ForceTimes implements JournalListener
         return count;
     }
 
-    /** Since the last reset; whoever shows them empties them. */
+    /** Returns the durations since the last reset. The caller resets them after publishing them. */
     public TimeBuckets times()
     {
         return times;

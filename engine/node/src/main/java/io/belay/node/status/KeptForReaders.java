@@ -14,8 +14,9 @@ import java.util.Map;
 import io.belay.wake.SharedAccess;
 
 /**
- * What a node tells {@code belay status} of the files that it keeps for readers: a small text in the media driver's directory,
- * first the run of the node, then a line for each reader with the bytes and its name. It is replaced as a whole.
+ * A text file in the media driver's directory through which {@code belay status} learns how much journal data a node retains for
+ * each reader. The first line is the node's instance. Each further line has a size in bytes and a URL-encoded reader name. The
+ * file is replaced atomically.
  */
 public final class KeptForReaders
 {
@@ -46,7 +47,10 @@ public final class KeptForReaders
         last = Map.copyOf(bytesByReader);
     }
 
-    /** Nothing where the node keeps nothing for readers, as by default, or where a former run of it has written. */
+    /**
+     * Returns the retained bytes by reader name. The result is empty if the node retains nothing for readers, which is the
+     * default, or if an earlier run of the node wrote the file.
+     */
     public Map<String, Long> read()
     {
         final Map<String, Long> kept = new HashMap<>();

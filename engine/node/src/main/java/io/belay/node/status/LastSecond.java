@@ -5,8 +5,7 @@ import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.NanoClock;
 
 /**
- * Tells the gauges of one agent, once a pass, what the time is and whether another second is over. Of the agent's
- * thread.
+ * Gives the gauges of one agent a cached time for each refresh, and signals when another second has elapsed. Not thread-safe.
  */
 public final class LastSecond
 {
@@ -24,7 +23,7 @@ public final class LastSecond
         endNs = nowNs + SECOND_NS;
     }
 
-    /** At the beginning of each pass. */
+    /** Reads the clock. Call this at the start of each refresh. */
     public void look()
     {
         nowNs = clock.nanoTime();
@@ -40,7 +39,7 @@ public final class LastSecond
         return nowNs;
     }
 
-    /** Whether what was counted since this was last so is to be shown, and counted anew. */
+    /** Returns whether a second ended at this refresh, in which case the per-second values must be published and reset. */
     public boolean isOver()
     {
         return isOver;

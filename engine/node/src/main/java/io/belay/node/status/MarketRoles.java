@@ -7,10 +7,11 @@ import io.belay.journal.Markets;
 import io.belay.replication.MarketDefinition;
 
 /**
- * Who keeps each market: configuration seeds an empty market, later the newest established epoch of the journal wins.
+ * The placement of one market. The configuration applies only to an empty market. After that, the newest established epoch in the
+ * journal takes precedence.
  *
- * @param effective  what holds.
- * @param configured what the configuration says.
+ * @param effective  the placement that is in effect.
+ * @param configured the placement in the configuration.
  */
 public record MarketRoles(MarketDefinition effective, MarketDefinition configured)
 {

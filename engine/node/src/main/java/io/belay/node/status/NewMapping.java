@@ -8,7 +8,7 @@ import io.belay.node.NodeFailure;
 import io.belay.node.NodeRefusedException;
 import io.belay.transport.SharedFile;
 
-/** Makes files that a node shows itself by, or says why it cannot start without them. */
+/** Creates the memory-mapped files in which a node publishes its status. A failure prevents the node from starting. */
 public final class NewMapping
 {
     private NewMapping()

@@ -12,8 +12,8 @@ import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.errors.DistinctErrorLog;
 
 /**
- * Keeps the distinct errors of a node where other processes can read them, and says each on standard error: once, or
- * again after some hundred others.
+ * Records a node's distinct errors in a log that other processes can read, and prints each to standard error. An error is printed
+ * only once, until its condition ends or a few hundred other errors have been printed.
  */
 public final class NodeErrors implements TroubleHandler
 {
@@ -40,7 +40,7 @@ public final class NodeErrors implements TroubleHandler
         {
             if (SAID_MAX == said.size())
             {
-                said.clear(); // Rather say something again than be silent about what is new.
+                said.clear(); // Repeating an old error is better than suppressing a new one.
             }
 
             if (said.add(text))
@@ -50,7 +50,7 @@ public final class NodeErrors implements TroubleHandler
         }
     }
 
-    /** What was said is over: it is said again when it comes back. */
+    /** Logs that an error condition has ended. If the error recurs, it is printed again. */
     @Override
     public void onEnd(final Throwable error, final String text)
     {

@@ -20,7 +20,8 @@ import org.agrona.concurrent.AtomicBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Tells other processes about a node: who it is, where its counters are, that it lives, and its distinct errors.
+ * A memory-mapped file that describes a node to other processes: its identity, the location of its counters, its last activity
+ * and its distinct errors.
  * <pre>
  *   0         4          8      16         24           32       36              40         48            4088         4096
  *  +---------+----------+------+----------+------------+--------+---------------+----------+-------------+------------+---------
@@ -28,13 +29,13 @@ import org.agrona.concurrent.UnsafeBuffer;
  *  |         |          |      |          |            |        | text          |          | \n aeron dir|            | errors
  *  +---------+----------+------+----------+------------+--------+---------------+----------+-------------+------------+---------
  * </pre>
- * All little-endian. The activity stands there twice: by the wall clock for people, and by the machine's monotonic one, which
- * nobody sets; 0 in a file of an older version. It locks nothing: the journal's own lock keeps a second node out, and tells
- * that the first one lives.
+ * All values are little-endian. The activity time is stored twice: by the wall clock for display, and by the machine's monotonic
+ * clock, which clock adjustments do not affect. Earlier versions leave the monotonic time at 0. The file is not a lock: the
+ * journal lock excludes a second node, and shows whether the first is alive.
  */
 public final class NodeMarkFile implements AutoCloseable
 {
-    /** Name of the file in the node's directory. */
+    /** The name of the file in the node directory. */
     public static final String FILE_NAME = "node.mark";
 
     private static final int VERSION = 2;
@@ -92,11 +93,11 @@ public final class NodeMarkFile implements AutoCloseable
     }
 
     /**
-     * Opens the mark of a node, which may be running in another process.
+     * Opens a node's mark file for reading. The node may be running in another process.
      *
-     * @param directory of the node.
-     * @return its mark.
-     * @throws ConfigException when there is none, or one of another version.
+     * @param directory the node directory.
+     * @return the mark file, which the caller must close.
+     * @throws ConfigException if the file does not exist, or has an unsupported version.
      */
     public static NodeMarkFile open(final Path directory)
     {
@@ -118,7 +119,7 @@ public final class NodeMarkFile implements AutoCloseable
         return mark;
     }
 
-    /** The instance that left its mark last; 0 when there is none that can be read. */
+    /** Returns the instance that last wrote the mark file, or 0 if the file is missing or has an unsupported version. */
     public static long instanceIn(final Path directory)
     {
         try (NodeMarkFile mark = open(directory))
@@ -127,7 +128,7 @@ public final class NodeMarkFile implements AutoCloseable
         }
         catch (final ConfigException ex)
         {
-            return 0; // The first start here, or the first of this version.
+            return 0; // This is the first start in this directory, or the first with this file version.
         }
     }
 
@@ -136,13 +137,15 @@ public final class NodeMarkFile implements AutoCloseable
         touch(nowMs, System.nanoTime());
     }
 
-    /** The node is closed: when its journal is open again, in the same process, it is starting. */
+    /**
+     * Marks the node as closed by resetting its activity time. If this process reopens the journal, the node appears as starting.
+     */
     public void leave()
     {
         touch(startMs());
     }
 
-    /** When the node was last active, by both clocks. */
+    /** Records when the node was last active, by the wall clock and by the monotonic clock. */
     public void touch(final long atMs, final long atNs)
     {
         buffer.putLongRelease(ACTIVITY_OFFSET, atMs);
@@ -150,7 +153,7 @@ public final class NodeMarkFile implements AutoCloseable
     }
 
     /**
-     * @return process of the node.
+     * Returns the process id of the node.
      */
     public long pid()
     {
@@ -158,8 +161,7 @@ public final class NodeMarkFile implements AutoCloseable
     }
 
     /**
-     * @return when that agent which has not been run for longest was run, milliseconds since 1970; 100 ms ago when all
-     *         is well.
+     * Returns when the least recently active agent last ran, in Unix milliseconds. For a healthy node, this is about 100 ms ago.
      */
     public long activityMs()
     {
@@ -167,7 +169,7 @@ public final class NodeMarkFile implements AutoCloseable
     }
 
     /**
-     * @return for how long that agent has not been run, milliseconds.
+     * Returns the milliseconds since the least recently active agent last ran.
      */
     public long silentMs()
     {
@@ -178,7 +180,7 @@ public final class NodeMarkFile implements AutoCloseable
     }
 
     /**
-     * @return when the node was started, milliseconds since 1970.
+     * Returns the start time of the node, in Unix milliseconds.
      */
     public long startMs()
     {
@@ -186,7 +188,7 @@ public final class NodeMarkFile implements AutoCloseable
     }
 
     /**
-     * @return id of the node.
+     * Returns the id of the node.
      */
     public int nodeId()
     {
@@ -194,7 +196,7 @@ public final class NodeMarkFile implements AutoCloseable
     }
 
     /**
-     * @return random number of this run of the node, which its counters carry too.
+     * Returns the random id of this run of the node, which is also in the keys of its counters.
      */
     public long instance()
     {
@@ -202,7 +204,7 @@ public final class NodeMarkFile implements AutoCloseable
     }
 
     /**
-     * @return name of the node.
+     * Returns the name of the node.
      */
     public String nodeName()
     {
@@ -210,7 +212,7 @@ public final class NodeMarkFile implements AutoCloseable
     }
 
     /**
-     * @return directory of the media driver whose counters show the node.
+     * Returns the directory of the media driver that has the node's counters.
      */
     public String aeronDirectory()
     {
@@ -227,7 +229,7 @@ public final class NodeMarkFile implements AutoCloseable
     }
 
     /**
-     * @return where the distinct errors are kept, in Agrona's format.
+     * Returns the buffer of the node's Agrona {@code DistinctErrorLog}.
      */
     public AtomicBuffer errors()
     {

@@ -6,12 +6,12 @@ import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.NanoClock;
 
 /**
- * Whether the agents of a node are run: each beats ten times a second, and the node's mark file shows the oldest of
- * their last beats. Also tells for how long none of them was run, which is how a process that was stopped knows of it.
+ * Tracks whether the owner agent and the journal agent are running. Each records a heartbeat ten times a second, and the mark
+ * file shows the older of their latest heartbeats. A gap in both agents' heartbeats reveals that the whole process was paused.
  */
 public final class NodePulse
 {
-    /** A pause that ended this long ago no longer explains a failure. */
+    /** A pause that ended longer ago than this is not considered to be the cause of a failure. */
     private static final long RECENT_NS = TimeUnit.SECONDS.toNanos(5);
 
     private final NanoClock clock;
@@ -29,23 +29,23 @@ public final class NodePulse
         journal = new Beat(clock.nanoTime(), epochClock.time());
     }
 
-    /** Of the owner agent's thread. */
+    /** Records a heartbeat. Called on the owner agent's thread. */
     public void ownerBeats()
     {
         beat(owner);
     }
 
-    /** Of the journal agent's thread. */
+    /** Records a heartbeat. Called on the journal agent's thread. */
     public void journalBeats()
     {
         beat(journal);
     }
 
     /**
-     * For how long neither agent was run, if that is so now or was so a moment ago. A disk that is slow holds up one of
-     * them and does not count. Safe from any thread.
+     * Returns the length of a current or recent pause of both agents. A slow disk blocks only one of them, and does not count.
+     * Thread-safe.
      *
-     * @return nanoseconds.
+     * @return the length of the pause in nanoseconds.
      */
     public long standstillNs()
     {
@@ -61,7 +61,7 @@ public final class NodePulse
         mark.touch(older.lastMs, older.lastNs);
     }
 
-    /** Written by one thread, read by others. */
+    /** The heartbeats of one agent. Written by one thread, and read by others. */
     private static final class Beat
     {
         private volatile long lastNs;
@@ -79,7 +79,7 @@ public final class NodePulse
 
         void at(final long nowNs, final long nowMs)
         {
-            final long pauseNs = hasBeaten ? nowNs - lastNs : 0; // The streams are opened before the first one.
+            final long pauseNs = hasBeaten ? nowNs - lastNs : 0; // The time before the first heartbeat is spent opening streams.
             if (pauseNs > longestNs || nowNs - longestEndNs > RECENT_NS)
             {
                 longestNs = pauseNs;

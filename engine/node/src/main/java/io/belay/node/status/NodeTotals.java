@@ -10,25 +10,26 @@ import org.agrona.IoUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Totals of a node that are too many for counters of its driver, in a file beside those: int64 instance, then the int64 values.
- * Places are only ever added. Each has one thread that writes it, once a second at the most.
+ * Publishes the node's totals and histograms, which are too numerous for Aeron counters, in a file in the media driver's
+ * directory. The file consists of the int64 instance, followed by int64 slots. Slots may be added, but never moved or reused.
+ * Each slot has a single writer thread, which updates it about once a second or when an event occurs.
  */
 public final class NodeTotals
 {
-    /** Of the buckets of a histogram, whose bounds are the powers of two from {@link #FIRST_BOUND_NS} on. */
+    /** The number of buckets in a histogram. Their upper bounds are the powers of two, starting at {@link #FIRST_BOUND_NS}. */
     public static final int BUCKETS = 19;
-    /** Some 33 microseconds; the last one is 8.6 s. */
+    /** The upper bound of the first bucket, about 33 microseconds. The last bound is 8.6 s. */
     public static final long FIRST_BOUND_NS = 1 << 15;
-    /** Behind the first place of a histogram: its count, its sum in nanoseconds, then how many took no longer than each bound. */
+    /** Offsets from a histogram's first slot: the count, the sum in nanoseconds, and the cumulative count of each bucket. */
     public static final int COUNT = 0;
     public static final int SUM_NS = 1;
     public static final int FIRST_BUCKET = 2;
 
-    /** Markets that the node has taken over by itself from a silent owner. */
+    /** The number of markets that the node has taken over automatically from an unresponsive owner. */
     public static final int FAILOVERS = 0;
-    /** Markets that it has taken over in any way. */
+    /** The number of markets that the node has taken over for any reason. */
     public static final int TAKEOVERS = 1;
-    /** Of the journal when the node was started. */
+    /** The journal's sequence when the node started. */
     public static final int FIRST_SEQUENCE = 2;
     /** The node's {@link ProductVersion}, encoded. */
     public static final int VERSION = 3;
@@ -36,7 +37,7 @@ public final class NodeTotals
     public static final int ENCRYPTION_REQUIRED = 4;
     public static final int ACKS = 8;
     public static final int SYNCS = 32;
-    /** One for each code, by its number. */
+    /** The first of the slots that count refused appends, which are indexed by refusal code. */
     public static final int REFUSALS = 64;
 
     private static final int PLACES = 128;
@@ -44,7 +45,7 @@ public final class NodeTotals
 
     private final UnsafeBuffer buffer;
 
-    /** In place of that of an earlier run. */
+    /** Creates the file, replacing that of an earlier run. */
     public NodeTotals(final String aeronDirectory, final int nodeId, final long instance)
     {
         buffer = new UnsafeBuffer(NewMapping.of(file(aeronDirectory, nodeId).toFile(), LENGTH));
@@ -67,7 +68,10 @@ public final class NodeTotals
         set(place, buffer.getLong((1 + place) * Long.BYTES) + value);
     }
 
-    /** From the count down, and it is read from the first bucket up: so no bucket is ever seen above a later one. */
+    /**
+     * Adds durations to a histogram. The count is written first, then the buckets from last to first. Readers read in the
+     * opposite order, so they never see a bucket that exceeds a later one.
+     */
     public void add(final int histogram, final TimeBuckets times)
     {
         add(histogram + COUNT, times.count());
@@ -79,8 +83,10 @@ public final class NodeTotals
     }
 
     /**
-     * @param directory of a node.
-     * @return by place; null where the node shows none: it is dead, or of an earlier version.
+     * Reads the totals of a node.
+     *
+     * @param directory the node directory.
+     * @return the values by slot, or null if the node publishes none because it is dead or runs an earlier version.
      */
     public static long[] read(final Path directory)
     {

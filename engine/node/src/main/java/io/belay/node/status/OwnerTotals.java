@@ -4,7 +4,7 @@ import io.belay.clock.TimeBuckets;
 import io.belay.replication.OwnerView;
 
 /**
- * What all markets that a node owns come to together. Summed in each pass of the gauges, on the owner agent's thread.
+ * Sums the counts of all of a node's markets at each refresh of the gauges. Confined to the owner agent's thread.
  */
 public final class OwnerTotals
 {
@@ -50,7 +50,7 @@ public final class OwnerTotals
         return unknown;
     }
 
-    /** Of the second that is over. */
+    /** Returns the acknowledgement latencies of the second that has just ended. */
     public TimeBuckets outcomeTimes()
     {
         return outcomeTimes;

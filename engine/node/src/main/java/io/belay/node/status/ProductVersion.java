@@ -5,7 +5,7 @@ import java.util.stream.Stream;
 /** The version of Belay, and its encoding as one number for shared memory. */
 public final class ProductVersion
 {
-    /** Of this build. */
+    /** The version of this build. */
     public static final String TEXT = "0.2.0";
 
     private static final long PART_LIMIT = 1_000;

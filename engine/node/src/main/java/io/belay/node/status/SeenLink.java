@@ -7,21 +7,22 @@ import io.belay.node.NodeCounters.NodeField;
 import io.belay.node.NodeStatus;
 
 /**
- * How a node finds the links of its media driver. The datagrams that were refused are among the values of its status.
+ * The encryption status of a node's media driver. The counts of rejected datagrams are in {@link NodeStatus#values}.
  *
- * @param secret  id of the secret that seals, as {@code belay link check} shows it; empty while all is sent plain.
- * @param network what the links go over.
+ * @param secret  the id of the secret that encrypts outgoing datagrams, as {@code belay link check} prints it; empty while they
+ *                are sent as plaintext.
+ * @param network the kind of network that the links use.
  */
 public record SeenLink(String secret, Network network)
 {
-    /** What the configuration says of the network. */
+    /** The kind of network, according to the node's configuration. */
     public enum Network
     {
-        /** All addresses are of the node's machine. */
+        /** All addresses are loopback addresses. */
         LOOPBACK(1),
-        /** The operator vouches for it. */
+        /** The operator has declared the network as trusted. */
         TRUSTED(2),
-        /** Strangers may be on it. */
+        /** The network may have untrusted hosts. */
         OPEN(3);
 
         public final int code;
@@ -33,8 +34,7 @@ public record SeenLink(String secret, Network network)
     }
 
     /**
-     * @param status of a node.
-     * @return null when that shows none: it is dead, or of an earlier version.
+     * Returns the link status of a node, or null if the node publishes none because it is dead or runs an earlier version.
      */
     public static SeenLink of(final NodeStatus status)
     {
@@ -48,7 +48,7 @@ public record SeenLink(String secret, Network network)
     }
 
     /**
-     * @return whether what the driver sends is sealed.
+     * Returns whether the driver encrypts outgoing datagrams.
      */
     public boolean isSealing()
     {

@@ -11,7 +11,7 @@ import io.belay.node.NodeStatus;
 import io.belay.node.SeenCounters;
 
 /**
- * What a running node shows of its markets, for those who know its media driver and not its directory.
+ * Reads the market status that a running node publishes, for callers that know its media driver but not its node directory.
  */
 public final class ShownMarkets
 {
@@ -23,9 +23,11 @@ public final class ShownMarkets
     }
 
     /**
-     * @param aeronDirectory of the media driver that the node uses.
-     * @param nodeName       of the node.
-     * @return its markets by name; none when no such node shows any there.
+     * Returns the status of a node's markets.
+     *
+     * @param aeronDirectory the directory of the node's media driver.
+     * @param nodeName       the name of the node.
+     * @return the markets, sorted by name; empty if no such node publishes any there.
      */
     public static List<NodeStatus.Market> of(final String aeronDirectory, final String nodeName)
     {
@@ -33,9 +35,9 @@ public final class ShownMarkets
     }
 
     /**
-     * As {@link #of}, for a command that acts on the result. A node refreshes its table only a few times a second, and a former
-     * owner learns its new role some time after a hand-over has ended. So this method waits, for five seconds at most, until each
-     * row is newer than the call and no market {@link #isChangingRole is changing role}.
+     * Returns the same as {@link #of}, for a command that acts on the result. A node refreshes its table only a few times a
+     * second, and a former owner learns its new role some time after a hand-over has finished. This method therefore waits, for
+     * at most five seconds, until each row is newer than the call and no market {@link #isChangingRole is changing role}.
      */
     public static List<NodeStatus.Market> settled(final String aeronDirectory, final String nodeName)
     {
@@ -51,7 +53,7 @@ public final class ShownMarkets
         return last.markets();
     }
 
-    /** Returns whether the node holds entries of a market that it does not own, and is about to be its standby. */
+    /** Returns whether the node has entries of a market that it does not own, and is about to become the market's standby. */
     public static boolean isChangingRole(final NodeStatus.Market market)
     {
         return "standby".equals(market.role()) && market.position() > 0 &&
@@ -77,7 +79,7 @@ public final class ShownMarkets
             }
         });
 
-        // Of several runs only the last one has a table.
+        // If the counters of several runs exist, only the latest run has a table.
         return tables.stream().filter((table) -> !table.markets().isEmpty()).findFirst().orElse(MarketTable.Contents.NOTHING);
     }
 }

@@ -4,7 +4,7 @@ import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 
 /**
- * How much the thread has allocated that asks first. Asking allocates nothing.
+ * Measures the heap allocation of the first thread that calls {@link #bytes}. The measurement itself does not allocate.
  */
 public final class ThreadAllocation
 {
@@ -19,7 +19,10 @@ public final class ThreadAllocation
             counting.isThreadAllocatedMemorySupported() && counting.isThreadAllocatedMemoryEnabled() ? counting : null;
     }
 
-    /** Bytes since that thread began; 0 where the JVM does not count them. Its stand-in gets the last answer. */
+    /**
+     * Returns the bytes allocated since the thread started, or 0 if the JVM does not measure them. Any other thread, such as the
+     * fallback thread, receives the last measured value.
+     */
     public long bytes()
     {
         counted = null == counted ? Thread.currentThread() : counted;

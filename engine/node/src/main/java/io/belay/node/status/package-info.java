@@ -1,2 +1,5 @@
-/** Files and counters through which other processes see a node. {@link io.belay.node.NodeStatus} reads them. */
+/**
+ * The files and counters through which a node publishes its status to other processes. {@link io.belay.node.NodeStatus} reads
+ * them.
+ */
 package io.belay.node.status;
