@@ -117,7 +117,7 @@ class BelayTest
             {"promote", "--all-of", name}, {"promote", "--market", "A", "--node", name}})
         {
             assertRefusal(
-                ExitCodes.USAGE, args[args.length - 2] + ": a node's name is 1 to 64 letters, digits or ._-", args);
+                ExitCodes.USAGE, args[args.length - 2] + ": a node name must consist of 1 to 64 letters, digits or ._-", args);
         }
     }
 
@@ -155,7 +155,7 @@ class BelayTest
         assertRefusal(ExitCodes.USAGE, "belay: 'belay.node.alpha.id=x' (-D) is not a whole number",
             "node", file.toString(), "-Dbelay.node.alpha.id=x");
         assertRefusal(ExitCodes.USAGE, "is not between 1 and 65534", "status", file.toString());
-        assertRefusal(ExitCodes.USAGE, "there is no such file", "node", folder.resolve("other").toString());
+        assertRefusal(ExitCodes.USAGE, "the file does not exist", "node", folder.resolve("other").toString());
     }
 
     @Test
@@ -234,7 +234,7 @@ class BelayTest
     void shouldAnswerUsageWhenTheConfigurationIsAFolderOrHoldsAKeyTwice() throws IOException
     {
         assertRefusal(ExitCodes.USAGE,
-            "cannot read the property file " + folder + ": it is a directory", "node", folder.toString());
+            "cannot read the property file " + folder + ": the path is a directory", "node", folder.toString());
         final Path file = Files.writeString(folder.resolve("alpha.properties"), "belay.dir=/a\nbelay.dir=/b\n");
         assertRefusal(ExitCodes.USAGE, "'belay.dir' stands there twice, with '/a' and with '/b'; remove one",
             "node", file.toString());

@@ -110,8 +110,9 @@ class ClusterStatusTest
         awaitKinds(BETA, "start", "failover", "one-disk", "two-disks", "request", "stepped-down", "command", "stop");
         final String told = CommandRun.of("events", "--aeron-dir", cluster.aeronDirectory(), "--since", "1h").out();
         for (final String line : List.of(
-            "beta +failover +BTC-USD: taken over from alpha \\(\\S+s\\); the owner was silent for 300ms",
-            "alpha start +started, pid \\d+ \\(\\S+s\\); it had died", "beta +command +BTC-USD: handover --to alpha: DONE",
+            "beta +failover +BTC-USD: taken over from alpha \\(\\S+s\\); the owner was unresponsive for 300ms",
+            "alpha start +started, pid \\d+ \\(\\S+s\\); the previous run did not stop cleanly",
+                "beta +command +BTC-USD: handover --to alpha: DONE",
             "alpha owner +BTC-USD: taken over from beta"))
         {
             assertTrue(Pattern.compile(line).matcher(told).find(), () -> line + " in\n" + told);

@@ -93,7 +93,7 @@ class ColdTierTest
         expect(2, "there is nothing to do", site.files(ALPHA, "run", "-Dbelay.files.cold="));
         expect(2, "did you mean 'belay.files.rate'", site.files(ALPHA, "run", "-Dbelay.files.rat=1m"));
         expect(2, "a directory or s3://", site.files(ALPHA, "run", "-Dbelay.files.cold=gs://bucket"));
-        expect(2, "a port of its own",
+        expect(2, "already used by another setting",
             site.files(ALPHA, "run", "-Dbelay.node.alpha.files=" + site.cluster.get("belay.node.beta.endpoint")));
         expect(6, "is not a directory: create it, or mount its disk", site.files(ALPHA, "run", "-Dbelay.files.cold=" + copy));
 

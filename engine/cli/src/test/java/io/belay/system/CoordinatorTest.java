@@ -84,7 +84,7 @@ class CoordinatorTest
         assertRefusal(2, "unknown key 'belay.coordination.dirctory' (-D); did you mean 'belay.coordination.directory'?",
             "coordinator", file.toString(), "-Dbelay.coordination.member=c1", "-Dbelay.coordination.directory=x",
             "-Dbelay.coordination.dirctory=x");
-        assertRefusal(2, "it has no default. Was it meant by 'belay.coordination.membres' (-D)?",
+        assertRefusal(2, "it has no default. Is 'belay.coordination.membres' (-D) a misspelling of it?",
             "coordinator", "-Dbelay.coordination.member=c1", "-Dbelay.coordination.membres=c1@127.0.0.1:9100");
         assertRefusal(2, "names 4 members; a group has 1, 3 or 5",
             "coordinator", "-Dbelay.coordination.members=a@h:1,b@i:1,c@j:1,d@k:1");

@@ -55,7 +55,7 @@ class DiskTest
     private static final String SOLO = "SOLO";
     private static final String PAIR = "PAIR";
     private static final String WAITS = "waits for its disk:";
-    private static final String GOES_ON = "waits for its disk no more";
+    private static final String GOES_ON = "no longer waiting for its disk";
     private static final int FRAME_BYTES = 100_000;
 
     @TempDir
@@ -304,7 +304,7 @@ class DiskTest
                 properties.setProperty("aeron.dir", driver.aeronDirectoryName());
                 final NodeRefusedException refusal = assertThrows(
                     NodeRefusedException.class, () -> RunningNode.launch(NodeConfig.from(Settings.of(properties))));
-                assertTrue(refusal.getMessage().toLowerCase(Locale.ROOT).contains("make room"), refusal::getMessage);
+                assertTrue(refusal.getMessage().toLowerCase(Locale.ROOT).contains("free some space"), refusal::getMessage);
             }
         });
     }
@@ -340,7 +340,7 @@ class DiskTest
         on("ramfs", ALPHA, (ballast) ->
         {
             final RunningNode alpha = cluster.start(ALPHA);
-            assertEquals(1, linesWith(alpha, "cannot be written past its page cache"), alpha::err);
+            assertEquals(1, linesWith(alpha, "does not support direct I/O"), alpha::err);
             assertTrue(append(cluster.connect(ALPHA).market(SOLO), 1).isDurable());
         });
     }
@@ -368,8 +368,8 @@ class DiskTest
                 assertEquals(70, node.awaitExit(), refusing::toString);
             }
 
-            assertTrue(node.output().contains("belay: the journal in " + cluster.directoryOf(ALPHA) + " has failed; " +
-                "start the node again, it then verifies and recovers it"), node::output);
+            assertTrue(node.output().contains("belay: the journal in " + cluster.directoryOf(ALPHA) + " has failed; restart " +
+                "the node, which will verify and recover the journal"), node::output);
             assertFalse(node.output().contains("\tat "), node::output);
             assertNothingIsLost();
 

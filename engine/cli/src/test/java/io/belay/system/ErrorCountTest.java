@@ -85,11 +85,11 @@ class ErrorCountTest
         awaitHealthyPairWithoutErrors();
 
         alpha.leave();
-        awaitLog(beta, "owner alpha is silent");
+        awaitLog(beta, "owner alpha is unresponsive");
         assertNoErrors(beta);
         beta.leave();
         beta = cluster.start(BETA);
-        awaitLog(beta, "owner alpha is silent");
+        awaitLog(beta, "owner alpha is unresponsive");
         alpha = cluster.start(ALPHA);
         awaitHealthyPairWithoutErrors();
     }

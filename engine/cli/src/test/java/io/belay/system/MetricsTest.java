@@ -197,7 +197,7 @@ class MetricsTest
 
         final String live = shownBy(serve("dashboard", "--config", cluster.file(ALPHA).toString()));
         for (final String part : List.of("<title>Belay: WELL</title>", ">LIVE, W=2<", ">stops if beta<", ">beta<", asText,
-            "BTC-USD: owned here", ">OK<", ">2023-11-14 22:13:20<"))
+            "BTC-USD: owned by this node", ">OK<", ">2023-11-14 22:13:20<"))
         {
             assertTrue(live.contains(part), () -> part + " in\n" + live);
         }

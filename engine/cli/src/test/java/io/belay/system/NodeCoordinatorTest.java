@@ -93,7 +93,8 @@ class NodeCoordinatorTest
         assertEquals(NodeFailure.Kind.NOT_USABLE, refusal.kind());
         assertTrue(refusal.getMessage().contains(why), refusal::getMessage);
         assertTrue(refusal.getMessage().endsWith(
-            "this node runs that coordinator, as belay.coordination.member=c1 says: leave that out where another process does"),
+            "this node runs the coordinator because of belay.coordination.member=c1: remove that setting if another process " +
+                "runs it"),
             refusal::getMessage);
     }
 
@@ -150,12 +151,12 @@ class NodeCoordinatorTest
         awaitDecisions(cluster);
 
         end(alpha.directory());
-        final String loss = "coordinator c1 has ended by itself; the node goes on without it";
+        final String loss = "coordinator c1 stopped unexpectedly; the node continues without it";
         Await.until("it is said", () -> alpha.err().contains(loss), alpha::err);
         assertTrue(alpha.status().errors().stream().anyMatch((error) -> error.text().contains(loss)), alpha::err);
         assertEquals("LIVE", alpha.market(BTC).state());
 
-        Await.until("it runs again", () -> alpha.err().contains("coordinator c1 runs again"), alpha::err);
+        Await.until("it runs again", () -> alpha.err().contains("coordinator c1 is running again"), alpha::err);
         awaitDecisions(cluster);
         assertNull(alpha.failure());
     }

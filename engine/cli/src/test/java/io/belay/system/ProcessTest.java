@@ -50,7 +50,7 @@ class ProcessTest
     private static final String BTC = "BTC-USD";
     /** A process that is told to end may leave something behind when it gets no processor for so long. */
     private static final long FAREWELL_NS = 1_500_000_000L;
-    private static final String WAITS = "belay: waits for the media driver in ";
+    private static final String WAITS = "belay: waiting for the media driver in ";
 
     private final Deque<AutoCloseable> closeables = new ArrayDeque<>();
     @TempDir
@@ -120,7 +120,7 @@ class ProcessTest
         }
 
         node.awaitLine(
-            "belay: the media driver in " + aeronDirectory + " is gone or stands still; the node begins again by itself");
+            "belay: the media driver in " + aeronDirectory + " has stopped or is unresponsive; the node begins again by itself");
         Await.until("it is said", () -> NodeStatus.read(cluster.directoryOf(ALPHA)).starting());
         final CommandRun status = CommandRun.of("status", cluster.directoryOf(ALPHA).toString());
         assertEquals(1, status.code(), status::toString);
@@ -181,7 +181,7 @@ class ProcessTest
         final Cluster cluster = solo().with("belay.driver.timeout", "1h");
         final String aeronDirectory = cluster.get("aeron.dir");
         final Child node = belay("node", cluster.file(ALPHA).toString()).awaitLine(
-            WAITS + aeronDirectory + "; where none runs, 'belay driver --dir " + aeronDirectory + "' starts one");
+            WAITS + aeronDirectory + "; if none is running, start one with 'belay driver --dir " + aeronDirectory + "'");
         belay("driver", "--dir", aeronDirectory).awaitLine("READY");
         node.awaitLine("READY");
         assertEquals(1, node.output().lines().filter((line) -> line.startsWith(WAITS)).count(), node::output);
@@ -207,8 +207,8 @@ class ProcessTest
             assertEquals(70, node.awaitExit(), refusing::toString);
         }
 
-        assertTrue(node.output().endsWith("belay: the journal in " + cluster.directoryOf(ALPHA) + " has failed; " +
-            "start the node again, it then verifies and recovers it"), node::output);
+        assertTrue(node.output().endsWith("belay: the journal in " + cluster.directoryOf(ALPHA) + " has failed; restart the " +
+            "node, which will verify and recover the journal"), node::output);
         assertFalse(node.output().contains("\tat "), node::output);
     }
 
@@ -314,9 +314,9 @@ class ProcessTest
         assertTrue(status.out().contains("STALLED: not run for "), status::toString);
         node.signal("CONT");
         node.awaitLines("READY", 2);
-        assertTrue(Pattern.compile("belay: this process was not run for \\d+ s, .*; the node begins again by itself")
+        assertTrue(Pattern.compile("belay: this process was paused for \\d+ s, .*; the node begins again by itself")
             .matcher(node.output()).find(), node::output);
-        assertFalse(node.output().contains("is gone"), node::output);
+        assertFalse(node.output().contains("has stopped or is unresponsive"), node::output);
         assertFalse(node.output().contains("AgentTermination"), node::output);
         assertFalse(node.output().contains("\tat "), node::output);
         assertTrue(driver.isAlive());
@@ -343,7 +343,7 @@ class ProcessTest
         driver.signal("STOP");
         for (final Child node : List.of(alpha, beta))
         {
-            node.awaitLine("belay: the media driver in " + cluster.get("aeron.dir") + " is gone or stands still; ");
+            node.awaitLine("belay: the media driver in " + cluster.get("aeron.dir") + " has stopped or is unresponsive; ");
         }
 
         driver.signal("CONT");
@@ -391,7 +391,7 @@ class ProcessTest
         awaitStandby("OWNER_SILENT", cluster);
         final CommandRun status = CommandRun.of("status", cluster.directoryOf(BETA).toString());
         assertEquals(1, status.code(), status::toString);
-        assertTrue(status.out().contains("owner alpha is silent"), status::toString);
+        assertTrue(status.out().contains("owner alpha is unresponsive"), status::toString);
 
         belay("node", cluster.file(ALPHA).toString()).awaitLine("READY");
         awaitStandby("FOLLOWING", cluster);
@@ -414,7 +414,7 @@ class ProcessTest
         belay("node", cluster.file(ALPHA).toString()).awaitLine("READY").kill();
         final String elsewhere = "-Dbelay.dir=" + directory.resolve("elsewhere");
         final Child stopped = belay("node", cluster.file(ALPHA).toString(), elsewhere).awaitLine("belay: node alpha with id 1 " +
-            "has used this media driver and is silent: waiting until the driver has given it up");
+            "is registered with this media driver but unresponsive: waiting for the driver to time it out");
         assertEquals(143, stopped.terminate(), stopped::output);
         belay("node", cluster.file(ALPHA).toString(), elsewhere).awaitLine("READY");
     }
@@ -430,7 +430,7 @@ class ProcessTest
         {
             final Child second = belay("node", cluster.file(ALPHA).toString(), elsewhere, difference);
             assertEquals(6, second.awaitExit(), second::output);
-            assertTrue(second.output().contains("belay: node alpha with id 1 runs on this media driver already, with " +
+            assertTrue(second.output().contains("belay: node alpha with id 1 is already running on this media driver with " +
                 "another belay.dir; "), second::output);
             assertFalse(second.output().contains("\tat "), second::output);
         }

@@ -139,7 +139,7 @@ class ReaderJournalTest
         try (Child node = Child.belay("node", cluster.file(ALPHA).toString(), "-Dbelay.dir=" + copy))
         {
             assertEquals(6, node.awaitExit(), node::output);
-            assertTrue(node.output().contains("is the copy of a reader"), node::output);
+            assertTrue(node.output().contains("contains the journal of a reader"), node::output);
         }
     }
 

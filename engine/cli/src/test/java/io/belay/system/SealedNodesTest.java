@@ -96,7 +96,7 @@ class SealedNodesTest
     @Test
     void shouldNotStartBesideADriverThatDoesNotSealWhenLinksMustBeSealed()
     {
-        assertRefused("does not seal: start it with belay.link.secret.file", "belay.link", "sealed");
+        assertRefused("does not encrypt: start it with belay.link.secret.file", "belay.link", "sealed");
     }
 
     @Test
@@ -104,8 +104,8 @@ class SealedNodesTest
     {
         machines.writeSecrets(ALPHA, "plain", secret);
 
-        assertRefused("put a secret into the first line", "belay.link", "sealed");
-        assertRefused("set 65440 at most", "belay.wal.mtu", "65472");
+        assertRefused("put a secret on the first line", "belay.link", "sealed");
+        assertRefused("set it to at most 65440", "belay.wal.mtu", "65472");
     }
 
     @Test
@@ -156,7 +156,7 @@ class SealedNodesTest
         final RunningNode alpha = machines.start(ALPHA);
         final RunningNode beta = machines.start(BETA, LinkConfig.FILE_KEY, machines.secretFile(ALPHA).toString());
 
-        assertTrue(beta.err().contains("was started without it, and seals nothing"), beta::err);
+        assertTrue(beta.err().contains("was started without it, and does not encrypt"), beta::err);
         awaitStatus(alpha, "datagrams are refused that are not sealed");
         awaitStatus(beta, "their sender may seal");
     }
@@ -176,7 +176,7 @@ class SealedNodesTest
         awaitStatus(vouched, "links plain, on a trusted network");
 
         assertEquals(List.of(false, true, false),
-            Stream.of(alone, open, vouched).map((node) -> node.err().contains("other machines are not sealed")).toList());
+            Stream.of(alone, open, vouched).map((node) -> node.err().contains("other machines are not encrypted")).toList());
     }
 
     @Test

@@ -69,7 +69,7 @@ class StartTest
     void shouldNameTheDirectoryWhenItIsAFile() throws IOException
     {
         Files.writeString(cluster.directoryOf(ALPHA), "not a directory");
-        assertEquals("belay.dir=" + cluster.directoryOf(ALPHA) + " cannot be used: it is not a directory",
+        assertEquals("belay.dir=" + cluster.directoryOf(ALPHA) + " cannot be used: the path is not a directory",
             refusal(NodeFailure.Kind.NOT_USABLE).getMessage());
     }
 
@@ -106,7 +106,8 @@ class StartTest
         cluster.stopDriver();
         cluster.with("aeron.dir", gone).with("belay.driver.timeout", "1s");
         final NodeRefusedException refusal = refusal(NodeFailure.Kind.DRIVER_MISSING);
-        assertTrue(refusal.getMessage().startsWith("no media driver runs in " + gone + "; start one with 'belay driver --dir " +
+        assertTrue(refusal.getMessage().startsWith("no media driver is running in " + gone +
+            "; start one with 'belay driver --dir " +
             gone + "'"), refusal.getMessage());
         assertEquals(4, refusal.kind().exitCode());
         assertFalse(NodeStatus.read(cluster.directoryOf(ALPHA)).alive());
@@ -146,7 +147,7 @@ class StartTest
         {
             final NodeRefusedException refusal = refusal(NodeFailure.Kind.NOT_USABLE);
             assertTrue(taken.isBound());
-            assertEquals("belay.node.alpha.endpoint=" + endpoint + " cannot be used: another process listens on this " +
+            assertEquals("belay.node.alpha.endpoint=" + endpoint + " cannot be used: another process is listening on this " +
                 "UDP port; 'ss -lunp' shows which", refusal.getMessage());
             assertEquals(6, refusal.kind().exitCode());
         }
@@ -175,7 +176,7 @@ class StartTest
         cluster.with("belay.node.alpha.endpoint", "192.0.2.1:9001");
         final Thread start = new Thread(() -> assertThrows(RuntimeException.class, () -> cluster.start(ALPHA)));
         start.start();
-        Await.until("words about the address", () -> isSaid("this machine has no such address now"));
+        Await.until("words about the address", () -> isSaid("the address is not assigned to this machine"));
         assertTrue(NodeStatus.read(cluster.directoryOf(ALPHA)).starting());
 
         start.interrupt();
@@ -207,8 +208,8 @@ class StartTest
 
         cluster.with("belay.market.w", "2").with("belay.market.standby", BETA);
         final RunningNode second = cluster.start(ALPHA);
-        assertTrue(second.err().contains("WARNING market BTC-USD: the configuration says owner alpha, standby beta, " +
-            "W=2; the journal says owner alpha, W=1, and the journal wins"), second.err());
+        assertTrue(second.err().contains("WARNING market BTC-USD: the configuration specifies owner alpha, standby beta, " +
+            "W=2; the journal records owner alpha, W=1, and the journal takes precedence"), second.err());
         second.awaitLive("BTC-USD");
         assertTrue(second.market("BTC-USD").configDiffers());
         assertEquals(1, second.market("BTC-USD").w());

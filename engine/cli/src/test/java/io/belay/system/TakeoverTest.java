@@ -31,7 +31,7 @@ class TakeoverTest extends ArbitratedPair
 
         startCoordinator();
         alpha.awaitOwner(BTC, 1);
-        assertTrue(alpha.err().contains("the coordinators answer again"), alpha::err);
+        assertTrue(alpha.err().contains("the coordinators are reachable again"), alpha::err);
         Await.until("its status names the leader", () -> "c1".equals(alpha.status().coordinators().leader()));
         append(ALPHA, 1);
         beta = cluster.start(BETA);

@@ -85,7 +85,7 @@ public record MarketBackup(State state, long txid, long timeMs, long pendingMs, 
         if (ageMs > limitMs)
         {
             return backup.with(State.OLD, "committed entries have not reached the cold tier within " + limitMs / 1000 +
-                " s; see the log of 'belay files run', and whether belay.files.rate is too low");
+                " s; see the log of 'belay files run', and check whether belay.files.rate is too low");
         }
 
         return ageMs >= -NodeBackups.STALE_MS ? backup : backup.with(State.UNKNOWN,

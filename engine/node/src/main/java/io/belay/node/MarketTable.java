@@ -305,7 +305,7 @@ public final class MarketTable
         final UnsafeBuffer buffer = new UnsafeBuffer(bytes);
         if (VERSION != buffer.getInt(0, LITTLE_ENDIAN) || buffer.getInt(ROW_LENGTH_OFFSET, LITTLE_ENDIAN) < HEADER_LENGTH)
         {
-            throw new IllegalArgumentException("no table of markets");
+            throw new IllegalArgumentException("the data is not a valid market table");
         }
 
         return contents(buffer);

@@ -208,8 +208,8 @@ public final class Node implements AutoCloseable
             }
 
             throw isOfTheLoss ? new NodeRefusedException(NodeFailure.Kind.DRIVER_LOST, "the media driver in " +
-                node.aeronDirectory + " stopped answering while the node was starting; start it, then start the " +
-                "node again", ex) : node.explained(ex);
+                node.aeronDirectory + " stopped responding while the node was starting; " +
+                "start the driver, then start the node again", ex) : node.explained(ex);
         }
     }
 
@@ -217,8 +217,8 @@ public final class Node implements AutoCloseable
     private RuntimeException explained(final RuntimeException ex)
     {
         return ex instanceof RegistrationException refusal && ErrorCode.STORAGE_SPACE == refusal.errorCode() ?
-            new NodeRefusedException(NodeFailure.Kind.NOT_USABLE, "the media driver in " + aeronDirectory + " has no room " +
-                "for this node's buffers: make room there, or set a smaller belay.wal.term.length", ex) : ex;
+            new NodeRefusedException(NodeFailure.Kind.NOT_USABLE, "the media driver in " + aeronDirectory + " has no space for " +
+            "this node's buffers: free some space there, or reduce belay.wal.term.length", ex) : ex;
     }
 
     /**
@@ -371,8 +371,8 @@ public final class Node implements AutoCloseable
     {
         if (ReaderDirectory.isReaders(config.directory()))
         {
-            throw new NodeRefusedException(NodeFailure.Kind.NOT_USABLE, "belay.dir=" + config.directory() + " is the copy of a " +
-                "reader ('belay read --journal'), which would lose it: name another directory", null);
+            throw new NodeRefusedException(NodeFailure.Kind.NOT_USABLE, "belay.dir=" + config.directory() + " contains the " +
+                "journal of a reader ('belay read --journal'), which the reader would lose: choose another directory", null);
         }
 
         try
@@ -381,7 +381,8 @@ public final class Node implements AutoCloseable
         }
         catch (final IOException ex)
         {
-            final String why = Files.exists(config.directory()) ? "it is not a directory" : "it cannot be made: " + ex;
+            final String why = Files.exists(config.directory()) ?
+                "the path is not a directory" : "the directory cannot be created: " + ex;
             throw new NodeRefusedException(NodeFailure.Kind.NOT_USABLE,
                 "belay.dir=" + config.directory() + " cannot be used: " + why, ex);
         }
@@ -396,8 +397,8 @@ public final class Node implements AutoCloseable
         }
         catch (final IOException ex)
         {
-            err.println("belay: WARNING the names of new markets cannot be kept in " + config.directory() +
-                ", and 'belay dump' will show ids in their place: " + ex.getMessage());
+            err.println("belay: WARNING the names of new markets cannot be stored in " + config.directory() +
+                ", so 'belay dump' will show market ids instead: " + ex.getMessage());
         }
     }
 
@@ -406,8 +407,9 @@ public final class Node implements AutoCloseable
     {
         if (WriteMode.DIRECT == config.writeMode() && 0 == journal.directBytes())
         {
-            err.println("belay: WARNING the file system of " + config.directory() + " cannot be written past its page cache " +
-                "in blocks of 64 KiB or less: the journal is written through that, as safely, with longer tails");
+            err.println("belay: WARNING the file system of " + config.directory() + " does not support direct I/O with blocks " +
+                "of 64 KiB or less: the journal uses the page cache instead, which is equally durable but has a higher tail " +
+                "latency");
         }
 
         for (final MarketRoles role : roles)
@@ -419,9 +421,9 @@ public final class Node implements AutoCloseable
 
             if (role.differs())
             {
-                err.println("belay: WARNING market " + role.effective().name() + ": the configuration says " +
-                    inWords(role.configured()) + "; the journal says " + inWords(role.effective()) +
-                    ", and the journal wins");
+                err.println("belay: WARNING market " + role.effective().name() + ": the configuration specifies " +
+                    inWords(role.configured()) + "; the journal records " + inWords(role.effective()) +
+                    ", and the journal takes precedence");
             }
         }
     }

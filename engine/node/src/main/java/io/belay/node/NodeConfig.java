@@ -157,7 +157,7 @@ public record NodeConfig(
 
     /** Describes the rule that {@link #isNodeName} checks, for use in error messages. */
     public static final String NODE_NAME_IN_WORDS =
-        "a node's name is 1 to " + NODE_NAME_LENGTH_MAX + " letters, digits or ._-";
+        "a node name must consist of 1 to " + NODE_NAME_LENGTH_MAX + " letters, digits or ._-";
 
     /** When the journal stores batches in their compact form, which earlier versions cannot read. */
     public enum Batches
@@ -273,8 +273,8 @@ public record NodeConfig(
         if (frameLengthMax > Channels.messageLengthMax(termBytes, walMtuBytes(settings)) - 4096)
         {
             throw settings.wrong("belay.frame.length.max", SystemUtil.formatSize(frameLengthMax),
-                "does not fit into a message of the WAL, which is an eighth of belay.wal.term.length=" +
-                SystemUtil.formatSize(termBytes) + "; 2m carries every frame");
+                "does not fit into a WAL message, which is limited to an eighth of belay.wal.term.length=" +
+                SystemUtil.formatSize(termBytes) + "; a term length of 2m is enough for any frame");
         }
 
         final DriverProfile profile = driverProfile(settings);
@@ -349,7 +349,7 @@ public record NodeConfig(
         final long ageNs = settings.durationNs(key, "0ns", 0, Long.MAX_VALUE);
         if (ageNs > 0 && ageNs < MS)
         {
-            throw settings.wrong(key, SystemUtil.formatDuration(ageNs), "is less than 1ms; 0 keeps all");
+            throw settings.wrong(key, SystemUtil.formatDuration(ageNs), "is less than 1ms; use 0 for no age limit");
         }
 
         return ageNs / MS;
@@ -362,19 +362,19 @@ public record NodeConfig(
         if (driverTimeoutNs < beatNs(settings, beat))
         {
             throw settings.wrong("belay.driver.timeout", SystemUtil.formatDuration(driverTimeoutNs),
-                "is less than the " + beat + " between two signs of life of a media driver, so each would count as gone; " +
-                "where aeron.timer.interval is shorter, set it for the node too");
+                "is less than the media driver's heartbeat interval of " + beat + ", so the driver would always time out; if " +
+                    "the driver has a shorter aeron.timer.interval, set it for the node too");
         }
 
         if (aeron.containsKey("aeron.driver.timeout"))
         {
-            settings.note("aeron.driver.timeout", "changes nothing in a node: set belay.driver.timeout");
+            settings.note("aeron.driver.timeout", "has no effect on a node: set belay.driver.timeout");
         }
 
         if (!driverEmbedded && DriverProfile.FRUGAL != driverProfile && DriverProfile.DEV != driverProfile)
         {
-            settings.note("belay.driver.profile", "changes nothing in a node without a driver inside; 'belay driver' takes " +
-                "it from here when it is given this file, or else has --profile");
+            settings.note("belay.driver.profile", "has no effect on a node without an embedded driver; give this file to " +
+                "'belay driver', or use its option --profile");
         }
 
         settings.require("belay.wal.mtu", Integer.toString(walMtuBytes), 0 == walMtuBytes % FrameDescriptor.FRAME_ALIGNMENT,
@@ -391,19 +391,19 @@ public record NodeConfig(
         {
             throw settings.wrong("belay.journal.retention.bytes", SystemUtil.formatSize(retentionBytes),
                 "is less than one file, belay.journal.cycle.length=" + SystemUtil.formatSize(cycleBytes) +
-                ", and only whole files are deleted; 0 keeps all");
+                ", and only whole files are deleted; use 0 for no size limit");
         }
 
         if (readersKeepBytes > 0 && readersKeepBytes < cycleBytes)
         {
             throw settings.wrong("belay.readers.keep.bytes", SystemUtil.formatSize(readersKeepBytes),
                 "is less than one file, belay.journal.cycle.length=" + SystemUtil.formatSize(cycleBytes) +
-                ", and only whole files are kept; 0 keeps nothing for readers");
+                ", and only whole files are retained; use 0 to retain nothing for readers");
         }
 
         if (readersKeepBytes > 0 && 0 == retentionBytes && 0 == retentionAgeMs)
         {
-            settings.note("belay.readers.keep.bytes", "changes nothing: without retention all is kept");
+            settings.note("belay.readers.keep.bytes", "has no effect: no retention limit is set, so all files are retained");
         }
 
         if (replicaTimeoutNs < 2 * heartbeatIntervalNs)
@@ -429,7 +429,7 @@ public record NodeConfig(
         if (null != member)
         {
             throw settings.wrong(endpoint.key(), endpoint.value(), "is a port of coordinator " + member + ", which uses " +
-                GroupMembers.PORT_COUNT + " from its own on: set another one");
+                GroupMembers.PORT_COUNT + " consecutive ports: choose another port");
         }
     }
 
@@ -441,27 +441,28 @@ public record NodeConfig(
         if (0 != market.failoverAfterNs() && market.failoverAfterNs() < 3 * heartbeatIntervalNs)
         {
             throw settings.wrong(key, after, "is less than three heartbeat intervals of " +
-                SystemUtil.formatDuration(heartbeatIntervalNs) + "; 0 leaves it to an operator");
+                SystemUtil.formatDuration(heartbeatIntervalNs) + "; use 0 to disable automatic failover");
         }
 
         final StandbyLost lost = market.degrades() ? standbyLost(settings, market.name()) : StandbyLost.STOP;
         if (0 != market.failoverAfterNs() && StandbyLost.DEGRADE == lost)
         {
             throw settings.wrong(key, after, "is set, but the owner of market '" + market.name() +
-                "' may go on alone, and then its standby may not: set " + key(settings, market.name(), LOST) +
-                "=STOP, or leave this out");
+                "' may run degraded, so its standby may not take over: set " + key(settings, market.name(), LOST) +
+                "=STOP, or remove this setting");
         }
 
         if (StandbyLost.ARBITER == lost && null == group)
         {
-            throw settings.wrong(key(settings, market.name(), LOST), lost.name(), "leaves it to a group of coordinators which " +
-                "node goes on alone, and none is named: set " + CoordinatorConfig.MEMBERS);
+            throw settings.wrong(key(settings, market.name(), LOST), lost.name(), "requires coordinators to decide which node " +
+                "may run degraded, but none are configured: set " + CoordinatorConfig.MEMBERS);
         }
 
         if (StandbyLost.ARBITER == lost && 0 == market.failoverAfterNs())
         {
-            throw settings.wrong(key, after, "keeps the standby of market '" + market.name() + "' from going on by itself, so " +
-                "there is nothing to decide: leave this out, or set " + key(settings, market.name(), LOST) + "=DEGRADE");
+            throw settings.wrong(key, after, "disables automatic failover for market '" + market.name() +
+                "', so the coordinators have nothing to decide: remove this setting, or set " + key(settings, market.name(),
+                LOST) + "=DEGRADE");
         }
     }
 
@@ -481,7 +482,7 @@ public record NodeConfig(
         }
         catch (final NumberFormatException ex)
         {
-            throw settings.wrong("aeron.timer.interval", beat, "cannot be read: " + ex.getMessage());
+            throw settings.wrong("aeron.timer.interval", beat, "cannot be parsed: " + ex.getMessage());
         }
     }
 
@@ -555,19 +556,19 @@ public record NodeConfig(
             final String endpoint = settings.text(endpointKey, null);
             if (!Endpoint.isHostAndPort(endpoint))
             {
-                throw settings.wrong(endpointKey, endpoint, "is not host:port, with a port of 1 to " + Endpoint.PORT_MAX);
+                throw settings.wrong(endpointKey, endpoint, "is not host:port with a port from 1 to " + Endpoint.PORT_MAX);
             }
 
             for (final NodeAddress other : nodes.values())
             {
                 if (other.id == id)
                 {
-                    throw settings.wrong(idKey, Integer.toString(id), "is the id of node " + other.name + " too");
+                    throw settings.wrong(idKey, Integer.toString(id), "is also the id of node " + other.name);
                 }
 
                 if (other.endpoint.equals(endpoint))
                 {
-                    throw settings.wrong(endpointKey, endpoint, "is the endpoint of node " + other.name + " too");
+                    throw settings.wrong(endpointKey, endpoint, "is also the endpoint of node " + other.name);
                 }
             }
 
@@ -590,7 +591,7 @@ public record NodeConfig(
         final String clients = settings.text(key, "");
         if (!clients.isEmpty() && !Endpoint.isHostAndPort(clients))
         {
-            throw settings.wrong(key, clients, "is not host:port, with a port of 1 to " + Endpoint.PORT_MAX);
+            throw settings.wrong(key, clients, "is not host:port with a port from 1 to " + Endpoint.PORT_MAX);
         }
 
         return clients;
@@ -606,8 +607,8 @@ public record NodeConfig(
                 if (node.clients.equals(other.endpoint) ||
                     (node.id != other.id && !node.clients.isEmpty() && node.clients.equals(other.clients)))
                 {
-                    throw settings.wrong(node.forClients().key(), node.clients, "is set for " +
-                        (node.clients.equals(other.endpoint) ? other.forPeers().key() : other.forClients().key()) + " too");
+                    throw settings.wrong(node.forClients().key(), node.clients, "is also the value of " +
+                        (node.clients.equals(other.endpoint) ? other.forPeers().key() : other.forClients().key()));
                 }
             }
         }
@@ -629,7 +630,7 @@ public record NodeConfig(
             catch (final IllegalArgumentException ex)
             {
                 throw settings.wrong(
-                    "belay.markets", settings.text("belay.markets", null), "cannot be: " + ex.getMessage());
+                    "belay.markets", settings.text("belay.markets", null), "is invalid: " + ex.getMessage());
             }
 
             markets.add(market(settings, nodes, name, id));
@@ -666,15 +667,14 @@ public record NodeConfig(
             if (!standby.isEmpty() && !isForOthers)
             {
                 throw settings.wrong(standbyKey, standby,
-                    "names a standby, but W of market '" + name + "' is 1; say '" + NOBODY + "', or leave it out");
+                    "names a standby, but market '" + name + "' has W=1; set it to '" + NOBODY + "', or remove it");
             }
 
             for (final String suffix : List.of(LOST, AFTER, FAILOVER, REPLACE))
             {
                 if (settings.isSet(own(name, suffix)))
                 {
-                    settings.note(own(name, suffix), "changes nothing: W of market '" + name +
-                        "' is 1, so it has no standby to lose");
+                    settings.note(own(name, suffix), "has no effect: market '" + name + "' has W=1 and no standby");
                 }
             }
 
@@ -683,13 +683,13 @@ public record NodeConfig(
 
         if (standby.isEmpty())
         {
-            throw new ConfigException("'" + standbyKey + "' is not set, but W of market '" + name + "' is 2");
+            throw new ConfigException("'" + standbyKey + "' is not set, but market '" + name + "' has W=2");
         }
 
         requireNode(settings, nodes, standbyKey, standby);
         if (standby.equals(owner))
         {
-            throw settings.wrong(standbyKey, standby, "is the owner of market '" + name + "' too");
+            throw settings.wrong(standbyKey, standby, "is also the owner of market '" + name + "'");
         }
 
         final boolean isArbitrated = StandbyLost.ARBITER == standbyLost(settings, name);
@@ -727,7 +727,7 @@ public record NodeConfig(
     {
         if (!nodes.containsKey(name))
         {
-            throw settings.wrong(key, name, "is none of the nodes configured: " + String.join(", ", nodes.keySet()));
+            throw settings.wrong(key, name, "is not one of the configured nodes: " + String.join(", ", nodes.keySet()));
         }
     }
 

@@ -86,8 +86,9 @@ public final class NodeCoordinator implements AutoCloseable
         }
         catch (final CoordinatorRefusedException ex)
         {
-            throw new NodeRefusedException(NodeFailure.Kind.NOT_USABLE, ex.getMessage() + "; this node runs that coordinator, " +
-                "as " + CoordinatorConfig.MEMBER + "=" + config.name() + " says: leave that out where another process does", ex);
+            throw new NodeRefusedException(NodeFailure.Kind.NOT_USABLE, ex.getMessage() + "; this node runs the coordinator " +
+                "because of " + CoordinatorConfig.MEMBER + "=" + config.name() +
+                ": remove that setting if another process runs it", ex);
         }
 
         thread = Daemons.create("belay-coordinator", () -> run(member));
@@ -145,7 +146,7 @@ public final class NodeCoordinator implements AutoCloseable
                     LockSupport.park(this);
                 }
 
-                loss = loss("has ended by itself", null);
+                loss = loss("stopped unexpectedly", null);
             }
             catch (final Throwable ex) // A full tmpfs causes an Error, and Agrona throws undeclared checked exceptions.
             {
@@ -168,8 +169,8 @@ public final class NodeCoordinator implements AutoCloseable
 
     private IllegalStateException loss(final String what, final Throwable cause)
     {
-        return new IllegalStateException("coordinator " + config.name() + " " + what + "; the node goes on without it, and " +
-            "starts it again every " + TimeUnit.NANOSECONDS.toSeconds(RETRY_NS) + " s", cause);
+        return new IllegalStateException("coordinator " + config.name() + " " + what + "; the node continues without it, and " +
+            "tries to restart it every " + TimeUnit.NANOSECONDS.toSeconds(RETRY_NS) + " s", cause);
     }
 
     private void onEnd()
@@ -208,10 +209,11 @@ public final class NodeCoordinator implements AutoCloseable
             return "coordinator " + name + ": " + text;
         }
 
-        final String meaning = text.matches("(?is).*(storage|no space).*") ? "has no room on its disk or in /dev/shm: make some" :
-            text.matches("(?is).*(unknown ?host|unresolved).*") ? "knows no address of a host: check the name service" :
-            text.matches("(?is).*(timeout|heartbeat).*") ? "has waited too long: see whether its machine or disk is overloaded" :
-            "has met a fault: start it again if 'belay cluster status' shows it away or behind";
+        final String meaning = text.matches("(?is).*(storage|no space).*") ? "is out of space on its disk or in /dev/shm: free " +
+            "some space" :
+            text.matches("(?is).*(unknown ?host|unresolved).*") ? "cannot resolve a host name: check the name service" :
+            text.matches("(?is).*(timeout|heartbeat).*") ? "timed out: check whether its machine or disk is overloaded" :
+            "reported an error: restart it if 'belay cluster status' shows it as away or behind";
 
         return "coordinator " + name + " " + meaning + " (" + text.replaceFirst("^(ERROR|FATAL) - ", "") + ")";
     }
@@ -239,7 +241,7 @@ public final class NodeCoordinator implements AutoCloseable
 
     private synchronized void onBack(final IllegalStateException loss)
     {
-        final String text = "coordinator " + config.name() + " runs again";
+        final String text = "coordinator " + config.name() + " is running again";
         if (null == errors)
         {
             err.println("belay: " + text);

@@ -693,8 +693,8 @@ public record NodeStatus(
             final Path cnc = Path.of(mark.aeronDirectory(), CncFileDescriptor.CNC_FILE);
             if (isMarked && counters.isEmpty() && Permission.isMissing(cnc))
             {
-                throw new UncheckedIOException("node " + mark.nodeName() + " runs with pid " + livePid +
-                    ", but how it is cannot be seen: " + Permission.refusal(cnc), new AccessDeniedException(cnc.toString()));
+                throw new UncheckedIOException("node " + mark.nodeName() + " is running with pid " + livePid +
+                    ", but its status cannot be read: " + Permission.refusal(cnc), new AccessDeniedException(cnc.toString()));
             }
 
             final MarketTable.Contents table = counters.isEmpty() ?
@@ -750,7 +750,7 @@ public record NodeStatus(
         }
         catch (final IOException ex)
         {
-            throw new UncheckedIOException("it cannot be seen whether a node runs in " + directory + ": " + ex, ex);
+            throw new UncheckedIOException("cannot determine whether a node is running in " + directory + ": " + ex, ex);
         }
     }
 

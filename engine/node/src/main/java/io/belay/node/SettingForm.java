@@ -15,10 +15,10 @@ public record SettingForm(Kind kind, String range, String fallback)
     /** The type of a setting's value. */
     public enum Kind
     {
-        TEXT("a text"),
+        TEXT("a string"),
         PATH("a path"),
-        SIZE("bytes, also with k, m or g"),
-        DURATION("a time in ns, us, ms, s, m, h or d"),
+        SIZE("a size in bytes, optionally with k, m or g"),
+        DURATION("a duration in ns, us, ms, s, m, h or d"),
         COUNT("a whole number"),
         CHOICE("one of");
 

@@ -118,7 +118,7 @@ public final class Settings
             final DriverSetting ofFile = ofFiles.get(key);
             if (null != ofFile && UnknownKeys.isOfEnvironment(setting) && !setting.value().equals(ofFile.value()))
             {
-                notes.add(setting + " wins over " + ofFile);
+                notes.add(setting + " overrides " + ofFile);
             }
         }
     }
@@ -165,7 +165,7 @@ public final class Settings
         }
         catch (final NoSuchFileException ex)
         {
-            throw new ConfigException("cannot read the property file " + file + ": there is no such file");
+            throw new ConfigException("cannot read the property file " + file + ": the file does not exist");
         }
         catch (final IllegalArgumentException ex)
         {
@@ -174,7 +174,7 @@ public final class Settings
         catch (final IOException ex)
         {
             throw new ConfigException("cannot read the property file " + file + ": " +
-                (Files.isDirectory(file) ? "it is a directory" : ex));
+                (Files.isDirectory(file) ? "the path is a directory" : ex));
         }
     }
 
@@ -320,7 +320,7 @@ public final class Settings
         final String text = given(key, fallback);
         if (text.contains("${"))
         {
-            throw wrong(key, text, "names a variable, and nothing is put in its place here; write what it stands for");
+            throw wrong(key, text, "contains a variable reference, which is not expanded; write the value itself");
         }
 
         return text;
@@ -521,7 +521,7 @@ public final class Settings
             names.add(constant.name().toLowerCase(Locale.ROOT).replace('_', '-'));
         }
 
-        throw wrong(key, text, "is none of " + String.join(", ", names));
+        throw wrong(key, text, "is not one of " + String.join(", ", names));
     }
 
     /**

@@ -20,7 +20,7 @@ class CoordinatorWordsTest
     @Test
     void shouldSayWhatToDoBeforeAeronsWords()
     {
-        assertEquals("coordinator c1 has no room on its disk or in /dev/shm: make some (insufficient usable storage)",
+        assertEquals("coordinator c1 is out of space on its disk or in /dev/shm: free some space (insufficient usable storage)",
             NodeCoordinator.inWords("c1", new AeronException("insufficient usable storage")));
         assertEquals("coordinator c1: it starts again",
             NodeCoordinator.inWords("c1", new IllegalStateException("it starts again")));

@@ -41,7 +41,7 @@ class NodeConfigTest
     void shouldRefuseWhenItIsNotSaidWhichNodeThisIs()
     {
         assertEquals("'belay.node' is not set; it has no default", refusal(new ConfigText().without("belay.node")));
-        assertEquals("'belay.node=gamma' (properties) is none of the nodes configured: alpha, beta",
+        assertEquals("'belay.node=gamma' (properties) is not one of the configured nodes: alpha, beta",
             refusal(new ConfigText().with("belay.node", "gamma")));
     }
 
@@ -57,9 +57,9 @@ class NodeConfigTest
     @Test
     void shouldRefuseWhenTwoNodesShareAnIdOrAnEndpoint()
     {
-        assertEquals("'belay.node.beta.id=1' (properties) is the id of node alpha too",
+        assertEquals("'belay.node.beta.id=1' (properties) is also the id of node alpha",
             refusal(new ConfigText().with("belay.node.beta.id", "1")));
-        assertEquals("'belay.node.beta.endpoint=localhost:9001' (properties) is the endpoint of node alpha too",
+        assertEquals("'belay.node.beta.endpoint=localhost:9001' (properties) is also the endpoint of node alpha",
             refusal(new ConfigText().with("belay.node.beta.endpoint", "localhost:9001")));
     }
 
@@ -67,11 +67,11 @@ class NodeConfigTest
     @Test
     void shouldRefuseAPlaceForClientsThatIsNoneOrAnothers()
     {
-        assertEquals("'belay.node.beta.clients=9003' (properties) is not host:port, with a port of 1 to 65535",
+        assertEquals("'belay.node.beta.clients=9003' (properties) is not host:port with a port from 1 to 65535",
             refusal(new ConfigText().with("belay.node.beta.clients", "9003")));
-        assertEquals("'belay.node.beta.clients=localhost:9002' (properties) is set for belay.node.beta.endpoint too",
+        assertEquals("'belay.node.beta.clients=localhost:9002' (properties) is also the value of belay.node.beta.endpoint",
             refusal(new ConfigText().with("belay.node.beta.clients", "localhost:9002")));
-        assertEquals("'belay.node.alpha.clients=localhost:9003' (properties) is set for belay.node.beta.clients too",
+        assertEquals("'belay.node.alpha.clients=localhost:9003' (properties) is also the value of belay.node.beta.clients",
             refusal(new ConfigText()
                 .with("belay.node.alpha.clients", "localhost:9003").with("belay.node.beta.clients", "localhost:9003")));
         assertEquals("'belay.node.gamma.id' is not set; it has no default",
@@ -83,7 +83,7 @@ class NodeConfigTest
         "localhost:65536", "localhost:99999"})
     void shouldRefuseAnEndpointWhenItIsNotHostAndPort(final String endpoint)
     {
-        assertEquals("'belay.node.beta.endpoint=" + endpoint + "' (properties) is not host:port, with a port of 1 to " +
+        assertEquals("'belay.node.beta.endpoint=" + endpoint + "' (properties) is not host:port with a port from 1 to " +
             "65535", refusal(new ConfigText().with("belay.node.beta.endpoint", endpoint)));
     }
 
@@ -105,7 +105,7 @@ class NodeConfigTest
         "belay.frame.length.max,1025k,between 1 and 1m",
         "belay.frame.length.max,0,between 1 and 1m",
         "belay.driver.timeout,1ms,between 100ms and",
-        "belay.driver.timeout,999ms,less than the 1s between two signs of life of a media driver",
+        "belay.driver.timeout,999ms,less than the media driver's heartbeat interval of 1s",
         "aeron.timer.interval,quick,should end with",
         "belay.frame.length.max,-1,size",
         "belay.journal.cycle.length,1m,between 4m",
@@ -117,13 +117,13 @@ class NodeConfigTest
         "belay.readers.keep.bytes,63m,less than one file",
         "belay.journal.retention.age,1y,number with a unit",
         "belay.journal.retention.age,1,number with a unit",
-        "belay.journal.retention.age,1us,less than 1ms; 0 keeps all",
+        "belay.journal.retention.age,1us,less than 1ms; use 0 for no age limit",
         "belay.replica.timeout,5,number with a unit",
         "belay.heartbeat.interval,0ms,between 1ms and",
         "belay.replica.timeout,150ms,two heartbeat intervals of 100ms",
-        "belay.threading,both,none of dedicated",
-        "belay.idle.strategy,sleep,none of adaptive",
-        "belay.driver.profile,fast,none of dev",
+        "belay.threading,both,not one of dedicated",
+        "belay.idle.strategy,sleep,not one of adaptive",
+        "belay.driver.profile,fast,not one of dev",
         "belay.driver.embedded,maybe,neither true nor false"})
     void shouldNameKeyAndReasonWhenAValueCannotBe(final String key, final String value, final String reason)
     {
@@ -135,8 +135,8 @@ class NodeConfigTest
     @Test
     void shouldRefuseAStreamThatTheLongestFrameDoesNotFit()
     {
-        assertEquals("'belay.frame.length.max=1m' (default) does not fit into a message of the WAL, which is an " +
-            "eighth of belay.wal.term.length=1m; 2m carries every frame",
+        assertEquals("'belay.frame.length.max=1m' (default) does not fit into a WAL message, which is limited to an eighth of " +
+            "belay.wal.term.length=1m; a term length of 2m is enough for any frame",
             refusal(new ConfigText().with("belay.wal.term.length", "1m")));
     }
 
@@ -153,7 +153,7 @@ class NodeConfigTest
     {
         for (final int length : new int[]{65, 100_000})
         {
-            assertEquals("'belay.node." + "n".repeat(64) + "….…': a node's name is 1 to 64 letters, digits or ._-",
+            assertEquals("'belay.node." + "n".repeat(64) + "….…': a node name must consist of 1 to 64 letters, digits or ._-",
                 refusal(new ConfigText().with("belay.node." + "n".repeat(length) + ".id", "3")));
         }
     }
@@ -164,7 +164,7 @@ class NodeConfigTest
         assertEquals("'belay.markets' is not set; it has no default",
             refusal(new ConfigText().without("belay.markets")));
         final String message = refusal(new ConfigText().with("belay.markets", "A,,B"));
-        assertTrue(message.startsWith("'belay.markets=A,,B' (properties) cannot be: market name ''"), message);
+        assertTrue(message.startsWith("'belay.markets=A,,B' (properties) is invalid: market name ''"), message);
     }
 
     @Test
@@ -186,7 +186,7 @@ class NodeConfigTest
         final Settings settings = new ConfigText().with("belay.driver.profile", "low-latency").settings();
         NodeConfig.from(settings);
         assertEquals(1, settings.warnings().size());
-        assertTrue(settings.warnings().get(0).contains("changes nothing"), settings.warnings()::toString);
+        assertTrue(settings.warnings().get(0).contains("has no effect"), settings.warnings()::toString);
     }
 
     /** Such a file started a node before, too. */
@@ -196,8 +196,8 @@ class NodeConfigTest
         final Settings settings = new ConfigText()
             .with("belay.market.BTC-USD.w", "1").with("belay.market.BTC-USD.standby.lost", "DEGRADE").settings();
         NodeConfig.from(settings);
-        assertEquals(List.of("'belay.market.BTC-USD.standby.lost=DEGRADE' (properties) changes nothing: W of market " +
-            "'BTC-USD' is 1, so it has no standby to lose"), settings.warnings());
+        assertEquals(List.of("'belay.market.BTC-USD.standby.lost=DEGRADE' (properties) has no effect: market 'BTC-USD' has W=1 " +
+            "and no standby"), settings.warnings());
     }
 
     @Test
@@ -211,8 +211,8 @@ class NodeConfigTest
     @Test
     void shouldRefuseToFailOverWhereTheOwnerMayGoOnAlone()
     {
-        assertEquals("'belay.market.failover.after=1s' (properties) is set, but the owner of market 'BTC-USD' may go on alone, " +
-            "and then its standby may not: set belay.market.standby.lost=STOP, or leave this out",
+        assertEquals("'belay.market.failover.after=1s' (properties) is set, but the owner of market 'BTC-USD' may run " +
+            "degraded, so its standby may not take over: set belay.market.standby.lost=STOP, or remove this setting",
             refusal(new ConfigText()
                 .with("belay.market.failover.after", "1s").with("belay.market.standby.lost", "DEGRADE")));
     }
@@ -221,13 +221,13 @@ class NodeConfigTest
     void shouldRefuseToLeaveItToCoordinatorsWhoAreNotNamedOrHaveNothingToDecide()
     {
         final ConfigText text = new ConfigText().with("belay.market.standby.lost", "ARBITER");
-        assertEquals("'belay.market.standby.lost=ARBITER' (properties) leaves it to a group of coordinators which node goes on " +
-            "alone, and none is named: set belay.coordination.members", refusal(text));
+        assertEquals("'belay.market.standby.lost=ARBITER' (properties) requires coordinators to decide which node may run " +
+            "degraded, but none are configured: set belay.coordination.members", refusal(text));
         assertEquals("'belay.coordination.members=c1@a:1,c2@b:1' (properties) names 2 members; a group has 1, 3 or 5: it " +
             "decides as long as more than half of them are there, and an even number bears no more losses than one less",
             refusal(text.with("belay.coordination.members", "c1@a:1,c2@b:1")));
-        assertEquals("'belay.market.failover.after=0ns' (properties) keeps the standby of market 'BTC-USD' from going on by " +
-            "itself, so there is nothing to decide: leave this out, or set belay.market.standby.lost=DEGRADE",
+        assertEquals("'belay.market.failover.after=0ns' (properties) disables automatic failover for market 'BTC-USD', so the " +
+            "coordinators have nothing to decide: remove this setting, or set belay.market.standby.lost=DEGRADE",
             refusal(text.with("belay.coordination.members", "c1@a:1").with("belay.market.failover.after", "0s")));
     }
 
@@ -237,9 +237,9 @@ class NodeConfigTest
     {
         final ConfigText text = new ConfigText().with("belay.coordination.members", "c1@localhost:8997");
         assertEquals("'belay.node.alpha.endpoint=localhost:9001' (properties) is a port of coordinator c1@localhost:8997, " +
-            "which uses 5 from its own on: set another one", refusal(text));
+            "which uses 5 consecutive ports: choose another port", refusal(text));
         assertEquals("'belay.node.beta.clients=localhost:9007' (properties) is a port of coordinator c1@localhost:9003, " +
-            "which uses 5 from its own on: set another one",
+            "which uses 5 consecutive ports: choose another port",
             refusal(text
                 .with("belay.coordination.members", "c1@localhost:9003").with("belay.node.beta.clients", "localhost:9007")));
         assertTrue(refusal(text.with("belay.node.beta.clients", "127.0.0.1:9007")).contains("is a port of coordinator c1"));
@@ -276,8 +276,8 @@ class NodeConfigTest
     @Test
     void shouldRefuseToTakeAnOwnerForDeadThatHasMissedOneHeartbeat()
     {
-        assertEquals("'belay.market.failover.after=200ms' (properties) is less than three heartbeat intervals of 100ms; 0 " +
-            "leaves it to an operator", refusal(new ConfigText().with("belay.market.failover.after", "200ms")));
+        assertEquals("'belay.market.failover.after=200ms' (properties) is less than three heartbeat intervals of 100ms; use 0 " +
+            "to disable automatic failover", refusal(new ConfigText().with("belay.market.failover.after", "200ms")));
     }
 
     /** What is listed holds every default too, and they must go together. */
@@ -314,7 +314,7 @@ class NodeConfigTest
     @Test
     void shouldRefuseTwoMarketsOfOneName()
     {
-        assertEquals("'belay.markets=A, B ,A' (properties) cannot be: market 'A' is named twice",
+        assertEquals("'belay.markets=A, B ,A' (properties) is invalid: market 'A' is named twice",
             refusal(new ConfigText().with("belay.markets", "A, B ,A")));
     }
 
@@ -328,11 +328,11 @@ class NodeConfigTest
     @Test
     void shouldRefuseAMarketWhoseNodesAreUnknownOrTheSame()
     {
-        assertEquals("'belay.market.owner=gamma' (properties) is none of the nodes configured: alpha, beta",
+        assertEquals("'belay.market.owner=gamma' (properties) is not one of the configured nodes: alpha, beta",
             refusal(new ConfigText().with("belay.market.owner", "gamma")));
-        assertEquals("'belay.market.standby=gamma' (properties) is none of the nodes configured: alpha, beta",
+        assertEquals("'belay.market.standby=gamma' (properties) is not one of the configured nodes: alpha, beta",
             refusal(new ConfigText().with("belay.market.standby", "gamma")));
-        assertEquals("'belay.market.standby=alpha' (properties) is the owner of market 'BTC-USD' too",
+        assertEquals("'belay.market.standby=alpha' (properties) is also the owner of market 'BTC-USD'",
             refusal(new ConfigText().with("belay.market.standby", "alpha")));
         assertEquals("'belay.market.owner' is not set; it has no default",
             refusal(new ConfigText().without("belay.market.owner")));
@@ -341,10 +341,10 @@ class NodeConfigTest
     @Test
     void shouldRefuseAStandbyThatWDoesNotCallFor()
     {
-        assertEquals("'belay.market.standby' is not set, but W of market 'BTC-USD' is 2",
+        assertEquals("'belay.market.standby' is not set, but market 'BTC-USD' has W=2",
             refusal(new ConfigText().without("belay.market.standby")));
-        assertEquals("'belay.market.standby=beta' (properties) names a standby, but W of market 'BTC-USD' is 1; " +
-            "say 'none', or leave it out", refusal(new ConfigText().with("belay.market.w", "1")));
+        assertEquals("'belay.market.standby=beta' (properties) names a standby, but market 'BTC-USD' has W=1; set it to " +
+            "'none', or remove it", refusal(new ConfigText().with("belay.market.w", "1")));
     }
 
     @Test

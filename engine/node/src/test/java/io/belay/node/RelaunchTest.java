@@ -73,7 +73,7 @@ class RelaunchTest
             final NodeRefusedException refusal = assertThrows(NodeRefusedException.class, () -> cluster.start(ALPHA));
             assertEquals(NodeFailure.Kind.JOURNAL_FAILED, refusal.kind());
             assertEquals("the journal in " + node.directory() +
-                " has failed; start the node again, it then verifies and recovers it", refusal.getMessage());
+                " has failed; restart the node, which will verify and recover the journal", refusal.getMessage());
 
             final Properties byALink = cluster.properties(ALPHA);
             byALink.setProperty(

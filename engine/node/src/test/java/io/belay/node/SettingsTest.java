@@ -47,7 +47,7 @@ class SettingsTest
     {
         final Path file = folder.resolve("missing.properties");
         final String message = refusal(() -> Settings.load(List.of(file), Map.of(), new Properties()));
-        assertEquals("cannot read the property file " + file + ": there is no such file", message);
+        assertEquals("cannot read the property file " + file + ": the file does not exist", message);
     }
 
     @Test
@@ -81,7 +81,7 @@ class SettingsTest
     {
         assertEquals("'belay.a' is not set; it has no default",
             refusal(() -> Settings.of(new Properties()).text("belay.a", null)));
-        assertEquals("'belay.dir' is not set; it has no default. Was it meant by 'belay.dri' (properties)?",
+        assertEquals("'belay.dir' is not set; it has no default. Is 'belay.dri' (properties) a misspelling of it?",
             refusal(() -> of("belay.dri", "/data").text("belay.dir", null)));
         assertEquals("'belay.a' is not set; it has no default",
             refusal(() -> of("belay.a", "  ").text("belay.a", null)));
@@ -151,7 +151,7 @@ class SettingsTest
     @Test
     void shouldListTheChoicesWhenOneIsUnknown()
     {
-        assertEquals("'belay.a=green' (properties) is none of red, dark-blue",
+        assertEquals("'belay.a=green' (properties) is not one of red, dark-blue",
             refusal(() -> of("belay.a", "green").choice("belay.a", Colour.class, Colour.RED)));
     }
 
@@ -227,7 +227,7 @@ class SettingsTest
             List.of(), Map.of("BELYA_MARKET_W", "1", "DELAY_MARKET_W", "1", "AERON_DIR", "x"), new Properties());
         variables.text("belay.market.w", "2");
         variables.refuseUnknown();
-        assertEquals(List.of("environment variable BELYA_MARKET_W is none of this program's and is ignored; did you mean " +
+        assertEquals(List.of("environment variable BELYA_MARKET_W is not a Belay setting and is ignored; did you mean " +
             "BELAY_MARKET_W, for 'belay.market.w'?"), variables.warnings());
         assertEquals(Map.of(), variables.aeron());
     }
@@ -240,9 +240,9 @@ class SettingsTest
         final Settings settings = Settings.load(List.of(file), Map.of(), new Properties());
         settings.refuseUnknown();
         assertEquals(List.of(
-            "agrona.disable.bounds.checks=true (" + file + ") changes nothing in a node: it is for java itself, as " +
+            "agrona.disable.bounds.checks=true (" + file + ") has no effect in a node's configuration: pass it to the JVM, as " +
                 "JAVA_OPTS=-Dagrona.disable.bounds.checks=true",
-            "aeron.sender.cpu.affinity=3 (" + file + ") is not a key of this Aeron and changes nothing"),
+            "aeron.sender.cpu.affinity=3 (" + file + ") is not a setting of this Aeron version and has no effect"),
             settings.warnings());
     }
 
@@ -262,8 +262,8 @@ class SettingsTest
         assertEquals("alpha", settings.text("belay.node", null));
         assertEquals(Path.of("/a"), settings.path("belay.dir"));
         assertEquals(List.of(
-            "belay.node=alpha (environment variable BELAY_NODE) wins over belay.node=beta (" + file + ")",
-            "belay.dir=/a (environment variable BELAY_DIR) wins over belay.dir=/b (" + file + ")"), settings.warnings());
+            "belay.node=alpha (environment variable BELAY_NODE) overrides belay.node=beta (" + file + ")",
+            "belay.dir=/a (environment variable BELAY_DIR) overrides belay.dir=/b (" + file + ")"), settings.warnings());
 
         final Map<String, String> defines = Map.of("belay.node", "beta", "belay.dir", "/c");
         assertEquals(List.of(), Settings.load(List.of(file), environment, new Properties(), defines).warnings());
@@ -272,8 +272,8 @@ class SettingsTest
     @Test
     void shouldPutNothingInPlaceOfAVariable()
     {
-        assertEquals("'belay.a=${HOST}:9001' (properties) names a variable, and nothing is put in its place here; " +
-            "write what it stands for", refusal(() -> of("belay.a", "${HOST}:9001").text("belay.a", null)));
+        assertEquals("'belay.a=${HOST}:9001' (properties) contains a variable reference, which is not expanded; write the " +
+            "value itself", refusal(() -> of("belay.a", "${HOST}:9001").text("belay.a", null)));
         assertEquals("'belay.dir=~/belay' (properties) begins with ~, which only a shell replaces; write the whole path",
             refusal(() -> of("belay.dir", "~/belay").path("belay.dir")));
         assertEquals("'aeron.dir=~/shm' (properties) begins with ~, which only a shell replaces; write the whole path",
@@ -290,9 +290,9 @@ class SettingsTest
         settings.text("belay.dir", null);
         settings.refuseUnknown();
         assertEquals(List.of(
-            "environment variable BELAY_HEARTBEET is none of this program's and is ignored; did you mean " +
+            "environment variable BELAY_HEARTBEET is not a Belay setting and is ignored; did you mean " +
                 "BELAY_HEARTBEAT, for 'belay.heartbeat'?",
-            "environment variable BELAY_PORT_8080_TCP_ADDR is none of this program's and is ignored"),
+            "environment variable BELAY_PORT_8080_TCP_ADDR is not a Belay setting and is ignored"),
             settings.unknownEnvironment());
     }
 

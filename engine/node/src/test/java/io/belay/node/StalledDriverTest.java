@@ -49,7 +49,7 @@ class StalledDriverTest
             invoker.join();
 
             assertEquals(4, refusal.kind().exitCode(), refusal.getMessage());
-            assertTrue(refusal.getMessage().contains("stopped answering"), refusal.getMessage());
+            assertTrue(refusal.getMessage().contains("stopped responding"), refusal.getMessage());
         }
     }
 

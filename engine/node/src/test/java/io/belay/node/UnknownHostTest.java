@@ -74,7 +74,7 @@ class UnknownHostTest
         alpha.awaitLive("ETH-USD");
         assertEquals(1, alpha.market("ETH-USD").w(), "by its policy it goes on alone");
         final String words = "belay.node.beta.endpoint=" + cluster.get("belay.node.beta.endpoint") +
-            ": no address is known for this host now; its name is looked up until there is one";
+            ": the host name cannot be resolved; retrying until it can";
         assertTrue(alpha.err().contains(words), alpha.err());
         assertTrue(alpha.status().errors().stream().anyMatch((error) -> error.firstLine().contains(words)),
             () -> alpha.status().errors().toString());

@@ -42,8 +42,8 @@ class KvSettingsTest
         "kv.a.markets=unknown                                           | is not in belay.markets",
         "kv.a.markets=                                                  | belay.kv.a.markets",
         "kv.a.markets=limits,other                                      | name only one",
-        "kv.a.markets=limits kv.b.markets=limits                        | give each one of its own",
-        "kv.a.markets=limits files.market=limits                        | give each one of its own",
+        "kv.a.markets=limits kv.b.markets=limits                        | give each store its own market",
+        "kv.a.markets=limits files.market=limits                        | give each store its own market",
         "kv.a/b.markets=limits                                          | 1 to 32 letters",
         "kv.a.b.markets=limits                                          | belay.kv.a.b.markets",
         "kv.a.size=1g                                                   | belay.kv.a.markets",
@@ -53,8 +53,8 @@ class KvSettingsTest
         "kv.a.markets=limits kv.a.history=30                            | belay.kv.a.history",
         "kv.a.markets=limits kv.a.snapshot.interval=0s                  | belay.kv.a.snapshot.interval",
         "node.alpha.kv=20130                                            | is not host:port",
-        "node.alpha.kv=127.0.0.1:20130 node.beta.kv=127.0.0.1:20130     | a port of its own",
-        "node.alpha.kv=127.0.0.1:20130 node.alpha.clients=127.0.0.1:20130 | a port of its own"})
+        "node.alpha.kv=127.0.0.1:20130 node.beta.kv=127.0.0.1:20130     | already used by another setting",
+        "node.alpha.kv=127.0.0.1:20130 node.alpha.clients=127.0.0.1:20130 | already used by another setting"})
     void shouldBeRefusedByTheNodeAndByTheProcess(final String lines, final String words)
     {
         assertRefused(ConfigException.class, words, () -> new KvSettings(settings(lines)));

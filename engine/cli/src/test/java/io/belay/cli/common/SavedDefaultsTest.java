@@ -67,7 +67,7 @@ class SavedDefaultsTest
     void shouldRefuseASavedValueThatIsMisspeltOrNoFolder() throws IOException
     {
         Files.writeString(own, "aeron.dri=/a");
-        assertTrue(run(ExitCodes.USAGE, "append", "--market", "A").contains("Was it meant by 'aeron.dri' (" + own));
+        assertTrue(run(ExitCodes.USAGE, "append", "--market", "A").contains("Is 'aeron.dri' (" + own));
         Files.writeString(own, "aeron.dir=~/a");
         assertTrue(run(ExitCodes.USAGE, "append", "--market", "A").contains("begins with ~"));
         assertTrue(run(ExitCodes.OK, "append", "--help").contains("begins with ~"));
@@ -150,9 +150,9 @@ class SavedDefaultsTest
         environment.clear();
         Files.writeString(named, "belay.cluster.status=coordinators\n");
         assertTrue(status.apply(none).contains(ofCoordinators));
-        assertTrue(status.apply("belay.cluster.status=old").contains("'belay.cluster.status=old' (-D) is none of all, coord"));
+        assertTrue(status.apply("belay.cluster.status=old").contains("'belay.cluster.status=old' (-D) is not one of all, coord"));
         Files.writeString(named, "belay.cluster.stauts=coordinators\n");
-        assertTrue(status.apply(none).contains("Was it meant by 'belay.cluster.stauts'"));
+        assertTrue(status.apply(none).contains("Is 'belay.cluster.stauts'"));
     }
 
     @Test

@@ -82,8 +82,8 @@ class ConfigCommandTest
         final CommandRun run = assertEnds(0, "config", "check", file);
 
         assertEquals(new CommandRun(0,
-            file + ": node alpha would start in /var/lib/belay/alpha, as the service sets it\n" +
-            file + ": node beta would start in /var/lib/belay/beta, as the service sets it\n", ""), run);
+            file + ": node alpha would start in /var/lib/belay/alpha, as set by the systemd unit\n" +
+            file + ": node beta would start in /var/lib/belay/beta, as set by the systemd unit\n", ""), run);
         assertEquals(file + ": node beta would start in /disk\n",
             assertEnds(0, "config", "check", file, "-Dbelay.node=beta", "-Dbelay.dir=/disk").out());
     }
@@ -95,8 +95,8 @@ class ConfigCommandTest
             file("doubt", "belay.readers.keep.bytes=1g", "belay.market.B.w=1", "belay.node.beta.endpoint=far:9002")).err();
 
         assertEquals(3, err.lines().count(), err);
-        assertHas("without retention all is kept belay: WARNING market B has W=1", err);
-        assertHas("WARNING links to other machines are not sealed", err);
+        assertHas("no retention limit is set, so all files are retained belay: WARNING market B has W=1", err);
+        assertHas("WARNING links to other machines are not encrypted", err);
     }
 
     @Test
@@ -147,11 +147,11 @@ class ConfigCommandTest
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"', value = {
-        "belay.disk.timeout|takes a time in ns, us, ms, s, m, h or d: 100ms to 1h default 2s machines may differ in it " +
+        "belay.disk.timeout|takes a duration in ns, us, ms, s, m, h or d: 100ms to 1h default 2s machines may differ in it " +
             "in effect 3s (-D)",
         "belay.threading|in effect SHARED (profile frugal)",
         "belay.node.alpha.endpoint|must agree on it in effect localhost:9001 (FILE)",
-        "belay.dir|/var/lib/belay/alpha (as the service sets it) for alpha in effect /var/lib/belay/beta",
+        "belay.dir|/var/lib/belay/alpha (as set by the systemd unit) for alpha in effect /var/lib/belay/beta",
         "belay.market.A.owner|in effect alpha (FILE)",
         "belay.market.failover.after|in effect 0s (default) for A in effect 1s (FILE) for B",
         "belay.market.C.owner|in effect nothing: 'C' is not in the configuration",

@@ -10,18 +10,18 @@ public final class ExitCodes extends ExitCode
 {
     /** The text that {@code belay help exit-codes} prints. */
     public static final String HELP = """
-        exit codes
-          0    ok
-          1    the answer is no
-          2    wrong command line or configuration
-          3    data are not what was written, or a check failed
-          4    no media driver or no node there
+        Exit status:
+          0    success
+          1    negative result, such as not found, different or unhealthy
+          2    invalid command line or configuration
+          3    corrupt data, or a failed check
+          4    the media driver or the node is unreachable
           5    not every append is durable
-          6    not possible here: directory, port or node in use, no such market
-          70   a defect of this program, or a disk that refused
-          74   standard output cannot be written, as on a full disk
+          6    precondition failed: directory, port or node in use, or no such market
+          70   internal error, or a disk error
+          74   standard output cannot be written, for example on a full disk
           130  interrupted (Ctrl-C)
-          141  standard output was closed, as by head
+          141  standard output was closed, for example by head
           143  terminated (SIGTERM)
         """;
 

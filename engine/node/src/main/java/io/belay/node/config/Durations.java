@@ -69,7 +69,7 @@ public final class Durations
         final long count = AsciiEncoding.parseLongAscii(text, 0, text.length() - 1);
         if (count < 0 || count > unit.convert(Long.MAX_VALUE, TimeUnit.NANOSECONDS))
         {
-            throw new NumberFormatException("no time that can be measured: " + text);
+            throw new NumberFormatException("duration out of range: " + text);
         }
 
         return unit.toNanos(count);

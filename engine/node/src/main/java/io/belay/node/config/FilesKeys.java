@@ -56,7 +56,7 @@ public final class FilesKeys
         Stream.of(".id", ADDRESS).flatMap((suffix) -> settings.between(NODES, suffix).stream()).forEach(this::readAddress);
         if (!from.isEmpty() && !Stream.of(from.split(",", -1)).allMatch(Endpoint::isHostAndPort))
         {
-            throw settings.wrong(FROM, from, "is not host:port of a 'belay serve', or of several with commas between");
+            throw settings.wrong(FROM, from, "is not a comma-separated list of host:port addresses of 'belay serve'");
         }
 
         if (!market.isEmpty())
@@ -82,7 +82,7 @@ public final class FilesKeys
         if (!Endpoint.isHostAndPort(address) || addresses.containsValue(address) || Stream.of(".endpoint", CLIENTS)
             .flatMap(this::all).anyMatch((other) -> other.getValue().equals(address)))
         {
-            throw settings.wrong(key, address, "is not host:port, with a port of its own");
+            throw settings.wrong(key, address, "is not host:port, or is already used by another setting");
         }
 
         addresses.put(node, address);

@@ -56,19 +56,19 @@ public final class KvKeys
         final String market = settings.text(key, null).strip();
         if (!StoreStreams.isName(name))
         {
-            throw settings.wrong(key, market, "cannot be: " + StoreStreams.NAME_IN_WORDS);
+            throw settings.wrong(key, market, "is invalid: " + StoreStreams.NAME_IN_WORDS);
         }
 
         if (market.contains(","))
         {
-            throw settings.wrong(key, market, "names several markets, and a store has one shard: name only one");
+            throw settings.wrong(key, market, "names several markets, but a store has only one shard: name only one");
         }
 
         settings.requireMarket(key, market);
         if (market.equals(settings.text(FilesKeys.MARKET, "")) ||
             stores.stream().anyMatch((other) -> other.market().equals(market)))
         {
-            throw settings.wrong(key, market, "is the market of files or of another store, too: give each one of its own");
+            throw settings.wrong(key, market, "is already used for files or by another store: give each store its own market");
         }
 
         stores.add(new Store(name, market,
@@ -85,7 +85,7 @@ public final class KvKeys
             .flatMap((suffix) -> settings.between(NODES, suffix).stream().map((other) -> NODES + other + suffix))
             .anyMatch((other) -> !other.equals(key) && address.equals(settings.text(other, "")))))
         {
-            throw settings.wrong(key, address, "is not host:port, with a port of its own");
+            throw settings.wrong(key, address, "is not host:port, or is already used by another setting");
         }
 
         nodes.add(new NodeAddresses(node, settings.text(NODES + node + ".clients", ""), address));

@@ -43,7 +43,7 @@ public final class PullSettings
         }
 
         final String risk = "files are served at " + address + " without encryption: anyone who reaches that port can read the " +
-            "announced files, and a cold tier in a directory. ";
+            "published files, and a cold tier in a directory. ";
         if (null == link.secretFile())
         {
             return risk + "Set " + LinkConfig.FILE_KEY + " (see 'belay link'), or " + LinkConfig.MODE_KEY +

@@ -55,7 +55,7 @@ public final class S3Settings
         final String encryption = values.get(ENCRYPTION);
         if (!encryption.matches("|AES256|aws:kms|aws:kms:dsse"))
         {
-            throw settings.wrong(ENCRYPTION, encryption, "is none of AES256, aws:kms, aws:kms:dsse");
+            throw settings.wrong(ENCRYPTION, encryption, "is not one of AES256, aws:kms, aws:kms:dsse");
         }
 
         if (!values.get(KMS_KEY).isEmpty() && !encryption.startsWith("aws:kms"))

@@ -53,7 +53,7 @@ public final class UnknownKeys
         {
             if (AeronKeys.isKnown(setting.key()))
             {
-                sentences.add(setting + " changes nothing in a node: it is for java itself, as JAVA_OPTS=-D" +
+                sentences.add(setting + " has no effect in a node's configuration: pass it to the JVM, as JAVA_OPTS=-D" +
                     setting.key() + "=" + setting.value());
             }
             else if (!known.contains(setting.key()) && !isOfEnvironment(setting))
@@ -82,7 +82,7 @@ public final class UnknownKeys
             throw refusal(setting, nearest);
         }
 
-        return setting + " is not a key of this Aeron and changes nothing" + suggestion(nearest);
+        return setting + " is not a setting of this Aeron version and has no effect" + suggestion(nearest);
     }
 
     /**
@@ -102,7 +102,7 @@ public final class UnknownKeys
     {
         final String nearest = Spelling.nearest(name, known);
 
-        return "environment variable " + name + " is none of this program's and is ignored" + (null == nearest ? "" :
+        return "environment variable " + name + " is not a Belay setting and is ignored" + (null == nearest ? "" :
             "; did you mean " + nearest.toUpperCase(Locale.ROOT).replace('.', '_') + ", for '" + nearest + "'?");
     }
 
@@ -117,7 +117,7 @@ public final class UnknownKeys
         return Stream.concat(settings.stream(), aeron.stream())
             .filter((setting) -> !known.contains(setting.key()) && Spelling.isTypo(key, setting.key()))
             .findFirst()
-            .map((setting) -> ". Was it meant by '" + setting.key() + "' (" + setting.origin() + ")?")
+            .map((setting) -> ". Is '" + setting.key() + "' (" + setting.origin() + ") a misspelling of it?")
             .orElse("");
     }
 

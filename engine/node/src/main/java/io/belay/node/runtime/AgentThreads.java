@@ -80,7 +80,7 @@ final class AgentThreads implements AutoCloseable
         {
             if (!hasFailed && !isToEnd)
             {
-                fail(new IllegalStateException("the thread of " + roleName() + " was interrupted by a stranger"));
+                fail(new IllegalStateException("the thread of " + roleName() + " was interrupted unexpectedly"));
             }
 
             agent.onClose();

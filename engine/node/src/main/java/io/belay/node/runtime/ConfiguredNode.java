@@ -27,7 +27,7 @@ import io.belay.replication.MarketDefinition;
 public record ConfiguredNode(Settings settings, NodeConfig config)
 {
     /** The origin of a value that the packaged systemd unit supplies because the file omits it. */
-    public static final String SERVICE = "as the service sets it";
+    public static final String SERVICE = "as set by the systemd unit";
     /** The suffixes of the {@code belay.market.*} settings that can be set for an individual market. */
     public static final List<String> MARKET_KEYS = NodeConfig.MARKET_KEYS;
 
@@ -79,7 +79,8 @@ public record ConfiguredNode(Settings settings, NodeConfig config)
 
     public static String oneDiskInWords(final MarketDefinition market)
     {
-        return "market " + market.name() + " has W=1: an acknowledged append is on one disk only, and is lost with it";
+        return "market " + market.name() +
+            " has W=1: an acknowledged append is stored on only one disk, and is lost if that disk fails";
     }
 
     /**

@@ -43,7 +43,7 @@ final class CoordinatorLosses implements CoordinatorLog.Listener
         isLost = false;
         if (null == untold)
         {
-            errors.onEnd(loss, "the coordinators answer again");
+            errors.onEnd(loss, "the coordinators are reachable again");
         }
 
         untold = null;

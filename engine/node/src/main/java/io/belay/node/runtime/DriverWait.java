@@ -43,9 +43,9 @@ public final class DriverWait implements AutoCloseable
             isAlive = BelayDriver.isAliveIn(directory);
         }
 
-        err.println("belay: " + (isAlive ? "the media driver in " + directory + " runs, and has not answered yet" :
-            "waits for the media driver in " + directory + "; where none runs, 'belay driver --dir " + directory +
-            "' starts one"));
+        err.println("belay: " + (isAlive ? "the media driver in " + directory + " is running, but has not responded yet" :
+            "waiting for the media driver in " + directory +
+            "; if none is running, start one with 'belay driver --dir " + directory + "'"));
     }
 
     /** Cancels the message, because the driver has responded or the node has stopped waiting. */

@@ -137,7 +137,7 @@ final class HostLookup implements AutoCloseable
     private void report()
     {
         tell(new UnknownHostException(endpoint +
-            ": no address is known for this host now; its name is looked up until there is one"));
+            ": the host name cannot be resolved; retrying until it can"));
     }
 
     private synchronized void tell(final Exception error)

@@ -94,7 +94,7 @@ final class MarketEvents implements OwnerEvents
             case REPAIRING ->
             {
                 market.isPaused = true;
-                tell(market, Event.Kind.PAUSED, "takes no appends without its standby", why, 0);
+                tell(market, Event.Kind.PAUSED, "not accepting appends: the standby is unavailable", why, 0);
             }
             default ->
             {
@@ -112,18 +112,18 @@ final class MarketEvents implements OwnerEvents
         }
         else if (market.isPaused && isOnOneDisk == market.isOnOneDisk)
         {
-            tell(market, Event.Kind.RESUMED, "takes appends again", "its standby holds all", pauseNs);
+            tell(market, Event.Kind.RESUMED, "accepting appends again", "the standby has caught up", pauseNs);
         }
 
         if (isOnOneDisk && !market.isOnOneDisk)
         {
             market.oneDiskNs = nowNs;
-            tell(market, Event.Kind.ONE_DISK, "goes on at W=1", market.hasBeenLive ? market.cause : "",
+            tell(market, Event.Kind.ONE_DISK, "running degraded at W=1", market.hasBeenLive ? market.cause : "",
                 market.hasBeenLive ? pauseNs : 0);
         }
         else if (!isOnOneDisk && market.isOnOneDisk)
         {
-            tell(market, Event.Kind.TWO_DISKS, "is at W=2 again", market.cause, nowNs - market.oneDiskNs);
+            tell(market, Event.Kind.TWO_DISKS, "back at W=2", market.cause, nowNs - market.oneDiskNs);
         }
 
         market.hasBeenLive = true;
@@ -135,12 +135,12 @@ final class MarketEvents implements OwnerEvents
     {
         market.ownedNs = nowNs;
         final boolean isTaken = 0 != market.formerOwnerId && market.formerOwnerId != market.view.ownerNodeId();
-        final String what = isTaken ? "taken over from " + nameOf(market.formerOwnerId) : "owned here";
+        final String what = isTaken ? "taken over from " + nameOf(market.formerOwnerId) : "owned by this node";
         final long tookNs = nowNs - market.haltedNs;
         if (market.isFailover)
         {
             totals.add(NodeTotals.FAILOVERS, 1);
-            tell(market, Event.Kind.FAILOVER, what, "the owner was silent for " +
+            tell(market, Event.Kind.FAILOVER, what, "the owner was unresponsive for " +
                 SystemUtil.formatDuration(market.configured.failoverAfterNs()), market.configured.failoverAfterNs() + tookNs);
         }
         else
@@ -156,7 +156,7 @@ final class MarketEvents implements OwnerEvents
         final int ownerId = market.view.ownerNodeId();
         if (market.hasBeenLive || market.view.establishedNodeId() != market.formerOwnerId || ownerId != market.formerOwnerId)
         {
-            tell(market, Event.Kind.STEPPED_DOWN, 0 == ownerId ? "is not owned here" : "is owned by " + nameOf(ownerId), why,
+            tell(market, Event.Kind.STEPPED_DOWN, 0 == ownerId ? "not owned by this node" : "owned by " + nameOf(ownerId), why,
                 market.hasBeenLive ? nowNs - market.ownedNs : 0);
         }
 

@@ -85,7 +85,7 @@ public final class Namesakes
             {
                 isSaid = true;
                 err.println("belay: " + earlier.values().iterator().next().words +
-                    " has used this media driver and is silent: waiting until the driver has given it up");
+                    " is registered with this media driver but unresponsive: waiting for the driver to time it out");
             }
 
             signOfLife.run();
@@ -106,8 +106,8 @@ public final class Namesakes
             else if (heartbeatMs != other.getValue().heartbeatMs || waitedNs > waitNs)
             {
                 throw new NodeRefusedException(NodeFailure.Kind.NOT_USABLE, other.getValue().words +
-                    " runs on this media driver already, with another belay.dir; nodes that share a driver need an " +
-                    "id and a name each, and a node runs once", null);
+                    " is already running on this media driver with another belay.dir; nodes that share a driver need distinct " +
+                    "ids and names, and each node may run only once", null);
             }
         }
     }

@@ -129,9 +129,9 @@ public final class NodeDriver implements AutoCloseable
             {
                 if (!isToGoOn.test(System.nanoTime() - startNs))
                 {
-                    throw new NodeRefusedException(NodeFailure.Kind.DRIVER_MISSING, "no media driver runs in " +
-                        directory + "; start one with 'belay driver --dir " + directory + "', set aeron.dir to the " +
-                        "directory of one that runs, or set belay.driver.embedded=true", ex);
+                    throw new NodeRefusedException(NodeFailure.Kind.DRIVER_MISSING, "no media driver is running in " +
+                        directory + "; start one with 'belay driver --dir " + directory + "', set aeron.dir to the directory " +
+                        "of a running driver, or set belay.driver.embedded=true", ex);
                 }
             }
         }
@@ -151,7 +151,7 @@ public final class NodeDriver implements AutoCloseable
         }
         catch (final NumberFormatException ex)
         {
-            throw new ConfigException("Aeron cannot read its part of the configuration: " + ex.getMessage());
+            throw new ConfigException("an aeron.* setting cannot be parsed: " + ex.getMessage());
         }
     }
 

@@ -95,7 +95,8 @@ public final class NodeFailures implements DriverListener
     public void onDriverLost(final Throwable cause)
     {
         tell(hasStoodStill(cause) ? standstill(cause) : new NodeFailure(NodeFailure.Kind.DRIVER_LOST,
-            "the media driver in " + aeronDirectory + " is gone or stands still; start it, then start the node again", cause));
+            "the media driver in " + aeronDirectory + " has stopped or is unresponsive; " +
+                "start the driver, then start the node again", cause));
     }
 
     /** Handles an agent's exception on that agent's thread. The agent does not run again. */
@@ -132,7 +133,7 @@ public final class NodeFailures implements DriverListener
 
     public static String journalFailed(final Path directory)
     {
-        return "the journal in " + directory + " has failed; start the node again, it then verifies and recovers it";
+        return "the journal in " + directory + " has failed; restart the node, which will verify and recover the journal";
     }
 
     /** Reports only the first failure, on a new thread, because the listener may close the node, which joins all its threads. */
@@ -190,9 +191,9 @@ public final class NodeFailures implements DriverListener
         final long timeoutNs = serviceTimeoutNs();
         final long seconds = TimeUnit.NANOSECONDS.toSeconds(Math.max(standstillNs(), timeoutNs));
 
-        return new NodeFailure(NodeFailure.Kind.NOT_RUN, "this process was not run for " + seconds +
-            " s, and the media driver gives up a client after " + TimeUnit.NANOSECONDS.toSeconds(timeoutNs) +
-            " s; nothing acknowledged is lost: start the node again", cause);
+        return new NodeFailure(NodeFailure.Kind.NOT_RUN, "this process was paused for " + seconds +
+            " s, and the media driver times out a client after " + TimeUnit.NANOSECONDS.toSeconds(timeoutNs) +
+            " s; no acknowledged data is lost: start the node again", cause);
     }
 
     private long standstillNs()

@@ -60,7 +60,7 @@ public final class NodeHistory
         try (NodeMarkFile mark = NodeMarkFile.open(directory))
         {
             new EventFile(directory)
-                .appendOnce(Event.of(mark.nodeName(), Event.Kind.REFUSED, List.of(), "did not start", String.valueOf(why), 0));
+                .appendOnce(Event.of(mark.nodeName(), Event.Kind.REFUSED, List.of(), "failed to start", String.valueOf(why), 0));
         }
         catch (final IOException | RuntimeException ignore)
         {
@@ -159,7 +159,8 @@ public final class NodeHistory
         final boolean hasStopped = null != last && Event.Kind.STOP.word().equals(last.kind());
         final long sinceMs = hasStopped ? last.timeMs() : lastActivityMs;
         add(Event.Kind.START, null, "started, pid " + ProcessHandle.current().pid(),
-            null == last || hasStopped ? "" : "it had died: killed, crashed, or with its machine",
+            null == last || hasStopped ? "" :
+                "the previous run did not stop cleanly: the process was killed or crashed, or the machine failed",
             null == last ? 0 : TimeUnit.MILLISECONDS.toNanos(Math.max(0, System.currentTimeMillis() - sinceMs)));
         write();
     }
@@ -185,7 +186,7 @@ public final class NodeHistory
 
     public void onStop()
     {
-        add(Event.Kind.STOP, null, "stopped", null == failure ? "it was told to" : failure, System.nanoTime() - startNs);
+        add(Event.Kind.STOP, null, "stopped", null == failure ? "shutdown was requested" : failure, System.nanoTime() - startNs);
         write();
     }
 
@@ -224,7 +225,8 @@ public final class NodeHistory
         {
             if (!isRefused)
             {
-                err.println("belay: WARNING the history cannot be written, and waits in memory: " + ex.getMessage());
+                err.println("belay: WARNING the event log cannot be written, so events are buffered in memory: " +
+                    ex.getMessage());
             }
 
             isRefused = true;

@@ -57,8 +57,8 @@ public final class NodeLink implements RefusalWatch.Listener
 
         if (counters.hasSecretFile() && node.walMtuBytes() > Datagram.MTU_MAX)
         {
-            throw new NodeRefusedException(NodeFailure.Kind.NOT_USABLE, "belay.wal.mtu=" + node.walMtuBytes() + " leaves no " +
-                "room for the seal of " + driver + ": set " + Datagram.MTU_MAX + " at most", null);
+            throw new NodeRefusedException(NodeFailure.Kind.NOT_USABLE, "belay.wal.mtu=" + node.walMtuBytes() +
+                " leaves no space for the encryption overhead of " + driver + ": set it to at most " + Datagram.MTU_MAX, null);
         }
     }
 
@@ -70,9 +70,9 @@ public final class NodeLink implements RefusalWatch.Listener
 
     static String openInWords(final boolean hasSecretFile)
     {
-        return "links to other machines are not sealed: whoever reaches the ports can read and write all. " +
-            (hasSecretFile ? "Remove 'plain' from the secret file once all drivers seal" : "Set " + LinkConfig.FILE_KEY +
-            " (see 'belay link'), or " + LinkConfig.MODE_KEY + "=network where the network keeps strangers out");
+        return "links to other machines are not encrypted: anyone who can reach the ports can read and write all data. " +
+            (hasSecretFile ? "Remove 'plain' from the secret file once all drivers encrypt" : "Set " + LinkConfig.FILE_KEY +
+            " (see 'belay link'), or " + LinkConfig.MODE_KEY + "=network if the network is trusted");
     }
 
     /** Returns the configured hosts without resolving them, so that startup does not wait for the name service here. */
@@ -91,8 +91,8 @@ public final class NodeLink implements RefusalWatch.Listener
 
     private String plainInWords()
     {
-        return LinkConfig.MODE_KEY + "=sealed, but " + driver + " does not seal: " + (counters.hasSecretFile() ?
-            "put a secret into the first line of its secret file" : "start it with " + LinkConfig.FILE_KEY);
+        return LinkConfig.MODE_KEY + "=sealed, but " + driver + " does not encrypt: " + (counters.hasSecretFile() ?
+            "put a secret on the first line of its secret file" : "start it with " + LinkConfig.FILE_KEY);
     }
 
     /** Logs the startup warnings about encryption. */
@@ -101,7 +101,7 @@ public final class NodeLink implements RefusalWatch.Listener
         if (null != config.secretFile() && !counters.hasSecretFile())
         {
             err.println("belay: WARNING " + LinkConfig.FILE_KEY + " is set, but " + driver + " was started without it, and " +
-                "seals nothing: start that again with this configuration");
+                "does not encrypt: restart the driver with this configuration");
         }
         else if (LinkConfig.Mode.SEALED == config.mode() && 0 != counters.get(LinkCounters.Kind.TAKES_PLAIN))
         {
@@ -164,7 +164,7 @@ public final class NodeLink implements RefusalWatch.Listener
             }
             else
             {
-                onEnd(plainInWords(), driver + " seals again");
+                onEnd(plainInWords(), driver + " is encrypting again");
             }
         }
     }

@@ -309,7 +309,7 @@ public final class NodeStreams implements ReplicationStreams, AutoCloseable
     private void onClientRefused(final Throwable cause)
     {
         errorHandler.onError(new TransportException(
-            "a client cannot be answered, and is not taken: " + cause.getMessage(), cause));
+            "a client was rejected because its response stream cannot be opened: " + cause.getMessage(), cause));
     }
 
     @Override

@@ -407,8 +407,8 @@ public final class NodeWiring implements AutoCloseable
         final int standbyId = market.standbyNodeId();
         if (0 != standbyId && config.nodes().values().stream().noneMatch((node) -> node.id() == standbyId))
         {
-            throw new ConfigException("the journal names node id " + standbyId + " as a standby, but no " +
-                "belay.node.<name>.id has it; the nodes configured are " + String.join(", ", config.nodes().keySet()));
+            throw new ConfigException("the journal names node id " + standbyId + " as a standby, but no belay.node.<name>.id " +
+                "has that value; the configured nodes are " + String.join(", ", config.nodes().keySet()));
         }
     }
 

@@ -57,7 +57,7 @@ final class OwnEndpoint
         else if (!isFree(0))
         {
             errorHandler.onError(new BindException(self +
-                ": this machine has no such address now; the node waits for it"));
+                ": the address is not assigned to this machine; the node is waiting for it"));
         }
         else if (isFree(self.port()))
         {
@@ -71,7 +71,7 @@ final class OwnEndpoint
         else if (System.nanoTime() - startNs > PORT_PATIENCE_NS)
         {
             throw NodeStreams.refusal(
-                self, "another process listens on this UDP port; 'ss -lunp' shows which", refusal);
+                self, "another process is listening on this UDP port; 'ss -lunp' shows which", refusal);
         }
 
         LockSupport.parkNanos(RETRY_NS);
@@ -81,7 +81,7 @@ final class OwnEndpoint
     {
         if (Thread.currentThread().isInterrupted())
         {
-            throw NodeStreams.refusal(self, "the thread that waited for it was interrupted", cause);
+            throw NodeStreams.refusal(self, "the wait for the address was interrupted", cause);
         }
     }
 

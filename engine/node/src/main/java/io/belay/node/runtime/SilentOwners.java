@@ -86,7 +86,7 @@ final class SilentOwners
                 if (owner.isTold)
                 {
                     owner.isTold = false;
-                    errorHandler.onEnd(silence(owner), "owner " + owner.name + " is heard now");
+                    errorHandler.onEnd(silence(owner), "owner " + owner.name + " is reachable now");
                 }
             }
             else
@@ -120,6 +120,6 @@ final class SilentOwners
 
     private static ReplicationException silence(final Owner owner)
     {
-        return new ReplicationException("owner " + owner.name + " is silent", null);
+        return new ReplicationException("owner " + owner.name + " is unresponsive", null);
     }
 }

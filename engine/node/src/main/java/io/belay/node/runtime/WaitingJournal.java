@@ -30,7 +30,7 @@ final class WaitingJournal
         }
         else if (null != refusal && null == words)
         {
-            errors.onEnd(refusal, "the journal waits for its disk no more, and goes on");
+            errors.onEnd(refusal, "the journal is no longer waiting for its disk, and has resumed");
             refusal = null;
         }
 

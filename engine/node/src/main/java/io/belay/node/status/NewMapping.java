@@ -24,7 +24,8 @@ public final class NewMapping
         catch (final IOException ex)
         {
             throw new NodeRefusedException(
-                NodeFailure.Kind.NOT_USABLE, file + " cannot be written: " + ex + ". Make room, or look at its rights", ex);
+                NodeFailure.Kind.NOT_USABLE, file + " cannot be written: " + ex + ". Free some space, or check the permissions",
+                    ex);
         }
     }
 }

@@ -85,8 +85,8 @@ class HostLookupTest
             host.miss();
             host.whenAnswered(connected::countDown);
             connected.await();
-            assertEquals("belay.node.beta.endpoint=beta.invalid:9002: no address is known for this host now; its name " +
-                "is looked up until there is one", errors.get(0).getMessage());
+            assertEquals("belay.node.beta.endpoint=beta.invalid:9002: the host name cannot be resolved; retrying until it can",
+                errors.get(0).getMessage());
         }
     }
 
