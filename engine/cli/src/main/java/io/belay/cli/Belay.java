@@ -85,7 +85,8 @@ import picocli.CommandLine.TypeConversionException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
 /**
- * The main class of {@code belay}.
+ * The main class of {@code belay}. Builds the picocli command line, runs one command, and maps its exceptions to error messages
+ * and exit statuses.
  */
 @Command(
     name = "belay",
@@ -134,14 +135,17 @@ public final class Belay implements Callable<Integer>
         CompletionCommand.class,
         CommandLine.HelpCommand.class);
 
-    /** What these do is what they write: without a reader they end. The others go on, for they change something. */
+    /**
+     * Commands whose purpose is their output, and which therefore exit when standard output is closed. Other commands change
+     * state, so they run to completion.
+     */
     private static final Set<String> STREAMS = Set.of(
         "append", "read", "status", "dump", "tail", "replay", "diff", "export", "verify", "demo", "bench", "crash",
         "events");
 
-    /** What these say is read later, and maybe in a file. */
+    /** Long-running commands. Their standard error is a log, which needs timestamps when it is written to a file. */
     private static final Set<String> SERVICES = Set.of("node", "driver", "coordinator", "serve", "metrics", "dashboard");
-    /** Set by systemd for whoever writes to its journal, which keeps the time of each line. */
+    /** The environment variable that systemd sets if output goes to its journal, which adds its own timestamps. */
     private static final String SYSTEMD_JOURNAL = "JOURNAL_STREAM";
 
     private static final String HELP = "help";
@@ -149,7 +153,7 @@ public final class Belay implements Callable<Integer>
     @Spec
     private CommandSpec spec;
 
-    /** Lists how commands end. */
+    /** Prints the table of exit statuses. */
     @Command(name = "exit-codes", hidden = true)
     static final class ExitCodesCommand implements Callable<Integer>
     {
@@ -175,7 +179,9 @@ public final class Belay implements Callable<Integer>
     }
 
     /**
-     * @return the command line, with the commands of the rooms above.
+     * Builds the command line with all commands, including {@link SubCommand} plug-ins.
+     *
+     * @return a new command line.
      */
     public static CommandLine commandLine()
     {
@@ -183,20 +189,20 @@ public final class Belay implements Callable<Integer>
     }
 
     /**
-     * The command line for one call. What is not asked for is not loaded: all commands take half a second, and a node
-     * should be back soon.
+     * Builds the command line for one invocation. Only the requested command is registered, because registering all of them takes
+     * half a second and a node should restart quickly.
      *
-     * @param args of the call.
-     * @return the command line with the command that they begin with, or with all when they name none.
+     * @param args the command-line arguments.
+     * @return a command line with the command that the first argument names, or with all commands if it names none.
      */
     public static CommandLine commandLineFor(final String... args)
     {
         final CommandLine one = commandLine((name) -> args.length > 0 && name.equals(args[0]) && !HELP.equals(name));
 
-        // A value or the name of a file may begin with an @.
+        // In these commands a value or a file name may begin with @, which must not be expanded as an argument file.
         one.setExpandAtFiles(!one.getSubcommands().containsKey("kv") && !String.join(" ", args).startsWith("files rm "));
 
-        return one.getSubcommands().size() > 1 ? one : commandLine(); // One lists exit codes, always.
+        return one.getSubcommands().size() > 1 ? one : commandLine(); // exit-codes is always registered.
     }
 
     private static CommandLine commandLine(final Predicate<String> isWanted)
@@ -208,7 +214,7 @@ public final class Belay implements Callable<Integer>
             .forEach((provider) -> commandLine.addSubcommand(provider.get()));
 
         final CommandLine exitCodes = new CommandLine(new ExitCodesCommand());
-        // What `help exit-codes` shows is a usage, so the table is one, and nothing else is in it.
+        // `help exit-codes` prints a usage message, so make the table the whole usage message.
         exitCodes.getCommandSpec().addOption(OptionSpec.builder("-h", "--help").usageHelp(true).hidden(true).build());
         exitCodes.getCommandSpec().usageMessage().synopsisHeading("").customSynopsis(ExitCodes.HELP.split("\n"));
         commandLine.addSubcommand(exitCodes);
@@ -226,7 +232,7 @@ public final class Belay implements Callable<Integer>
         return commandLine;
     }
 
-    /** Before any message can quote one. */
+    /** Rejects an argument that contains a link secret. Runs before parsing, so that no error message can quote the secret. */
     private static boolean refuseSecrets(final List<String> args, final CommandSpec command)
     {
         if (args.stream().anyMatch(SecretFile::holdsSecret))
@@ -237,7 +243,7 @@ public final class Belay implements Callable<Integer>
         return false;
     }
 
-    /** For people, who know no types of Java. */
+    /** Registers number converters whose error messages do not mention Java types. */
     private static <T extends Number> void readNumbers(
         final CommandLine commandLine, final List<Class<T>> types, final Function<String, T> reader, final String words)
     {
@@ -274,7 +280,7 @@ public final class Belay implements Callable<Integer>
         return type.getAnnotation(Command.class).name();
     }
 
-    /** Says what is wrong, and how the command is used in a line or two: all of its help would hide it. */
+    /** Prints a usage error and the command's synopsis. The full help is omitted, because it would bury the error. */
     private static int refuse(final ParameterException ex)
     {
         final CommandLine refused = ex.getCommandLine();
@@ -374,14 +380,17 @@ public final class Belay implements Callable<Integer>
             ExitCodes.PRECONDITION : ExitCodes.INTERNAL;
     }
 
-    /** Who may not look, or has no driver to ask by, does not know whether somebody is there. */
+    /**
+     * Returns whether the command failed before it could contact anything, because access was denied or its own media driver did
+     * not start. Such a failure must not be reported as "unreachable": the node may well be running.
+     */
     private static boolean isBeforeAnyLook(final Throwable ex)
     {
         return null != ex && (ex instanceof AccessDeniedException || ex instanceof DriverRefusedException ||
             isBeforeAnyLook(ex.getCause()));
     }
 
-    /** The file system's own exceptions hold little more than a path. */
+    /** Returns the text to print for an exception. The message of a file system exception is little more than a path. */
     private static String textOf(final Exception ex)
     {
         if (ex instanceof NoSuchFileException)
@@ -393,8 +402,9 @@ public final class Belay implements Callable<Integer>
     }
 
     /**
-     * A replay that sends its frames elsewhere is for those who take them there. {@code cluster status --watch} writes to a pipe
-     * only after a change, so it would outlive its reader.
+     * Returns whether the process should exit as soon as its standard output is closed. A replay with {@code --target} should
+     * not, because its frames may go elsewhere. {@code cluster status --watch} should: it writes to a pipe only after a change,
+     * so it would otherwise outlive the process that reads the pipe.
      */
     static boolean isStream(final String... args)
     {
@@ -411,9 +421,9 @@ public final class Belay implements Callable<Integer>
     }
 
     /**
-     * Runs one command.
+     * Runs one command, and exits the JVM with its exit status.
      *
-     * @param args of the command line.
+     * @param args the command-line arguments.
      */
     public static void main(final String[] args)
     {

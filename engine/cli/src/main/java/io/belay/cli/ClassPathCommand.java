@@ -22,7 +22,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Prints the jars that a program needs, as they are installed with this command. */
+/** Prints the class path of Belay's libraries, using the jars that are installed with this command. */
 @Command(
     name = "classpath",
     hidden = true,
@@ -42,7 +42,7 @@ final class ClassPathCommand implements Callable<Integer>
     @Spec
     private CommandSpec spec;
 
-    /** In lower case, as they are typed and shown in errors. */
+    /** The constants are lower case, because users type them and error messages list them. */
     enum Library
     {
         client, reader, store
@@ -69,7 +69,10 @@ final class ClassPathCommand implements Callable<Integer>
         return ExitCodes.OK;
     }
 
-    /** A manifest also names jars that an installation has inside aeron-all, or loads on demand from lib/aws. */
+    /**
+     * Adds a jar and, recursively, the jars in its manifest's class path. Missing jars are skipped: a manifest also lists jars
+     * that an installation bundles in aeron-all or loads on demand from lib/aws.
+     */
     private static void addWithDependencies(final Path jar, final Set<Path> jars) throws IOException
     {
         if (!Files.exists(jar) || !jars.add(jar))

@@ -11,7 +11,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
 /**
- * Prints the script by which a shell completes commands and options.
+ * Prints a shell completion script for all commands and options.
  */
 @Command(
     name = "completion",

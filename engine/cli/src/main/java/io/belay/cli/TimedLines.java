@@ -9,8 +9,8 @@ import io.belay.journal.HlcText;
 import org.agrona.concurrent.EpochClock;
 
 /**
- * Puts the time before each line of a program that runs for long, for whoever reads it later in a file. Lines that go on with
- * the one before, as those of a stack do, have none.
+ * Prefixes each line with a timestamp, for services that log to a file. Lines that begin with white space, such as those of a
+ * stack trace, continue the previous line and get no timestamp.
  */
 final class TimedLines extends OutputStream
 {
@@ -31,7 +31,7 @@ final class TimedLines extends OutputStream
         write(new byte[]{(byte)value}, 0, 1);
     }
 
-    /** In one piece, since others may write there, too. */
+    /** Passes the bytes on in a single write, because other processes may write to the same file. */
     @Override
     public synchronized void write(final byte[] bytes, final int offset, final int length) throws IOException
     {

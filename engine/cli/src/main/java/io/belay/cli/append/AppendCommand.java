@@ -23,7 +23,7 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /**
- * Appends lines, so that a shell can try it.
+ * {@code belay append}: appends lines of text as frames, for scripts and for trying Belay from a shell.
  */
 @Command(
     name = "append",
@@ -151,7 +151,7 @@ public final class AppendCommand implements Callable<Integer>
                 @Override
                 public void close()
                 {
-                    // It is the process's, which may go on with it.
+                    // Standard input belongs to the process, which may still use it.
                 }
             };
         }

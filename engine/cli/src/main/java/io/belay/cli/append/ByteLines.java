@@ -6,8 +6,8 @@ import java.io.InputStream;
 import java.util.Arrays;
 
 /**
- * The lines of a stream as the bytes that they are. Cut off are only the end of a line, LF or CR LF, and a UTF-8
- * byte-order mark before the first one; any other CR is a byte of its line. No more than one line is held in memory.
+ * Splits a stream into lines without decoding them. Only the line terminator (LF or CR LF) and a UTF-8 byte-order mark at the
+ * start of the stream are removed; any other CR is part of its line. At most one line is buffered.
  */
 final class ByteLines
 {
@@ -27,21 +27,21 @@ final class ByteLines
     private boolean isTooLong;
 
     /**
-     * @param in        to read from.
-     * @param lengthMax of a line in bytes.
+     * @param in        the stream to read.
+     * @param lengthMax the maximum length of a line, in bytes.
      */
     ByteLines(final InputStream in, final int lengthMax)
     {
         this.in = in;
         this.lengthMax = lengthMax;
-        this.keptMax = lengthMax + UTF_8_MARK.length + 1; // What may be cut off comes in addition.
+        this.keptMax = lengthMax + UTF_8_MARK.length + 1; // Allows for a byte-order mark and a CR.
     }
 
     /**
-     * Reads the next line, and waits for nothing behind its end.
+     * Reads the next line. Blocks until the line is complete, but does not wait for any input after it.
      *
-     * @return the line, or null when there is none left; of one that {@link #isTooLong()}, only how it begins.
-     * @throws IOException when the stream cannot be read, or begins as UTF-16 does.
+     * @return the line, or null at the end of the stream. If {@link #isTooLong()}, the line is truncated.
+     * @throws IOException if the stream cannot be read, or starts with a UTF-16 byte-order mark.
      */
     byte[] next() throws IOException
     {
@@ -63,13 +63,13 @@ final class ByteLines
         return Arrays.copyOfRange(bytes, start, end);
     }
 
-    /** Whether the last line was longer than it may be. */
+    /** Returns whether the last line exceeded the maximum length. */
     boolean isTooLong()
     {
         return isTooLong;
     }
 
-    /** Answers whether the line ends with a line feed, and not with the stream. */
+    /** Reads to the end of the line. Returns true if a line feed ended it, and false at the end of the stream. */
     private boolean readToEnd() throws IOException
     {
         while (blockOffset < blockLength || fill())
@@ -94,7 +94,7 @@ final class ByteLines
     private boolean fill() throws IOException
     {
         blockOffset = 0;
-        blockLength = Math.max(0, in.read(block)); // As much as is there: who types a line sees it go.
+        blockLength = Math.max(0, in.read(block)); // Returns what is available, so a typed line is sent at once.
 
         return blockLength > 0;
     }

@@ -19,8 +19,8 @@ import io.belay.transport.AeronStreams;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Appends one line after the other and says how each ended, until there is none left, the node is gone, nobody reads how
- * they end, or one is not durable and that is where to stop.
+ * Appends lines one at a time and prints each outcome. Stops at the end of the input, when the node is lost, when standard output
+ * is closed, or, if requested, at the first line that is not durable.
  */
 final class LineAppender
 {
@@ -32,7 +32,7 @@ final class LineAppender
     private final boolean isToStop;
     private final Map<OutcomeKind, Long> counts = new EnumMap<>(OutcomeKind.class);
     private final UnsafeBuffer buffer = new UnsafeBuffer();
-    /** Held while a line is under way, so that a process that is told to end says the truth about it. */
+    /** Locked while an append is in flight, so that the shutdown hook reports accurate counts. */
     private final ReentrantLock turn = new ReentrantLock();
     private long lineNumber;
     private boolean isLineSent = true;
@@ -40,10 +40,10 @@ final class LineAppender
     private boolean isTold;
 
     /**
-     * @param client   to append with.
-     * @param printer  of outcomes.
-     * @param err      told how far it came when not all lines are durable.
-     * @param isToStop whether the first line that is not durable is the last one.
+     * @param client   the client to append with.
+     * @param printer  prints the outcomes.
+     * @param err      receives a summary unless all lines are durable.
+     * @param isToStop whether to stop at the first line that is not durable.
      */
     LineAppender(
         final BelayClient client, final OutcomePrinter printer, final PrintWriter err, final boolean isToStop)
@@ -54,7 +54,7 @@ final class LineAppender
         this.isToStop = isToStop;
     }
 
-    /** Appends lines. Answers the exit code. */
+    /** Appends the lines, and returns the exit status. */
     int run(final String marketName, final ByteLines lines)
     {
         final ShutdownHook farewell = new ShutdownHook("belay-append-end", this::endEarly);
@@ -78,10 +78,13 @@ final class LineAppender
         }
     }
 
-    /** The process is told to end, maybe while it waits for a line. From here on none is sent. */
+    /**
+     * Runs as a shutdown hook, possibly while the main thread waits for input. Never releases the lock, so that no further line
+     * is sent after the summary.
+     */
     private void endEarly()
     {
-        if (Interrupts.await(() -> turn.tryLock(FAREWELL_S, TimeUnit.SECONDS))) // What it prints to may be blocked for good.
+        if (Interrupts.await(() -> turn.tryLock(FAREWELL_S, TimeUnit.SECONDS))) // The output may be blocked forever.
         {
             tellCounts();
         }
@@ -107,7 +110,7 @@ final class LineAppender
         {
             if (BelayException.Code.NODE_LOST != ex.code() && BelayException.Code.DRIVER_LOST != ex.code())
             {
-                isTold = 0 == lineNumber; // What is wrong with the market says enough.
+                isTold = 0 == lineNumber; // An error about the market needs no summary.
                 throw ex;
             }
 
@@ -149,12 +152,12 @@ final class LineAppender
         }
     }
 
-    /** Answers whether there is sense in sending the next line. */
+    /** Appends one line, and returns whether to continue with the next. */
     private boolean append(final Market market, final byte[] line, final boolean isTooLong)
     {
         lineNumber++;
         isLineSent = false;
-        client.poll(); // The line may have been long in coming, and the node may have gone meanwhile.
+        client.poll(); // The node may have been lost while this thread waited for input.
         if (!client.isUsable())
         {
             return false;
@@ -177,7 +180,7 @@ final class LineAppender
     private OutcomeKind append(final Market market, final byte[] line)
     {
         buffer.wrap(line);
-        final long startNs = System.nanoTime(); // It may be sent more than once.
+        final long startNs = System.nanoTime(); // Measured here, because the client may send the frame more than once.
         final Outcome outcome = market.appendAndAwait(buffer, 0, line.length);
         printer.print(outcome, lineNumber, startNs, client.isUsable() ? "timeout" : "node gone");
 
@@ -191,7 +194,7 @@ final class LineAppender
         return ExitCodes.UNREACHABLE;
     }
 
-    /** Says how far it came, where that is not to the end with all lines durable. */
+    /** Prints the counts of outcomes, at most once, unless the whole input was appended durably. */
     private void tellCounts()
     {
         if (!isTold && !(isEnd && isAllDurable()))

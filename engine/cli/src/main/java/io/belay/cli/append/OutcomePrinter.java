@@ -11,7 +11,7 @@ import io.belay.support.process.OutputReader;
 import io.belay.support.text.JsonLine;
 
 /**
- * Writes how appends ended, a line each, and when they were held if it has heard that.
+ * Prints the outcome of each append on one line, including the time to its early acknowledgement if one was received.
  */
 final class OutcomePrinter implements HeldHandler
 {
@@ -27,7 +27,7 @@ final class OutcomePrinter implements HeldHandler
         this.isJson = isJson;
     }
 
-    /** The client does not even send it. */
+    /** Prints the refusal of a line that was not sent because it exceeds the maximum frame length. */
     void tooLong(final long line)
     {
         if (isJson)
@@ -45,7 +45,10 @@ final class OutcomePrinter implements HeldHandler
         heldTimeNs = held.receiveTimeNs();
     }
 
-    /** The append began at that time, and has ended now. Why it is not known, should it be UNKNOWN. */
+    /**
+     * Prints the outcome of an append that started at {@code startNs} and has just completed. The given reason is printed only if
+     * the outcome is UNKNOWN.
+     */
     void print(final Outcome outcome, final long line, final long startNs, final String whyUnknown)
     {
         final long latencyNs = System.nanoTime() - startNs;
@@ -55,7 +58,7 @@ final class OutcomePrinter implements HeldHandler
         isHeld = false;
     }
 
-    /** Whether nobody reads what is printed any more. */
+    /** Returns whether the output has been closed by its reader. */
     boolean isClosed()
     {
         return OutputReader.isGone(out);
@@ -82,7 +85,7 @@ final class OutcomePrinter implements HeldHandler
 
         json.number("txid", outcome.txid());
         json.number("epoch", outcome.epoch());
-        json.begin("hlc").append(outcome.hlc()); // Unlike number(), this format has hlcText for small values too.
+        json.begin("hlc").append(outcome.hlc()); // Unlike number(), always prints hlcText, even for small values.
         json.text("hlcText", Long.toString(outcome.hlc()));
         json.number("w", outcome.w());
         json.number("latencyNs", latencyNs);

@@ -23,7 +23,7 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /**
- * Stores an application's state at the node that owns the market.
+ * {@code belay snapshot}: stores a snapshot of an application's state at the market's owner.
  */
 @Command(
     name = "snapshot",
@@ -71,7 +71,10 @@ public final class SnapshotCommand implements Callable<Integer>
         }
     }
 
-    /** Once a snapshot is stored, frames that it covers may be retired: an export that failed must not be the cause. */
+    /**
+     * Rejects an empty file, which usually comes from a failed export. Once a snapshot is stored, retention may delete the frames
+     * that it covers.
+     */
     private void checkFile() throws IOException
     {
         if (Files.isRegularFile(file) && 0 == Files.size(file))

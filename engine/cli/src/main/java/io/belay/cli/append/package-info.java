@@ -1,2 +1,2 @@
-/** The commands that send data to a node: append and snapshot. */
+/** The commands that send data to a node: {@code belay append} and {@code belay snapshot}. */
 package io.belay.cli.append;

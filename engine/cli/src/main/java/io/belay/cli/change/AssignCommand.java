@@ -18,7 +18,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /**
- * Gives a market another standby, or none.
+ * {@code belay assign}: replaces or removes a market's standby.
  */
 @Command(
     name = "assign",
@@ -62,7 +62,7 @@ public final class AssignCommand implements Callable<Integer>
     @Spec
     private CommandSpec spec;
 
-    /** Which markets. */
+    /** Selects the markets: one by name, or all that have a given standby. */
     static final class Which
     {
         @Option(names = "--market", paramLabel = "NAME", description = "This market.")

@@ -7,7 +7,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** Rehearses what an accident would ask for. */
+/** {@code belay drill}: the parent of the commands that rehearse failure handling. */
 @Command(
     name = "drill",
     header = "Rehearses a change of owner.",

@@ -23,7 +23,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Lets a market's standby own it for a while. */
+/** {@code belay drill failover}: hands a market over to its standby for a while, then hands it back. */
 @Command(
     name = "failover",
     header = "Hands a market to its standby, waits, and hands it back.",
@@ -140,11 +140,14 @@ final class DrillFailoverCommand implements Callable<Integer>
         if (stop.isAsked())
         {
             warn("interrupted: handing back. Should no line say DONE for that: " + wayBack(home));
-            Thread.interrupted(); // It has ended the wait, and must not end the way back.
+            Thread.interrupted(); // Clear the interrupt: it ended the wait, and must not abort the failback.
         }
     }
 
-    /** Only from two disks: to be promoted beside a silent owner is no rehearsal. */
+    /**
+     * Hands the market back, but only once it is live at W=2. Otherwise the promotion could be a real failover from an
+     * unresponsive owner. Returns whether the market is live at its original owner.
+     */
     private boolean handBack(final BelayClient client, final MarketPair home)
     {
         if (awaitLive(home.swapped()))
@@ -189,7 +192,7 @@ final class DrillFailoverCommand implements Callable<Integer>
             home.owner() + " makes that node the owner again";
     }
 
-    /** A standby that is promoted goes on alone when the owner does not answer in time. */
+    /** Returns whether a step completed at W=2. A promoted standby runs at W=1 if the owner does not respond in time. */
     private static boolean isOnTwoDisks(final Change change)
     {
         return null != change && change.isDone() && 2 == change.w();

@@ -9,7 +9,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
- * Hands a market over from its owner to its standby.
+ * {@code belay handover}: performs a planned hand-over of a market from its owner to its standby.
  */
 @Command(
     name = "handover",

@@ -17,7 +17,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /**
- * Makes a node the owner of a market, or of all markets of another node.
+ * {@code belay promote}: makes a node the owner of one market, or of all markets that another node owns.
  */
 @Command(
     name = "promote",
@@ -55,7 +55,7 @@ public final class PromoteCommand implements Callable<Integer>
     @Spec
     private CommandSpec spec;
 
-    /** Which markets. */
+    /** Selects the markets: one by name, or all that have a given owner. */
     static final class Which
     {
         @Option(names = "--market", paramLabel = "NAME", description = "This market.")

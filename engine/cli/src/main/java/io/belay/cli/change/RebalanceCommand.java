@@ -22,7 +22,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /**
- * Hands markets over until nodes own about equally many.
+ * {@code belay rebalance}: hands markets over until the nodes own about the same number.
  */
 @Command(
     name = "rebalance",
@@ -93,7 +93,7 @@ public final class RebalanceCommand implements Callable<Integer>
         }
     }
 
-    /** A market whose role is still changing counts for its owner, but cannot be moved. */
+    /** Returns a market's placement. A market whose role is still changing counts for its owner, but cannot be moved. */
     private static RebalancePlan.Place place(final NodeStatus.Market market, final String self)
     {
         final String standby = market.isOwner() ? market.standby() : self;
@@ -102,7 +102,10 @@ public final class RebalanceCommand implements Callable<Integer>
             market.name(), market.owner(), standby, market.configuredOwner(), MarketPair.isLive(market));
     }
 
-    /** Whether to go on: not when a node did not do what it had begun, for appends would wait again with each market. */
+    /**
+     * Moves one market, and returns whether to continue. Rebalancing stops after a hand-over that failed or ended at W=1, because
+     * each further attempt would pause another market's appends.
+     */
     private boolean move(
         final RebalancePlan plan,
         final RebalancePlan.Place place,
@@ -130,7 +133,7 @@ public final class RebalanceCommand implements Callable<Integer>
             plan.refused(place);
         }
 
-        final boolean isAlone = change.isDone() && 1 == change.w(); // The owner did not answer in time.
+        final boolean isAlone = change.isDone() && 1 == change.w(); // The owner did not respond in time.
         isRefused |= isAlone || !change.isDone();
 
         return !isAlone && Change.Ending.FAILED != change.ending();

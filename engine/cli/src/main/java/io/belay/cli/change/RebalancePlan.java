@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Decides which market passes to its standby next, until no node owns two markets more than a standby of them. Told how each
- * move ended, it goes on from there.
+ * Chooses the markets to hand over, one at a time, until no owner has two or more markets more than the standby of any of its
+ * markets. The caller reports the result of each move before it asks for the next.
  */
 final class RebalancePlan
 {
@@ -16,13 +16,13 @@ final class RebalancePlan
     private final Map<String, Integer> counts = new TreeMap<>();
 
     /**
-     * Where a market is.
+     * The current placement of a market.
      *
-     * @param market  by name.
-     * @param owner   node that owns it.
-     * @param standby node that would own it next, empty when there is none.
-     * @param home    node that owns it as the configuration says.
-     * @param isReady whether it can pass to its standby now.
+     * @param market  the market's name.
+     * @param owner   the current owner.
+     * @param standby the current standby, or empty if there is none.
+     * @param home    the owner according to the configuration.
+     * @param isReady whether the market can be handed over now.
      */
     record Place(String market, String owner, String standby, String home, boolean isReady)
     {
@@ -36,7 +36,10 @@ final class RebalancePlan
             return new Place(market, owner, standby, home, false);
         }
 
-        /** Back to where it belongs first, away from there last. */
+        /**
+         * Returns the priority of this move, lowest first: a move to the configured owner comes first, and a move away from it
+         * last.
+         */
         private int rank()
         {
             return home.equals(standby) ? 0 : home.equals(owner) ? 2 : 1;
@@ -56,7 +59,7 @@ final class RebalancePlan
         }
     }
 
-    /** The market that passes to its standby next, or null when none is left that should and can. */
+    /** Returns the next market to hand over, or null if no possible move improves the balance. */
     Place next()
     {
         return places.stream()
@@ -72,7 +75,7 @@ final class RebalancePlan
         return place.standby().isEmpty() ? 0 : counts.get(place.owner()) - counts.get(place.standby());
     }
 
-    /** Its standby owns it now, and the former owner stands by. */
+    /** Records that the market's owner and standby have swapped roles. */
     void moved(final Place place)
     {
         places.set(places.indexOf(place), place.moved());
@@ -80,13 +83,13 @@ final class RebalancePlan
         counts.merge(place.standby(), 1, Integer::sum);
     }
 
-    /** It stays where it is. */
+    /** Records that the hand-over was refused, so that the market is not chosen again. */
     void refused(final Place place)
     {
         places.set(places.indexOf(place), place.refused());
     }
 
-    /** Those that could make it more even, and cannot pass to their standbys now. */
+    /** Returns the markets whose hand-over would improve the balance, but is not possible now. */
     List<String> stuck()
     {
         return places.stream().filter((place) -> !place.isReady() && surplus(place) > 1).map(Place::market).sorted().toList();
@@ -97,7 +100,7 @@ final class RebalancePlan
         return places.stream().noneMatch((place) -> surplus(place) > 1);
     }
 
-    /** How many markets each node owns, by its name. */
+    /** Returns the number of markets that each node owns, by node name. */
     Map<String, Integer> counts()
     {
         return counts;

@@ -29,7 +29,8 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /**
- * What all commands that ask a node for something have in common: where the node is, and how the end is told.
+ * The options and logic shared by commands that send a request to a node: how to connect to the node, and how to print the
+ * result.
  */
 @Command
 public final class ChangeOptions
@@ -63,7 +64,7 @@ public final class ChangeOptions
         return timeoutNs(spec, timeout, "leaves no time");
     }
 
-    /** Reads the --timeout of any command; one of 0 is refused in the given words. */
+    /** Parses the {@code --timeout} option of any command. Zero is a usage error, whose message ends with the given text. */
     public static long timeoutNs(final CommandSpec spec, final String timeout, final String whyNotZero)
     {
         final long timeoutNs = durationNs(spec, "--timeout", timeout);
@@ -105,7 +106,7 @@ public final class ChangeOptions
         }
     }
 
-    /** Of an option that names a node. */
+    /** Validates the value of an option that names a node. */
     public void checkNodeName(final String option, final String name)
     {
         if (!NodeConfig.isNodeName(name))
@@ -119,13 +120,13 @@ public final class ChangeOptions
         return Format.JSON == format;
     }
 
-    /** Of the media driver. */
+    /** Returns the directory of the media driver. */
     public String aeronDirectory()
     {
         return null == aeronDirectory ? CommonContext.getAeronDirectoryName() : aeronDirectory;
     }
 
-    /** The time for a change is not that for finding a node: an operator shall soon hear that none is there. */
+    /** Connects to the node. A missing driver or node is reported promptly, without waiting for the whole {@code --timeout}. */
     public BelayClient connect()
     {
         if (null != nodeName)
@@ -151,7 +152,7 @@ public final class ChangeOptions
         return connect(context, System.nanoTime() + timeoutNs());
     }
 
-    /** A node that is there but does not answer may be busy, and was asked for nothing yet: it is tried again. */
+    /** Retries a connection that times out. The node exists and may only be busy, and no request has been sent yet. */
     private BelayClient connect(final BelayClient.Context context, final long deadlineNs)
     {
         for (boolean isFirst = true;; isFirst = false)
@@ -183,12 +184,13 @@ public final class ChangeOptions
     }
 
     /**
-     * For who has named the wrong node with --all-of: of its markets the owner is meant here, and the standby there.
+     * Suggests corrections for a wrong {@code --all-of}. The option is easy to get wrong, because it names the owner in
+     * {@code promote} but the standby in {@code assign}.
      *
-     * @param nodeName that was told.
-     * @param markets  as that node shows them.
-     * @param role     of the nodes that are meant.
-     * @return which names were right, as the end of a sentence; empty when there is none.
+     * @param nodeName the node that received the command.
+     * @param markets  the status of that node's markets.
+     * @param role     returns the node of a market that the option must name.
+     * @return a clause to append to the error message, or an empty string if there is nothing to suggest.
      */
     public static String rightNames(
         final String nodeName, final List<NodeStatus.Market> markets, final Function<NodeStatus.Market, String> role)
@@ -200,7 +202,7 @@ public final class ChangeOptions
         return names.isEmpty() ? "" : "; right is here " + String.join(" or ", names);
     }
 
-    /** Asks the node, and tells how it ended. */
+    /** Sends an operator command to the node, prints the result, and returns the exit status. */
     public int run(final String what, final Function<Operator, Change> asking)
     {
         try (BelayClient client = connect())
@@ -212,7 +214,7 @@ public final class ChangeOptions
         }
     }
 
-    /** Tells how the changes of a dry run would end, from what the node shows, and answers their exit code. */
+    /** Performs a dry run: prints the results predicted from the node's status, and returns the expected exit status. */
     public int foretell(final Function<Forecasts, List<Forecast>> looking)
     {
         try (BelayClient client = connect())

@@ -8,7 +8,7 @@ import io.belay.node.Settings;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Where a command finds the keys that it shares with a node. */
+/** The {@code --config} and {@code -D} options, for commands that read the same settings as a node. */
 public final class ConfigOptions
 {
     @Option(names = "--config", paramLabel = "FILE", converter = InputPath.class,
@@ -29,7 +29,12 @@ public final class ConfigOptions
         return settings(true, Map.of());
     }
 
-    /** @param more of other options, which win. */
+    /**
+     * Loads the settings.
+     *
+     * @param mayUseSaved whether to fall back to the saved configuration file if {@code --config} is not given.
+     * @param more        settings from other options, which take precedence.
+     */
     public Settings settings(final boolean mayUseSaved, final Map<String, String> more)
     {
         defines.values().putAll(more);

@@ -25,10 +25,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** What the commands share that ask the group of coordinators something. */
+/** Base class of the commands that query the coordinator cluster. */
 public abstract class CoordinatorQuery implements Callable<Integer>
 {
-    /** How long to wait for those that do not answer. */
+    /** How long to wait for coordinators that do not respond. */
     public static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(3);
 
 
@@ -45,7 +45,7 @@ public abstract class CoordinatorQuery implements Callable<Integer>
     private GroupMembers members;
     private LinkConfig link;
 
-    /** Where the group is, by one of two options. */
+    /** The two mutually exclusive options that give the coordinators' addresses. */
     private static final class Place
     {
         @Option(names = "--config", paramLabel = "FILE", converter = InputPath.class,
@@ -77,7 +77,7 @@ public abstract class CoordinatorQuery implements Callable<Integer>
         return code;
     }
 
-    /** Does it, and answers the exit code. */
+    /** Runs the command, and returns the exit status. */
     protected abstract int run(PrintWriter out);
 
     public GroupMembers members()
@@ -85,7 +85,7 @@ public abstract class CoordinatorQuery implements Callable<Integer>
         return members;
     }
 
-    /** The coordinator that the configuration or the environment names as the local one. */
+    /** Returns the local coordinator, as named by the configuration or the environment. */
     public GroupMembers.Member localMember()
     {
         return CoordinatorConfig.requireMemberIn(settings, members);
@@ -96,7 +96,7 @@ public abstract class CoordinatorQuery implements Callable<Integer>
         return new ParameterException(spec.commandLine(), text);
     }
 
-    /** By their ids, as far as they are configured there. */
+    /** Returns the names of the configured nodes, by node id. */
     public Map<Integer, String> nodeNames()
     {
         return nodeNames(settings);
@@ -135,7 +135,7 @@ public abstract class CoordinatorQuery implements Callable<Integer>
         return ask(members, link, question);
     }
 
-    /** By a media driver that lives as long as the question. */
+    /** Runs a request against the coordinators, through an embedded media driver that is closed afterwards. */
     public static <T> T ask(final GroupMembers members, final LinkConfig link, final Function<CoordinatorInquiry, T> question)
     {
         try (BelayDriver driver = BelayDriver.launch(DriverConfig.embedded().withLink(link));

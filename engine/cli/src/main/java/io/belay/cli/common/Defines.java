@@ -9,7 +9,7 @@ import io.belay.node.Settings;
 import picocli.CommandLine.Option;
 
 /**
- * The keys that a command line sets by itself.
+ * The {@code -D} option, which sets individual settings on the command line.
  */
 public final class Defines
 {
@@ -22,7 +22,10 @@ public final class Defines
         return values;
     }
 
-    /** Over the environment, and that over these files; for null over the saved configuration. */
+    /**
+     * Loads the settings: {@code -D} overrides the environment, which overrides the given files. If {@code files} is null, the
+     * saved configuration file is used.
+     */
     public Settings over(final List<Path> files)
     {
         return Settings.load(

@@ -28,7 +28,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** A command about the announced files of this machine. */
+/** Base class of the commands that work on this machine's published files. */
 public abstract class FilesAction implements Callable<Integer>
 {
     @Spec
@@ -45,7 +45,7 @@ public abstract class FilesAction implements Callable<Integer>
     @Option(names = "--format", defaultValue = "text", description = "text or json (default: ${DEFAULT-VALUE}).")
     private Format format;
 
-    /** Answers the exit code. */
+    /** Runs the command, and returns the exit status. */
     protected abstract int run() throws IOException;
 
     @Override

@@ -24,7 +24,7 @@ import io.belay.node.config.S3Settings;
 import io.belay.node.runtime.NodeDriver;
 import io.belay.wire.MarketId;
 
-/** Turns the settings of a machine into what {@code belay files} and {@code belay rebuild} work with. */
+/** Builds the configuration of {@code belay files} and {@code belay rebuild} from a machine's settings. */
 public final class FilesSettings
 {
     private final Settings settings;
@@ -32,10 +32,10 @@ public final class FilesSettings
     private NodeConfig ownNode;
 
     /**
-     * Reads all keys, but opens nothing that they name.
+     * Parses the settings, without opening any file or address that they refer to.
      *
-     * @param settings of a node, or of a machine without one.
-     * @throws ConfigException naming what is wrong.
+     * @param settings the settings of a node, or of a machine without a node.
+     * @throws ConfigException if a setting is invalid.
      */
     public FilesSettings(final Settings settings)
     {
@@ -43,7 +43,7 @@ public final class FilesSettings
         keys = new FilesKeys(settings);
     }
 
-    /** Null on a machine that has no node. Read when it is first needed. */
+    /** Returns the local node's configuration, which is parsed on first use, or null if this machine has no node. */
     private NodeConfig node()
     {
         if (null == ownNode && settings.has("belay.node." + keys.name() + ".id"))
@@ -55,8 +55,8 @@ public final class FilesSettings
     }
 
     /**
-     * @return all but the cold tier, for which keys may be needed.
-     * @throws ConfigException when something is missing, or a key is not known.
+     * @return the configuration without the cold tier, so that no credentials are needed.
+     * @throws ConfigException if a required setting is missing, or a key is unknown.
      */
     public FilesConfig withoutColdTier()
     {
@@ -64,8 +64,8 @@ public final class FilesSettings
     }
 
     /**
-     * @return all.
-     * @throws ConfigException when something is missing, or a key is not known.
+     * @return the complete configuration, including the cold tier.
+     * @throws ConfigException if a required setting is missing, or a key is unknown.
      */
     public FilesConfig config()
     {
@@ -102,9 +102,9 @@ public final class FilesSettings
     }
 
     /**
-     * @param where a folder, or a bucket with the keys and server that are set.
-     * @return the cold tier.
-     * @throws ConfigException when it cannot be one.
+     * @param where a directory, or an S3 URL, which is accessed with the configured credentials and endpoint.
+     * @return the cold tier at that location.
+     * @throws ConfigException if the location or the S3 settings are invalid.
      */
     public ColdTier coldTier(final String where)
     {
@@ -138,7 +138,7 @@ public final class FilesSettings
     }
 
     /**
-     * @return the node of this machine; null when there is none.
+     * @return the local node, or null if this machine has none.
      */
     public NodeHere nodeHere()
     {
@@ -158,7 +158,7 @@ public final class FilesSettings
     }
 
     /**
-     * @return the directory of the media driver that is to be used; null where the process is to have its own.
+     * @return the directory of the media driver to use, or null if the process should start an embedded one.
      */
     public String driverDirectory()
     {
@@ -168,7 +168,7 @@ public final class FilesSettings
     }
 
     /**
-     * @return the directory of the media driver that is named, if that runs; else null.
+     * @return the configured {@code aeron.dir} if a media driver is running in it, otherwise null.
      */
     public String runningDriver()
     {
@@ -178,7 +178,7 @@ public final class FilesSettings
     }
 
     /**
-     * @return the most that a process packs and moves; 0 for no limit.
+     * @return the rate limit for packing and transferring data, in bytes per second; 0 for no limit.
      */
     public long bytesPerSecond()
     {
@@ -186,7 +186,7 @@ public final class FilesSettings
     }
 
     /**
-     * @return how links are sealed.
+     * @return the link encryption settings.
      */
     public LinkConfig link()
     {
@@ -207,11 +207,12 @@ public final class FilesSettings
     }
 
     /**
-     * Connects to the owner of the market of files: by the addresses for clients, or where there are none by shared memory.
+     * Connects to the owner of the files market. The client can reach other machines if client addresses are configured;
+     * otherwise the owner must be on this machine.
      *
-     * @param context of the client.
-     * @return the client.
-     * @throws BelayException when it is not reached.
+     * @param context the client's context, which this method completes.
+     * @return the connected client.
+     * @throws BelayException if the node cannot be reached.
      */
     public BelayClient connect(final BelayClient.Context context)
     {

@@ -4,15 +4,15 @@ import io.belay.support.text.JsonLine;
 import io.belay.support.text.Paragraph;
 
 /**
- * How a change would probably end.
+ * The predicted result of an operator command, as printed by {@code --dry-run}.
  *
- * @param change  that is asked for, in the words of the real command.
- * @param owner   of the market then; empty when it would be refused.
- * @param standby then; empty for none.
- * @param w       then; 0 when it would be refused.
- * @param how     it would come about, or why not.
- * @param loss    of acknowledged appends that there might be; empty for none.
- * @param unknown what it depends on that the node does not show; may be empty.
+ * @param change  the description of the change, worded as the real command prints it.
+ * @param owner   the resulting owner; empty if the command would be refused.
+ * @param standby the resulting standby; empty if there would be none.
+ * @param w       the resulting W; 0 if the command would be refused.
+ * @param how     how the change would be made, or why it would be refused.
+ * @param loss    the acknowledged appends that might be lost; empty if none.
+ * @param unknown conditions that affect the result but are not visible in the node's status; may be empty.
  */
 public record Forecast(String change, String owner, String standby, int w, String how, String loss, String unknown)
 {
@@ -53,7 +53,10 @@ public record Forecast(String change, String owner, String standby, int w, Strin
             (unknown.isEmpty() ? "" : System.lineSeparator() + Paragraph.of("  not known: ", unknown));
     }
 
-    /** Its ending is that of the dry run of 'rebalance', so that no script takes it for done. */
+    /**
+     * Formats the result as JSON. As for {@code rebalance --dry-run}, {@code ending} is PLANNED, so that no script mistakes it
+     * for a completed change.
+     */
     String json()
     {
         final JsonLine line = new JsonLine();

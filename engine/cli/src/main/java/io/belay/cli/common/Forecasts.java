@@ -8,8 +8,9 @@ import io.belay.node.MayGoAlone;
 import io.belay.node.NodeStatus;
 
 /**
- * Says from what a node shows how it would answer an operator. The node decides by more than it shows (OperatorCommands,
- * Promotion, Assignment): each forecast names what it cannot know.
+ * Predicts a node's response to an operator command from the node's published status. The node's real decision uses more state
+ * than it publishes (see {@code OperatorCommands}, {@code Promotion} and {@code Assignment}), so each prediction lists what it
+ * cannot know.
  */
 public final class Forecasts
 {
@@ -120,7 +121,11 @@ public final class Forecasts
                 market.w() + ")");
     }
 
-    /** @param standby a node, or "none". */
+    /**
+     * Predicts the result of {@code belay assign}.
+     *
+     * @param standby the name of the new standby, or "none".
+     */
     public Forecast assign(final String name, final String standby, final boolean isLossAccepted, final boolean isVouched)
     {
         final String what = "assign standby " + standby + " to " + name;
@@ -184,7 +189,10 @@ public final class Forecasts
         return next.isEmpty() ? forecast : forecast.notKnowing("whether " + next + " runs; if it is silent, this is refused");
     }
 
-    /** Null when the node owns the market and knows the other one, if any. */
+    /**
+     * Returns the refusal of a command that must be sent to the owner, or null if this node owns the market and {@code other} is
+     * empty or another configured node.
+     */
     private Forecast refusalAtOwner(final String what, final NodeStatus.Market market, final String other)
     {
         if (null == market)
@@ -203,7 +211,7 @@ public final class Forecasts
             return Forecast.refused(what, self + " owns the market: name another node");
         }
 
-        final List<String> nodes = market.nodes().entrySet().stream() // Those below 1 are coordinators.
+        final List<String> nodes = market.nodes().entrySet().stream() // Ids below 1 belong to coordinators.
             .filter((node) -> node.getKey() > 0).map(Map.Entry::getValue).sorted().toList();
 
         return other.isEmpty() || nodes.contains(other) ? null :

@@ -5,7 +5,7 @@ import java.nio.file.Path;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Reads the name of a file that a command reads: {@code -} is standard input. */
+/** Converts the name of an input file to a path. {@code -} means standard input. */
 public final class InputPath implements ITypeConverter<Path>
 {
     public static final Path STANDARD_INPUT = Path.of("/dev/stdin");
@@ -16,7 +16,10 @@ public final class InputPath implements ITypeConverter<Path>
         return "-".equals(text) ? STANDARD_INPUT : nonEmpty(text);
     }
 
-    /** An empty one is a variable that a script has not set, and would mean the folder that it runs in. */
+    /**
+     * Converts text to a path, and rejects an empty string. That usually comes from an unset shell variable, and would silently
+     * mean the working directory.
+     */
     public static Path nonEmpty(final String text)
     {
         if (text.isBlank())

@@ -13,17 +13,17 @@ import io.belay.node.config.KvKeys;
 import io.belay.node.config.LinkSettings;
 import io.belay.node.runtime.NodeDriver;
 
-/** Turns the settings of a machine into what {@code belay kv} works with. */
+/** Builds the configuration of {@code belay kv} from a machine's settings. */
 public final class KvSettings
 {
     private final Settings settings;
     private final KvKeys keys;
 
     /**
-     * Reads all keys, but opens nothing that they name.
+     * Parses the settings, without opening any file or address that they refer to.
      *
-     * @param settings of a node, or of a machine without one.
-     * @throws ConfigException naming what is wrong.
+     * @param settings the settings of a node, or of a machine without a node.
+     * @throws ConfigException if a setting is invalid.
      */
     public KvSettings(final Settings settings)
     {
@@ -32,7 +32,7 @@ public final class KvSettings
     }
 
     /**
-     * @return of the stores that are configured.
+     * @return the names of the configured stores.
      */
     public List<String> names()
     {
@@ -40,7 +40,7 @@ public final class KvSettings
     }
 
     /**
-     * @return of the store processes that hear other machines.
+     * @return the addresses at which store processes accept clients from other machines.
      */
     public List<String> addresses()
     {
@@ -48,8 +48,8 @@ public final class KvSettings
     }
 
     /**
-     * @return of the process beside the node that is named.
-     * @throws ConfigException when something is missing, or a key is not known.
+     * @return the configuration of the store process that runs alongside the node in {@code belay.node}.
+     * @throws ConfigException if a required setting is missing, or a key is unknown.
      */
     public ProcessConfig process()
     {
@@ -68,7 +68,7 @@ public final class KvSettings
     }
 
     /**
-     * @return the directory of the media driver that a client on this machine is to use; null for Aeron's default.
+     * @return the media driver directory for clients on this machine, or null for Aeron's default.
      */
     public String driverDirectory()
     {
@@ -77,7 +77,7 @@ public final class KvSettings
     }
 
     /**
-     * @return how links are sealed.
+     * @return the link encryption settings.
      */
     public LinkConfig link()
     {

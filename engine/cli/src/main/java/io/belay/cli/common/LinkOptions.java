@@ -12,7 +12,10 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** The secret of a command that speaks to other machines, through a media driver of its own where none runs. */
+/**
+ * The link encryption options of commands that connect to other machines. Such a command starts an embedded media driver if none
+ * is running.
+ */
 public final class LinkOptions
 {
     public static final String FILE_OPTION = "--secret-file";
@@ -29,8 +32,8 @@ public final class LinkOptions
     private CommandSpec spec;
 
     /**
-     * @param withSaved whether saved defaults count, too.
-     * @return what was given, by the keys of the configuration.
+     * @param withSaved whether to include values that come from saved defaults.
+     * @return the values of these options, by setting key.
      */
     public Map<String, String> defines(final boolean withSaved)
     {
@@ -48,17 +51,19 @@ public final class LinkOptions
         return defines;
     }
 
-    /** With all that the process is told. */
+    /** Returns the link configuration from these options, saved defaults, environment variables and system properties. */
     public LinkConfig config()
     {
         return LinkSettings.from(Settings.load(List.of(), System.getenv(), System.getProperties(), defines(true)));
     }
 
     /**
-     * The package saves the directory of a driver also on machines where none is ever started.
+     * Chooses between a saved media driver directory and an embedded driver. The installed configuration names a driver directory
+     * even on machines that never run a driver.
      *
-     * @param directory of {@code --aeron-dir}, or null.
-     * @return null in place of a saved one in which no driver runs: the command has its own then.
+     * @param directory the value of {@code --aeron-dir}, or null.
+     * @return the directory, or null if it is a saved default and no driver runs in it. The command then starts an embedded
+     *         driver.
      */
     public String driverOrOwn(final String directory)
     {

@@ -14,7 +14,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Which nodes of this machine a command looks at. */
+/** The options that select which of this machine's nodes a command inspects. */
 public final class MachineOptions
 {
     @Parameters(paramLabel = "NODE-DIR",

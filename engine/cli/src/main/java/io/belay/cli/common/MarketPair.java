@@ -5,11 +5,11 @@ import io.belay.client.Operator;
 import io.belay.node.NodeStatus;
 
 /**
- * The two nodes that keep a market.
+ * The owner and the standby of a market.
  *
- * @param market  by name.
- * @param owner   of it.
- * @param standby of it.
+ * @param market  the market's name.
+ * @param owner   the owner's node name.
+ * @param standby the standby's node name.
  */
 public record MarketPair(String market, String owner, String standby)
 {
@@ -18,7 +18,7 @@ public record MarketPair(String market, String owner, String standby)
         return new MarketPair(market.name(), market.owner(), market.standby());
     }
 
-    /** Whether a market is live on two disks, as one of its two nodes shows. */
+    /** Returns whether a market is live at W=2, according to the status of its owner or standby. */
     public static boolean isLive(final NodeStatus.Market market)
     {
         return !market.isSpare() && market.isWell() && 2 == market.w();
@@ -29,7 +29,10 @@ public record MarketPair(String market, String owner, String standby)
         return new MarketPair(market, standby, owner);
     }
 
-    /** Makes the standby the owner, at either of the two: commands are taken on a node's own machine only. */
+    /**
+     * Makes the standby the owner: by a hand-over if {@code self} is the owner, otherwise by a promotion. Both forms are needed
+     * because a node accepts operator commands only from its own machine.
+     */
     public Change swap(final String self, final Operator operator, final long timeoutNs)
     {
         return self.equals(owner) ? operator.handOver(market, standby, timeoutNs) : operator.promote(market, false, timeoutNs);

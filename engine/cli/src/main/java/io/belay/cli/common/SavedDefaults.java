@@ -24,8 +24,8 @@ import picocli.CommandLine.Model.UsageMessageSpec;
 import picocli.CommandLine.ParameterException;
 
 /**
- * Which driver, node, directory and secret a command means when it is not told: as the environment says, else the user's own
- * file, else the configuration of the node that is installed here.
+ * Supplies the media driver, node name, node directory and link secret when the command line omits them. Values come from the
+ * environment, then from the user's configuration file, then from the installed node's configuration file.
  */
 public final class SavedDefaults implements IDefaultValueProvider
 {
@@ -36,7 +36,7 @@ public final class SavedDefaults implements IDefaultValueProvider
     private static final Map<String, String> KEY_BY_OPTION = Map.of(
         DRIVER_OPTION, DRIVER_KEY, "--default-dir", DRIVER_KEY, "--node", "belay.node",
         LinkOptions.FILE_OPTION, LinkConfig.FILE_KEY, LinkOptions.CLUSTER_OPTION, LinkConfig.CLUSTER_KEY);
-    /** Of key and variable together, that leave their line within 80 columns. */
+    /** The maximum combined length of a key and its environment variable that fits on one help line of 80 columns. */
     private static final int SHORT_NAMES_MAX = 32;
     private static final String SECTION = "savedDefaults";
 
@@ -44,8 +44,8 @@ public final class SavedDefaults implements IDefaultValueProvider
     private final List<Path> files;
 
     /**
-     * @param environment of the process.
-     * @param files       to look into, the first wins.
+     * @param environment the environment variables of the process.
+     * @param files       the configuration files to search, highest precedence first.
      */
     SavedDefaults(final Map<String, String> environment, final List<Path> files)
     {
@@ -62,13 +62,16 @@ public final class SavedDefaults implements IDefaultValueProvider
             (folder.isEmpty() ? Path.of(home, ".config") : Path.of(folder)).resolve("belay/belay.properties"), INSTALLED));
     }
 
-    /** The first file that is there; none when there is none. */
+    /** Returns the first configuration file that exists, or an empty list. */
     List<Path> file()
     {
         return files.stream().filter(Files::exists).limit(1).toList();
     }
 
-    /** Returns the nearest settings that have a key which is independent of the driver; without any, empty settings. */
+    /**
+     * Returns the settings of the first source that defines a key, or empty settings. For keys that are independent of the media
+     * driver, so all sources are searched.
+     */
     public Settings nearestWith(final String key)
     {
         return Stream.concat(Stream.of(environment),
@@ -76,7 +79,7 @@ public final class SavedDefaults implements IDefaultValueProvider
             .filter((settings) -> null != settings.find(key)).findFirst().orElseGet(Settings::new);
     }
 
-    /** Gives all commands their defaults, and tells of them in their help. */
+    /** Installs these defaults for all commands, and adds a section about them to each command's help. */
     public void serve(final CommandLine commandLine)
     {
         commandLine.setDefaultValueProvider(this);
@@ -101,7 +104,7 @@ public final class SavedDefaults implements IDefaultValueProvider
         {
             if (isGiven(arg.command(), "--help"))
             {
-                return null; // The help says it too.
+                return null; // The help prints the error in place of the value.
             }
 
             throw new ParameterException(arg.command().commandLine(), ex.getMessage(), ex);
@@ -119,7 +122,10 @@ public final class SavedDefaults implements IDefaultValueProvider
             "belay.dir" : null;
     }
 
-    /** A node belongs to its driver: where that is named, what stands further away speaks of another one. */
+    /**
+     * Finds the saved value of an option or parameter. The search ends at the first source that names a media driver, because
+     * sources of lower precedence describe the node of a different driver.
+     */
     private DriverSetting find(final ArgSpec arg)
     {
         final String key = keyOf(arg);

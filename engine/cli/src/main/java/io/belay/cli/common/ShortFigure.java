@@ -3,7 +3,7 @@ package io.belay.cli.common;
 import java.util.Locale;
 
 /**
- * Figures for people in at most five characters, so that columns keep their width.
+ * Formats counts and durations in at most five characters, so that table columns keep their width.
  */
 public final class ShortFigure
 {
@@ -17,8 +17,8 @@ public final class ShortFigure
     }
 
     /**
-     * @param value to show.
-     * @return as 999, 12.3k, 123M; thousands, not 1024.
+     * @param value the count to format.
+     * @return text such as 999, 12.3k or 123M. The prefixes are decimal, not binary.
      */
     public static String count(final long value)
     {
@@ -26,8 +26,8 @@ public final class ShortFigure
     }
 
     /**
-     * @param value to show, NaN when it is not known.
-     * @return as 999, 12.3k, 123M; thousands, not 1024.
+     * @param value the count to format, or NaN if it is unknown.
+     * @return text such as 999, 12.3k or 123M, or a dash for NaN. The prefixes are decimal, not binary.
      */
     public static String count(final double value)
     {
@@ -53,8 +53,8 @@ public final class ShortFigure
     }
 
     /**
-     * @param ns to show.
-     * @return as 9.1us, 123us, 1.2ms, 12.3s, 16.7m, 99d; a dash for 0.
+     * @param ns the duration to format, in nanoseconds.
+     * @return text such as 9.1us, 123us, 1.2ms, 12.3s, 16.7m or 99d, or a dash if the duration is not positive.
      */
     public static String time(final long ns)
     {
@@ -72,7 +72,7 @@ public final class ShortFigure
         return scaled(ns / TIME_UNITS_NS[unit], TIME_UNITS[unit]);
     }
 
-    /** From which figure on the next unit is used, so that what is rounded up never reads 1000us or 60s. */
+    /** Returns the value at which to switch to the next unit, so that rounding never produces 1000us or 60s. */
     private static double limit(final int unit)
     {
         return TIME_UNITS_NS[unit + 1] / TIME_UNITS_NS[unit] - 0.5;

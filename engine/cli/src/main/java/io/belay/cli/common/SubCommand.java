@@ -1,8 +1,8 @@
 package io.belay.cli.common;
 
 /**
- * A command that a room above this one adds to {@code belay}: a picocli command class, found by
- * {@link java.util.ServiceLoader}.
+ * A plug-in command that another module adds to {@code belay}. An implementation is a picocli command class, and is discovered
+ * with {@link java.util.ServiceLoader}.
  */
 public interface SubCommand
 {

@@ -10,15 +10,15 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What standard output is connected to.
+ * Describes the terminal that standard output is connected to, and redraws it.
  *
- * @param isScreen whether it can be cleared: a terminal, and not a dumb one.
- * @param columns  that a line may have.
- * @param rows     that can be seen at once.
+ * @param isScreen whether the output is a terminal that supports clearing, that is, not a dumb one.
+ * @param columns  the width in characters.
+ * @param rows     the height in lines.
  */
 public record Terminal(boolean isScreen, int columns, int rows)
 {
-    /** A file or a pipe: all is shown. */
+    /** A file or a pipe, which has no size limit. */
     public static final Terminal NONE = new Terminal(false, Integer.MAX_VALUE, Integer.MAX_VALUE);
 
     private static final String HOME = "\033[H";
@@ -30,7 +30,7 @@ public record Terminal(boolean isScreen, int columns, int rows)
     private static final int COLUMNS = 80;
     private static final int ROWS = 24;
 
-    /** Looks at this process's standard output. */
+    /** Detects the terminal of this process's standard output. */
     public static Terminal ofStandardOutput()
     {
         return !isTerminal() || "dumb".equals(System.getenv("TERM")) ? NONE : measure();
@@ -42,7 +42,7 @@ public record Terminal(boolean isScreen, int columns, int rows)
         return (isTerminal() ? measure() : NONE).columns;
     }
 
-    /** The size is asked of {@code stty}, for Java cannot tell. */
+    /** Gets the terminal's size from {@code stty}, because Java has no API for it. */
     private static Terminal measure()
     {
         final String[] size = stty().strip().split(" ", 2);
@@ -64,12 +64,12 @@ public record Terminal(boolean isScreen, int columns, int rows)
         out.print(isScreen ? CLEAR : "");
     }
 
-    /** One picture of several. */
+    /** Draws one update of a continuously refreshed display. */
     public void draw(final PrintWriter out, final List<String> lines)
     {
         if (isScreen)
         {
-            // Drawn over the picture before, for a cleared screen flickers.
+            // Overwrite the previous update, because clearing the screen flickers.
             out.print(HOME);
             lines.forEach((line) -> out.print(line + CLEAR_LINE_END + "\r\n"));
             out.print(CLEAR_BELOW);
@@ -95,7 +95,7 @@ public record Terminal(boolean isScreen, int columns, int rows)
         }
     }
 
-    /** Rows and columns, or nothing. */
+    /** Returns the output of {@code stty size}, which is rows and columns, or an empty string on failure. */
     private static String stty()
     {
         try
@@ -115,7 +115,7 @@ public record Terminal(boolean isScreen, int columns, int rows)
         }
         catch (final IOException ex)
         {
-            return ""; // A bare system has no stty.
+            return ""; // A minimal system may not have stty.
         }
         catch (final InterruptedException ex)
         {

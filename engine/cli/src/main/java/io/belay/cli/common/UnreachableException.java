@@ -1,7 +1,7 @@
 package io.belay.cli.common;
 
 /**
- * There is nobody whom a command could ask.
+ * Thrown when the process that a command needs, such as a media driver, node or peer, cannot be reached.
  */
 public final class UnreachableException extends RuntimeException
 {

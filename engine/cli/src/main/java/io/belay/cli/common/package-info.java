@@ -1,2 +1,2 @@
-/** Options and helpers that several families of commands share. */
+/** Options and helper classes that are shared by several families of commands. */
 package io.belay.cli.common;

@@ -28,7 +28,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Says whether a node would start with a file, and whether two machines agree. */
+/** {@code belay config check}: validates a node's configuration file, and optionally compares it with another machine's. */
 @Command(
     name = "check",
     description = {
@@ -42,7 +42,7 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true)
 final class ConfigCheckCommand implements Callable<Integer>
 {
-    /** The file may be another machine's, so this one lacks nothing. */
+    /** A machine with unlimited resources. The file may belong to another machine, so local limits must not fail the check. */
     private static final Machine AMPLE = new Machine(
         Integer.MAX_VALUE, Path.of("/"), "tmpfs", 0, Long.MAX_VALUE / 2, Integer.MAX_VALUE, Integer.MAX_VALUE);
 
@@ -93,7 +93,10 @@ final class ConfigCheckCommand implements Callable<Integer>
         }
     }
 
-    /** A driver of its own process may be given another file. */
+    /**
+     * Checks the media driver settings. A problem is an error for an embedded driver, but only a warning for a separate one,
+     * which may be started with a different file.
+     */
     private static void checkDriver(final ConfiguredNode node, final Set<String> warnings)
     {
         for (final String refusal : refusalsOfDriver(node))

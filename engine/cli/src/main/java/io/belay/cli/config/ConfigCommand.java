@@ -8,7 +8,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** Checks and explains settings. */
+/** {@code belay config}: the parent of the commands that check and explain settings. */
 @Command(
     name = "config",
     header = "Checks and explains settings.",
@@ -27,7 +27,7 @@ public final class ConfigCommand implements Callable<Integer>
         throw new ParameterException(spec.commandLine(), "say what to do: check, explain, or docs");
     }
 
-    /** Prints the manual's tables. */
+    /** {@code belay config docs}: prints the settings reference of the manual. */
     @Command(
         name = "docs",
         description = "Prints each key with its default, range and meaning: the manual's tables, in Markdown.",

@@ -27,7 +27,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Says all that is known of one key. */
+/** {@code belay config explain}: prints the description, range, default and effective value of one setting. */
 @Command(
     name = "explain",
     description = "Says what a key means, what it takes, its default, and the value in effect with where that comes from.",
@@ -102,7 +102,10 @@ final class ConfigExplainCommand implements Callable<Integer>
         say("default", AeronKeys.defaultOf(key).isEmpty() ? "Aeron publishes none" : AeronKeys.defaultOf(key) + " in Aeron");
     }
 
-    /** Who is refused a start asks here too, so then it is what was given. */
+    /**
+     * Returns the effective values for each node. If the configuration is invalid, returns the values as given, because this
+     * command is also used to diagnose a node that does not start.
+     */
     private Map<String, Map<String, DriverSetting>> valuesByNode(final Settings settings)
     {
         final Map<String, Map<String, DriverSetting>> values = new LinkedHashMap<>();
@@ -127,7 +130,10 @@ final class ConfigExplainCommand implements Callable<Integer>
         }
     }
 
-    /** A key that names nobody stands for all whom it could name. Those with one value share a line. */
+    /**
+     * Prints the effective values. A key without a concrete node, market or store name stands for all of them, and names with the
+     * same value share a line.
+     */
     private void showInEffect(final KnownKey known, final Map<String, Map<String, DriverSetting>> valuesByNode)
     {
         final boolean isForAll = null != known && (key.equals(known.key()) || key.equals(known.named()));

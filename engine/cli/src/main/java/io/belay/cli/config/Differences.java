@@ -15,7 +15,7 @@ import io.belay.node.runtime.ConfiguredNode;
 import io.belay.replication.MarketDefinition;
 import org.agrona.SystemUtil;
 
-/** What differs in effect between the files of two machines, apart from the keys that belong to one machine. */
+/** Compares the effective settings of two machines. Machine-specific settings are ignored. */
 public final class Differences
 {
     private final KnownKeys keys = new KnownKeys();
@@ -24,18 +24,21 @@ public final class Differences
     private final List<Difference> found = new ArrayList<>();
 
     /**
-     * One key.
+     * One setting that differs.
      *
-     * @param key       that differs.
-     * @param first     value at the first machine; empty for none.
-     * @param second    value at the second one.
-     * @param mustAgree whether the machines do not work together like that.
+     * @param key       the setting's key.
+     * @param first     the value on the first machine; empty if it is not set.
+     * @param second    the value on the second machine; empty if it is not set.
+     * @param mustAgree whether the machines need the same value to work together.
      */
     public record Difference(String key, String first, String second, boolean mustAgree)
     {
     }
 
-    /** The nodes that a file may start read it alike, but for what belongs to one machine. */
+    /**
+     * One machine's configuration. All nodes that a file can start have the same values, except for machine-specific settings, so
+     * the first node represents them.
+     */
     private record Side(List<ConfiguredNode> nodes, Map<String, DriverSetting> values, Map<String, MarketDefinition> markets)
     {
         static Side of(final List<ConfiguredNode> nodes)
@@ -70,9 +73,9 @@ public final class Differences
     }
 
     /**
-     * @param first  the nodes that one file may start.
-     * @param second those of the other.
-     * @return what must agree first, each in the order of keys.
+     * @param first  the nodes that the first file can start.
+     * @param second the nodes that the second file can start.
+     * @return the differences sorted by key, with those that must agree first.
      */
     public static List<Difference> between(final List<ConfiguredNode> first, final List<ConfiguredNode> second)
     {
@@ -97,7 +100,7 @@ public final class Differences
             final String other = second.value(key);
             if (LinkConfig.FILE_KEY.equals(key) && one.isEmpty() != other.isEmpty())
             {
-                found.add(new Difference(key, one, other, true)); // Where it lies is each machine's own business.
+                found.add(new Difference(key, one, other, true)); // Both must use a secret, but the paths may differ.
             }
             else if (!one.equals(other) && KnownKey.Scope.OWN != scopeOf(key) && !isSameForAeron(key, one, other))
             {
@@ -106,7 +109,10 @@ public final class Differences
         }
     }
 
-    /** Aeron does not say which of its keys are sizes. */
+    /**
+     * Returns whether two values of an Aeron key are the same size. Aeron does not declare which keys are sizes, so this tries to
+     * parse both.
+     */
     private static boolean isSameForAeron(final String key, final String one, final String other)
     {
         try
@@ -120,7 +126,7 @@ public final class Differences
         }
     }
 
-    /** A node may leave out a market that others keep. */
+    /** Compares the market lists. A node may omit a market only if it is neither its owner nor its standby. */
     private void compareMarketNames()
     {
         final List<MarketDefinition> ofFirst = first.lackingAt(second);
@@ -138,7 +144,7 @@ public final class Differences
             more.stream().map(MarketDefinition::name).collect(Collectors.joining(", ", "also ", ""));
     }
 
-    /** What differs alike for all markets is said once. */
+    /** Compares the per-market settings. A difference that is the same for all markets is reported once. */
     private void compareMarkets()
     {
         final List<MarketDefinition> shared =

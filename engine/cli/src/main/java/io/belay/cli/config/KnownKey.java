@@ -4,38 +4,38 @@ import io.belay.node.SettingForm;
 import io.belay.node.runtime.ConfiguredNode;
 
 /**
- * All that is said of one key.
+ * The documentation of one setting.
  *
- * @param key      with {@code NAME} in place of a node's or store's.
- * @param scope    of its value.
- * @param meaning  in Markdown, with the links of its page.
- * @param form     unit and range.
- * @param defaults the usual one, and behind it those that depend on other keys; empty for none.
+ * @param key      the key, with {@code NAME} in place of a node or store name.
+ * @param scope    whether machines must agree on the value.
+ * @param meaning  the description in Markdown, with links relative to the manual page that lists the setting.
+ * @param form     the value's type, unit and range.
+ * @param defaults the usual default, followed by defaults that depend on other settings; empty if there is none.
  */
 public record KnownKey(String key, Scope scope, String meaning, SettingForm form, String defaults)
 {
     static final String NAME = "NAME";
     static final String MARKETS = "belay.market.";
 
-    /** How the files of two machines may differ in a key. */
+    /** Whether the configuration files of two machines may differ in a setting. */
     public enum Scope
     {
-        /** It belongs to one machine. */
+        /** The value is machine-specific, and is not compared. */
         OWN,
-        /** They may differ. */
+        /** The values may differ. */
         ANY,
-        /** They must agree. */
+        /** The values must be the same. */
         SAME
     }
 
-    /** Whether it is for one market, or the same for all. */
+    /** Returns whether a key is a per-market setting, in either form: for one named market or for all markets. */
     static boolean isOfMarkets(final String key)
     {
         return key.startsWith(MARKETS) && ConfiguredNode.MARKET_KEYS.stream().anyMatch((suffix) -> key.endsWith("." + suffix));
     }
 
     /**
-     * @return the meaning without markup.
+     * @return the description without Markdown markup.
      */
     public String plainMeaning()
     {
@@ -43,7 +43,7 @@ public record KnownKey(String key, Scope scope, String meaning, SettingForm form
     }
 
     /**
-     * @return the key with {@code NAME} where a node, store or market can be named; as it is where none can.
+     * @return the key with {@code NAME} where a node, store or market name can appear; unchanged if it takes no name.
      */
     public String named()
     {
@@ -51,8 +51,8 @@ public record KnownKey(String key, Scope scope, String meaning, SettingForm form
     }
 
     /**
-     * @param written any key.
-     * @return the name in it, if it is this key with a name; else null.
+     * @param written a key as the user wrote it.
+     * @return the node, store or market name in it if it is an instance of this key, otherwise null.
      */
     public String nameIn(final String written)
     {

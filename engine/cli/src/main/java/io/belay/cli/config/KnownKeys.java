@@ -22,25 +22,31 @@ import io.belay.node.Settings;
 import io.belay.node.runtime.ConfiguredNode;
 import io.belay.support.text.Spelling;
 
-/** The keys {@code belay.*}. It learns their defaults and ranges by having a node's own code read a sample. */
+/**
+ * The catalogue of {@code belay.*} settings. Descriptions come from {@code meanings.txt}. Defaults and ranges are recorded while
+ * the node's own configuration code parses a sample, so they cannot become outdated.
+ */
 public final class KnownKeys
 {
     private static final String STORES = "belay.kv.NAME.";
     private static final String PROFILE = "belay.driver.profile";
     private static final int SUGGESTED_MAX = 4;
-    /** Has one of each thing whose keys are read only where it is there. Nothing that it names is opened. */
+    /**
+     * A sample configuration with one of each optional component, because a component's keys are read only if it is configured.
+     * Its paths and addresses are never opened.
+     */
     private static final List<String> SAMPLE = List.of(
         "belay.node=NAME", "belay.dir=/none", "belay.node.NAME.id=1", "belay.node.NAME.endpoint=localhost:1",
         "belay.node.other.id=2", "belay.node.other.endpoint=localhost:2", "belay.markets=NAME", "belay.market.owner=NAME",
         "belay.market.standby=other", STORES + "markets=NAME", "belay.coordination.members=c@localhost:3",
         "belay.coordination.member=c", "belay.coordination.directory=/none", PROFILE + "=dev");
-    /** Each changes the defaults of other keys. */
+    /** Settings that change the defaults of other settings. */
     private static final List<String> VARIANTS = List.of(PROFILE + "=frugal", "belay.market.standby.lost=ARBITER");
 
     private final Map<String, SettingForm> forms = sampleWith().settings().forms();
     private final List<KnownKey> keys = new ArrayList<>();
 
-    /** Reads the meanings and the sample. */
+    /** Loads the descriptions and parses the sample configuration. */
     public KnownKeys()
     {
         this(meanings());
@@ -79,8 +85,8 @@ public final class KnownKeys
     }
 
     /**
-     * @param more lines {@code key=value}.
-     * @return a node of no cluster, with the defaults for all else.
+     * @param more additional settings, each as {@code key=value}.
+     * @return a sample node with these settings, and defaults for all others.
      */
     public static ConfiguredNode sampleWith(final String... more)
     {
@@ -94,7 +100,7 @@ public final class KnownKeys
     private String defaults(final String key, final Map<String, Map<String, SettingForm>> variants)
     {
         final String usual = forms.get(key).fallback();
-        if (null == usual || PROFILE.equals(key)) // That depends on the machine, as its meaning says.
+        if (null == usual || PROFILE.equals(key)) // The default profile depends on the machine; see its description.
         {
             return "";
         }
@@ -106,8 +112,8 @@ public final class KnownKeys
     }
 
     /**
-     * @param written a key, also with the name of a node, store or market in it.
-     * @return what is known of it.
+     * @param written a key, which may contain a node, store or market name.
+     * @return the setting's documentation, or empty if the key is unknown.
      */
     public Optional<KnownKey> find(final String written)
     {
@@ -116,7 +122,7 @@ public final class KnownKeys
     }
 
     /**
-     * @return keys that a node reads and {@code meanings.txt} lacks.
+     * @return the keys that a node reads but {@code meanings.txt} does not describe.
      */
     public List<String> withoutMeaning()
     {
@@ -124,8 +130,8 @@ public final class KnownKeys
     }
 
     /**
-     * @param written what is no key.
-     * @return the few that it is a part of, else the one that is written most like it; else none.
+     * @param written an unknown key.
+     * @return the keys that contain it, if there are only a few; otherwise the key with the closest spelling, if any.
      */
     public List<String> meantBy(final String written)
     {
@@ -144,7 +150,7 @@ public final class KnownKeys
     }
 
     /**
-     * @return the table of OPERATIONS.md.
+     * @return the Markdown table of node settings for the manual.
      */
     public String nodeTable()
     {
@@ -152,7 +158,7 @@ public final class KnownKeys
     }
 
     /**
-     * @return the table of STORE.md.
+     * @return the Markdown table of key-value store settings for the manual.
      */
     public String storeTable()
     {

@@ -12,7 +12,10 @@ import io.belay.node.CoordinatorConfig;
 import io.belay.node.runtime.ConfiguredNode;
 import io.belay.replication.MarketDefinition;
 
-/** What a configuration comes to: defaults filled in, one spelling for each value, and each market with keys of its own. */
+/**
+ * Computes the effective values of a configuration: defaults are filled in, values are normalised, and per-market settings are
+ * expanded for each market.
+ */
 public final class ValuesInEffect
 {
     static final String MARKET_NAMES = "belay.markets";
@@ -22,8 +25,8 @@ public final class ValuesInEffect
     }
 
     /**
-     * @param node as it would start.
-     * @return by key; an empty value is none.
+     * @param node the parsed configuration of a node.
+     * @return the effective settings by key. An empty value means that the setting is not set.
      */
     public static Map<String, DriverSetting> of(final ConfiguredNode node)
     {
@@ -53,9 +56,9 @@ public final class ValuesInEffect
     }
 
     /**
-     * @param given  values by key.
-     * @param driver that was made of them.
-     * @return those, and what the driver's profile adds.
+     * @param given  the settings by key.
+     * @param driver the media driver configuration that was built from them.
+     * @return the given settings, plus those that the driver's profile adds.
      */
     public static Map<String, DriverSetting> withDriver(final Map<String, DriverSetting> given, final DriverConfig driver)
     {

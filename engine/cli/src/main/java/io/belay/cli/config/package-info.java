@@ -1,7 +1,8 @@
 /**
- * What {@code belay config} says of settings.
+ * {@code belay config}: checks, compares and explains settings.
  * <p>
- * Where to begin: {@code KnownKeys} joins the meanings of {@code meanings.txt} with what the code that reads each key has said of
- * its default and range. {@code ValuesInEffect} is what a file comes to, {@code Differences} holds two of those together.
+ * Where to begin: {@link io.belay.cli.config.KnownKeys} combines the descriptions in {@code meanings.txt} with the default and
+ * range that the parsing code declares for each key. {@link io.belay.cli.config.ValuesInEffect} computes the effective values of
+ * a configuration, and {@link io.belay.cli.config.Differences} compares those of two machines.
  */
 package io.belay.cli.config;

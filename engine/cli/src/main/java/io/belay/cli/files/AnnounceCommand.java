@@ -40,7 +40,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 
-/** Appends announcements to the market of files. All are checked before the first one goes out. */
+/**
+ * Base class of the commands that append announcements to the files market. All announcements are validated before the first is
+ * sent.
+ */
 abstract class AnnounceCommand extends FilesAction
 {
     private static final long OUTCOME_NS = TimeUnit.SECONDS.toNanos(10);
@@ -55,7 +58,9 @@ abstract class AnnounceCommand extends FilesAction
             .outcomeHandler((outcome) -> outcomes.put(outcome.clientSequence(), outcome.copy())));
     }
 
-    /** Sends a batch without waiting in between, so that it shares the journal's fsyncs. Returns whether all is durable. */
+    /**
+     * Sends a batch without waiting between appends, so that they share the journal's fsyncs. Returns whether all are durable.
+     */
     final boolean announce(final BelayClient client, final Market market, final List<Announcement> batch)
     {
         outcomes.clear();
@@ -91,7 +96,7 @@ abstract class AnnounceCommand extends FilesAction
         return true;
     }
 
-    /** Returns the client sequence, or TRY_LATER if no node takes appends now. */
+    /** Returns the client sequence, or TRY_LATER if no node currently accepts appends. */
     private static long send(final BelayClient client, final Market market, final DirectBuffer frame)
     {
         long sequence = market.append(frame, 0, frame.capacity());
@@ -118,7 +123,7 @@ abstract class AnnounceCommand extends FilesAction
         }
     }
 
-    /** Announces files. */
+    /** {@code belay files add}: publishes files. */
     @Command(
         name = "add",
         description = "Copies files into belay.files.dir, and announces them: then each machine pulls them. A name that is " +
@@ -252,7 +257,7 @@ abstract class AnnounceCommand extends FilesAction
         }
     }
 
-    /** Takes announcements back. */
+    /** {@code belay files rm}: deletes published files on all machines. */
     @Command(
         name = "rm",
         description = "Has each machine delete announced files.",

@@ -47,9 +47,9 @@ public final class AnnouncementSnapshots implements AutoCloseable
     private String lastError;
 
     /**
-     * @param settings of this machine.
-     * @param config   of its process for files.
-     * @param log      receives each distinct error once.
+     * @param settings this machine's settings.
+     * @param config   the configuration of the files process.
+     * @param log      receives an error message, unless it repeats the previous one.
      */
     public AnnouncementSnapshots(final FilesSettings settings, final FilesConfig config, final Consumer<String> log)
     {
@@ -108,7 +108,10 @@ public final class AnnouncementSnapshots implements AutoCloseable
         return null != market && (market.snapshotTxid() > 0 ? market.committedTxid() > market.snapshotTxid() : hasLostStart());
     }
 
-    /** Opening the journal reads the summary of each file, so it is not repeated if retention is off. */
+    /**
+     * Returns whether retention has deleted the journal's first file. Opening the journal reads the summary of each file, so the
+     * check is not repeated if retention is disabled.
+     */
     private boolean hasLostStart() throws IOException
     {
         final boolean isLost = !isStartKept && JournalFiles.open(node.directory().resolve(Rebuild.JOURNAL)).firstSequence() > 1;
@@ -145,7 +148,9 @@ public final class AnnouncementSnapshots implements AutoCloseable
         }
     }
 
-    /** A snapshot needs a frame that the node still has. The next round uses this one. */
+    /**
+     * Appends an empty frame, because a snapshot must refer to a frame that the node still has. The next attempt uses this frame.
+     */
     private void appendEmptyFrame(final BelayClient client) throws IOException
     {
         final Outcome outcome = client.market(config.market()).appendAndAwait(new UnsafeBuffer(new byte[0]), 0, 0);

@@ -49,7 +49,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** Verifies a cold tier. It only reads, and needs no node. */
+/** {@code belay files check}: verifies a cold tier. The check is read-only, and needs no node. */
 @Command(
     name = "check",
     description = {
@@ -154,7 +154,10 @@ final class FilesCheckCommand implements Callable<Integer>
         progress.end();
     }
 
-    /** The announcements are read before the listing, so a file that is added meanwhile is not taken for missing. */
+    /**
+     * Checks that the cold tier has every published file. The announcements are read before the objects are listed, so that a
+     * file that is added in the meantime is not reported as missing.
+     */
     private void checkAnnouncedFiles(final SegmentStore store, final String filesMarket) throws IOException
     {
         final Manifest announced = filesMarket.isEmpty() ? null : announcedIn(store, filesMarket);
@@ -174,7 +177,10 @@ final class FilesCheckCommand implements Callable<Integer>
         checkDigests(store, objects);
     }
 
-    /** Returns null if the market cannot be read to its end. Unless that is already reported, it is now. */
+    /**
+     * Returns the manifest of published files, or null if the files market cannot be read to its end. Corruption is reported here
+     * unless it has been reported already.
+     */
     private Manifest announcedIn(final SegmentStore store, final String filesMarket) throws IOException
     {
         try
@@ -224,7 +230,7 @@ final class FilesCheckCommand implements Callable<Integer>
         progress.update(checkedBytes, ++checkedObjects);
     }
 
-    /** Falls back to the id. The check then reports why. */
+    /** Returns the market's name, or its id if the name cannot be read. The market's check then reports the cause. */
     private static String nameOf(final SegmentStore store, final long marketId, final MarketListing listing)
     {
         try
@@ -247,7 +253,7 @@ final class FilesCheckCommand implements Callable<Integer>
         boolean isReadable = false;
         try
         {
-            final BitSet sound = new BitSet(); // A check may list the market again.
+            final BitSet sound = new BitSet(); // A check may list the market again; verify each object only once.
             final MarketCheck check = MarketCheck.of(store, marketId, listing, (name, length) ->
             {
                 final int index = listing.indexOf(name);

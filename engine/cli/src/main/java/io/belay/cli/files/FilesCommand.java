@@ -35,7 +35,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** The process beside a node that writes a cold tier and moves files, and what people ask of it. */
+/**
+ * {@code belay files}: the process that runs alongside a node to write the cold tier and distribute files, and the commands that
+ * work with it.
+ */
 @Command(
     name = "files",
     header = "Writes a cold tier, and brings announced files to each machine.",
@@ -61,7 +64,7 @@ public final class FilesCommand implements Callable<Integer>
         throw new ParameterException(spec.commandLine(), "say what to do: run, check, add, rm, list, verify, or pull");
     }
 
-    /** With a media driver of its own on a machine that has no node, and no driver. */
+    /** A running files process. Includes an embedded media driver if the machine has neither a node nor a running driver. */
     private static final class Running implements AutoCloseable
     {
         private final BelayDriver driver;
@@ -91,7 +94,7 @@ public final class FilesCommand implements Callable<Integer>
         }
     }
 
-    /** Runs the process. */
+    /** {@code belay files run}: runs the files process. */
     @Command(
         name = "run",
         description = "Runs until it is told to stop. It waits for its node, and for a cold tier that fails; the node never " +
@@ -137,7 +140,7 @@ public final class FilesCommand implements Callable<Integer>
         }
     }
 
-    /** Prints the announced files. */
+    /** {@code belay files list}: lists the published files. */
     @Command(
         name = "list",
         description = "Prints the announced files that this machine knows of, whether each is here, and the puller's counts.",
@@ -156,7 +159,7 @@ public final class FilesCommand implements Callable<Integer>
         }
     }
 
-    /** Compares all files with their digests. */
+    /** {@code belay files verify}: checks each local file against its digest. */
     @Command(
         name = "verify",
         description = "Reads each announced file, and prints those that are damaged or missing. The next walk of the puller, " +
@@ -190,7 +193,7 @@ public final class FilesCommand implements Callable<Integer>
         }
     }
 
-    /** Fetches what is missing, now. */
+    /** {@code belay files pull}: downloads the missing files immediately. */
     @Command(
         name = "pull",
         description = "Fetches all missing announced files from the peers or the cold tier, and exits. It uses " +
@@ -204,7 +207,10 @@ public final class FilesCommand implements Callable<Integer>
             description = "After which it waits no more (default: ${DEFAULT-VALUE}).")
         private String timeout;
 
-        /** A shell may lack the service's credentials for the cold tier. The peers can be asked without them. */
+        /**
+         * Returns the configuration with the cold tier if possible. A shell may lack the service's credentials for the cold tier,
+         * but downloads from peers work without them.
+         */
         private FilesConfig withColdTier()
         {
             try
@@ -219,7 +225,7 @@ public final class FilesCommand implements Callable<Integer>
             }
         }
 
-        /** Null where another process runs, also one that has begun just now. */
+        /** Starts a files process, or returns null if another one is running, even one that has only just started. */
         private Running runUnlessTaken() throws IOException
         {
             try
@@ -238,7 +244,7 @@ public final class FilesCommand implements Callable<Integer>
         }
 
         @Override
-        @SuppressWarnings("try") // It only has to run.
+        @SuppressWarnings("try") // The resource only has to stay open.
         protected int run() throws IOException
         {
             final long deadlineNs = System.nanoTime() + ChangeOptions.timeoutNs(spec, timeout, "leaves no time");

@@ -16,7 +16,7 @@ final class ForcedTakeover implements Rebuild.Takeover
     private final boolean isRehearsal;
     private Integer nodeId;
 
-    /** @param nodeId null for the last owner of the first market. */
+    /** @param nodeId the id of the new owner, or null for the last owner of the first market. */
     ForcedTakeover(final Settings settings, final Integer nodeId, final boolean isRehearsal)
     {
         this.settings = settings;
@@ -24,7 +24,7 @@ final class ForcedTakeover implements Rebuild.Takeover
         this.isRehearsal = isRehearsal;
     }
 
-    /** Known once an epoch was appended. */
+    /** Returns the id of the new owner. Valid only after the first epoch has been appended. */
     int nodeId()
     {
         return nodeId;

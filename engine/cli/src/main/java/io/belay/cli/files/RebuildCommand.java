@@ -51,7 +51,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Brings markets back from a cold tier. */
+/** {@code belay rebuild}: restores markets from a cold tier into a new node directory. */
 @Command(
     name = "rebuild",
     header = "Restores a node's directory from a cold tier.",
@@ -69,7 +69,7 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true)
 public final class RebuildCommand implements Callable<Integer>
 {
-    /** In maps by market: all markets that have no entry of their own. */
+    /** The key, in per-market maps, of the value for all markets that have no entry of their own. */
     private static final String OTHERS = "";
     private static final long FIRST_RETRY_NS_DEFAULT = TimeUnit.SECONDS.toNanos(10);
     private static final long RETRY_NS_DEFAULT = TimeUnit.MINUTES.toNanos(15);
@@ -237,7 +237,7 @@ public final class RebuildCommand implements Callable<Integer>
         }
         catch (final IllegalArgumentException ignore)
         {
-            // Its words name forms that mean nothing here.
+            // The parser's message lists forms that this option does not accept.
         }
 
         throw usage("--to wants txid:N from 1 on, or a time as 2026-11-21T09:30:00Z, " +

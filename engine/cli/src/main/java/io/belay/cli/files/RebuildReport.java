@@ -28,7 +28,10 @@ import picocli.CommandLine;
 /** The output of {@code belay rebuild}: records on standard output, and messages for the operator on standard error. */
 final class RebuildReport
 {
-    /** Several upload intervals of the default configuration. */
+    /**
+     * A write within this time suggests that the cluster is still running. Covers several upload intervals of the default
+     * configuration.
+     */
     private static final long RECENT_MS = TimeUnit.MINUTES.toMillis(5);
 
     private final CommandLine command;
@@ -80,7 +83,7 @@ final class RebuildReport
         }
     }
 
-    /** The message of a file system exception is little more than a path. */
+    /** Returns the text to print for a failure. The message of a file system exception is little more than a path. */
     private static String textOf(final IOException failure)
     {
         return failure instanceof FileSystemException ? failure.toString() : failure.getMessage();
@@ -190,7 +193,10 @@ final class RebuildReport
         }
     }
 
-    /** A directory in use is only a warning, because dry runs are also made beside a running node. */
+    /**
+     * Reports what a rebuild would lose. A directory that is in use causes only a warning, because a dry run may use the
+     * directory of a running node.
+     */
     void dryRun(final RebuildPlan plan, final boolean acceptsLoss, final RebuildDirectory directory) throws IOException
     {
         for (final PlannedMarket market : plan.markets().values())
@@ -220,7 +226,11 @@ final class RebuildReport
         }
     }
 
-    /** @param takeover null for a journal that is only read. */
+    /**
+     * Reports the rebuilt markets and the next steps.
+     *
+     * @param takeover null if the journal was rebuilt only for reading.
+     */
     void rebuilt(
         final RebuildPlan plan,
         final Map<String, Rebuild.Rebuilt> results,

@@ -1,2 +1,2 @@
-/** {@code belay files} and {@code belay rebuild}: announced files and the cold tier. */
+/** {@code belay files} and {@code belay rebuild}: file distribution, backup to the cold tier, and restore from it. */
 package io.belay.cli.files;

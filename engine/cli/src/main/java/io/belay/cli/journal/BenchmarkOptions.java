@@ -18,7 +18,7 @@ import io.belay.support.text.JsonLine;
 import picocli.CommandLine.Option;
 
 /**
- * The options that turn a replay into a measurement of itself.
+ * The options of {@code belay replay --benchmark}, which measures replay throughput.
  */
 final class BenchmarkOptions
 {
@@ -47,15 +47,15 @@ final class BenchmarkOptions
     }
 
     /**
-     * Measures, and prints a row for each figure.
+     * Runs the benchmark, and prints one row for each measurement.
      *
-     * @param files  of the journal.
-     * @param filter of the frames.
-     * @param format of what is printed.
-     * @param output to print to.
-     * @return exit code.
-     * @throws IOException      when the journal cannot be read.
-     * @throws CommandException when nothing can be measured.
+     * @param files  the journal's files.
+     * @param filter selects the frames to replay.
+     * @param format the output format.
+     * @param output receives the rows.
+     * @return the exit status.
+     * @throws IOException      if the journal cannot be read.
+     * @throws CommandException if an option is invalid, there is nothing to measure, or the JSON file cannot be written.
      */
     int run(final JournalFiles files, final EntryFilter filter, final Format format, final Output output)
         throws IOException, CommandException

@@ -24,7 +24,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
- * Compares two journals.
+ * {@code belay diff}: compares two journals.
  */
 @Command(
     name = "diff",

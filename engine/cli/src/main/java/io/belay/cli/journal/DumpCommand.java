@@ -20,7 +20,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
- * Prints the entries of a journal.
+ * {@code belay dump}: prints the entries of a journal.
  */
 @Command(
     name = "dump",
@@ -97,7 +97,9 @@ public final class DumpCommand extends JournalCommand
         }
     }
 
-    /** Prints; answers whether it came to the end of what can be read, and not of what was asked for. */
+    /**
+     * Prints the selected entries. Returns true if it reached the end of the readable journal, and false if it stopped earlier.
+     */
     private boolean print(final EntryWalk walk, final Output output) throws IOException
     {
         final EntryPrinter printer = outputOptions.newPrinter(names);
@@ -106,7 +108,7 @@ public final class DumpCommand extends JournalCommand
             final EntryWalk.Step step = walk.next();
             if (EntryWalk.Step.ENTRY == step)
             {
-                // What a running node appended since then is not dumped: it may end the life of what is.
+                // Skip what a running node appended after the scan for superseded entries: it might supersede printed ones.
                 if (filter.isBehindAll(walk.entry()) || walk.entry().sequence() == dead.nextSequence())
                 {
                     return false;

@@ -31,7 +31,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
 
 /**
- * Writes the frames of a journal as a table, for those who take the data elsewhere.
+ * {@code belay export}: writes the frames of a journal as a table, for import into other systems.
  */
 @Command(
     name = "export",
@@ -97,7 +97,7 @@ public final class ExportCommand extends JournalCommand
     private final MarketNames names = new MarketNames();
     private DeadEntries dead;
 
-    /** Reads {@link RowFormat}. */
+    /** Parses a {@link RowFormat}. */
     static final class RowsOption implements ITypeConverter<RowFormat>
     {
         @Override
@@ -112,7 +112,7 @@ public final class ExportCommand extends JournalCommand
         }
     }
 
-    /** Writes a row a frame. */
+    /** Writes one row for each frame. */
     private record RowTarget(ExportRow row, DeadEntries dead, Output output) implements ReplayTarget
     {
         @Override

@@ -25,7 +25,7 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /**
- * A command over one journal: results go to standard output, everything else to standard error.
+ * Base class of the commands that read a journal. Results go to standard output, and all other messages to standard error.
  */
 abstract class JournalCommand implements Callable<Integer>
 {
@@ -89,7 +89,10 @@ abstract class JournalCommand implements Callable<Integer>
         }
     }
 
-    /** So the machine tells of a mapped page that it cannot bring. In a file system in memory a hole takes one, too. */
+    /**
+     * Explains an {@link InternalError}, which is how the JVM reports a fault on a memory-mapped page. On tmpfs even reading a
+     * hole allocates a page, so a full file system can be the cause.
+     */
     private String pageWords()
     {
         return "a page of one of its files cannot be brought into memory" +
@@ -98,18 +101,18 @@ abstract class JournalCommand implements Callable<Integer>
     }
 
     /**
-     * Does the work.
+     * Runs the command.
      *
-     * @param files  of the journal.
-     * @param output for results.
-     * @param notes  for all else.
-     * @return exit code.
-     * @throws IOException      when the journal cannot be read.
-     * @throws CommandException to end with a message.
+     * @param files  the journal's files.
+     * @param output receives the results.
+     * @param notes  receives all other messages.
+     * @return the exit status.
+     * @throws IOException      if the journal cannot be read.
+     * @throws CommandException to exit with an error message and a specific exit status.
      */
     abstract int run(JournalFiles files, Output output, PrintWriter notes) throws IOException, CommandException;
 
-    /** Finds the journal in a directory of its own or of a node. */
+    /** Opens a journal, given either its own directory or the directory of its node. */
     final JournalFiles open(final Path place) throws IOException, CommandException
     {
         try
@@ -154,7 +157,7 @@ abstract class JournalCommand implements Callable<Integer>
         }
     }
 
-    /** Tells what was found where reading ended. */
+    /** Reports what was found at the end of the readable journal, and returns the exit status. */
     final int conclude(final PrintWriter notes, final Hole hole)
     {
         if (hole.isLoss())
@@ -171,9 +174,9 @@ abstract class JournalCommand implements Callable<Integer>
     }
 
     /**
-     * Tells of markets that were asked for and are not there.
+     * Reports requested markets that have no entry in the journal, and returns the exit status.
      *
-     * @param lead what to say before, the subject of the sentence.
+     * @param lead the subject of each message, such as "the journal".
      */
     final int tellAbsent(
         final PrintWriter notes, final String lead, final LongHashSet marketIds, final MarketNames names,
@@ -188,7 +191,7 @@ abstract class JournalCommand implements Callable<Integer>
         return marketIds.isEmpty() ? ExitCodes.OK : ExitCodes.PRECONDITION;
     }
 
-    /** Tells of damage, and what to do. */
+    /** Reports corruption or an unsupported format together with the remedy, and returns the exit status. */
     final int corrupt(final PrintWriter notes, final Finding finding)
     {
         final boolean isNewer = Finding.Kind.NEWER_FORMAT == finding.kind();

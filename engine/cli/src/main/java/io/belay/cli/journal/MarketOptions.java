@@ -17,7 +17,7 @@ import org.agrona.collections.LongHashSet;
 import picocli.CommandLine.Option;
 
 /**
- * The options that choose and name markets.
+ * The options that select markets and supply their names.
  */
 final class MarketOptions
 {
@@ -36,12 +36,12 @@ final class MarketOptions
     private List<Path> nameFiles = new ArrayList<>();
 
     /**
-     * Takes in all names that were given, and those that nodes have kept.
+     * Collects the market names from the options and from the nodes' directories, and resolves the selected markets.
      *
-     * @param names    that are filled.
-     * @param journals that are read.
-     * @return the ids of the markets wanted; none when all are.
-     * @throws CommandException when a name is none, or a file cannot be read.
+     * @param names    receives the names.
+     * @param journals the journals that the command reads.
+     * @return the ids of the selected markets; empty if all markets are selected.
+     * @throws CommandException if a name is invalid, or a file of names cannot be read.
      */
     LongHashSet resolve(final MarketNames names, final JournalFiles... journals) throws CommandException
     {
@@ -71,7 +71,7 @@ final class MarketOptions
         return marketIds;
     }
 
-    /** A name may be given by more than one option. */
+    /** Returns a market's id, and registers its name unless another option has already done so. */
     private static long idOf(final String name, final MarketNames names)
     {
         final long known = names.id(name);

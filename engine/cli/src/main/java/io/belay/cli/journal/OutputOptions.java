@@ -10,7 +10,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
 
 /**
- * The options that say how entries are shown.
+ * The options that control how entries are printed.
  */
 final class OutputOptions
 {
@@ -37,7 +37,7 @@ final class OutputOptions
         return new EntryPrinter(format, names, payload);
     }
 
-    /** Reads {@link Format}. */
+    /** Parses a {@link Format}. */
     static final class FormatOption implements ITypeConverter<Format>
     {
         @Override
@@ -52,7 +52,7 @@ final class OutputOptions
         }
     }
 
-    /** Reads {@link Payload}. */
+    /** Parses a {@link Payload}. */
     static final class PayloadOption implements ITypeConverter<Payload>
     {
         @Override
@@ -69,7 +69,7 @@ final class OutputOptions
         }
     }
 
-    /** Reads {@link Bound}. */
+    /** Parses a {@link Bound}. */
     static final class BoundOption implements ITypeConverter<Bound>
     {
         @Override

@@ -12,7 +12,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /**
- * The options that choose a range of entries.
+ * The options that select a range of entries.
  */
 final class RangeOptions
 {
@@ -43,9 +43,11 @@ final class RangeOptions
     }
 
     /**
-     * @param marketIds of the markets wanted; of none when all are.
-     * @return what is asked for.
-     * @throws CommandException when the bounds cannot be understood for these markets.
+     * Builds the filter for these bounds.
+     *
+     * @param marketIds the ids of the selected markets; empty if all markets are selected.
+     * @return the filter.
+     * @throws CommandException if a bound is a position or a txid, and not exactly one market is selected.
      */
     EntryFilter filter(final LongHashSet marketIds) throws CommandException
     {
@@ -62,7 +64,10 @@ final class RangeOptions
         return new EntryFilter(marketIds, from, to);
     }
 
-    /** An empty table would not say that another hour was meant. */
+    /**
+     * Prints how a time without a zone was interpreted. Otherwise a user who meant local time would get an empty result with no
+     * explanation.
+     */
     private void tellReading(final String option, final Bound bound, final boolean isLast)
     {
         final String reading = null == bound ? null :

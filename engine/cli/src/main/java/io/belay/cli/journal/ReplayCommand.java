@@ -31,7 +31,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
- * Sends the frames of a journal once more.
+ * {@code belay replay}: sends the frames of a journal to a target.
  */
 @Command(
     name = "replay",
@@ -134,14 +134,14 @@ public final class ReplayCommand extends JournalCommand
     private EntryFilter filter;
     private Progress progress = Progress.none();
 
-    /** Writes frames to standard output when nothing else is asked for. */
+    /** Creates the command. The {@code stdout} target writes to the process's standard output. */
     public ReplayCommand()
     {
         this(null);
     }
 
     /**
-     * @param stdout to write frames to, or null for standard output itself.
+     * @param stdout the channel for the {@code stdout} target, or null for the process's standard output.
      */
     ReplayCommand(final WritableByteChannel stdout)
     {
@@ -174,7 +174,7 @@ public final class ReplayCommand extends JournalCommand
 
     private void tell(final PrintWriter notes, final String text)
     {
-        progress.end(); // Else it would stand on the same line.
+        progress.end(); // Otherwise the message would be appended to the progress line.
         note(notes, text);
         notes.flush();
     }
@@ -201,7 +201,7 @@ public final class ReplayCommand extends JournalCommand
         }
         catch (final CommandException ex)
         {
-            result = ExitCodes.OUTPUT_CLOSED == ex.exitCode() ? null : FAILED; // Nobody is left to be told.
+            result = ExitCodes.OUTPUT_CLOSED == ex.exitCode() ? null : FAILED; // No report if the output is closed.
             throw ex;
         }
         finally

@@ -6,7 +6,7 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
 /**
- * Reads the options that only a replay has.
+ * Converters for the options of {@code belay replay}.
  */
 final class ReplayOptions
 {
@@ -14,7 +14,7 @@ final class ReplayOptions
     {
     }
 
-    /** Reads {@link Speed}. */
+    /** Parses a {@link Speed}. */
     static final class SpeedOption implements ITypeConverter<Speed>
     {
         @Override
@@ -31,7 +31,7 @@ final class ReplayOptions
         }
     }
 
-    /** Reads {@link Delimiter}. */
+    /** Parses a {@link Delimiter}. */
     static final class DelimiterOption implements ITypeConverter<Delimiter>
     {
         @Override

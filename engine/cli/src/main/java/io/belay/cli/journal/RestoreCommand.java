@@ -22,7 +22,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * Writes the newest snapshot of a market into a file, for an application that starts again.
+ * {@code belay restore}: writes the newest snapshot of a market to a file, from which an application can restart.
  */
 @Command(
     name = "restore",
@@ -116,7 +116,7 @@ public final class RestoreCommand extends JournalCommand
         return ExitCodes.NEGATIVE;
     }
 
-    /** The directory may be the node's or, inside it, the journal's. */
+    /** Returns the snapshot directory. The argument may be the node's directory, or the journal directory inside it. */
     private Path folder()
     {
         final Path inside = directory().resolve(SnapshotFiles.FOLDER);

@@ -22,7 +22,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
- * Prints the last entries of a journal, and goes on as it grows.
+ * {@code belay tail}: prints the last entries of a journal, and optionally follows it.
  */
 @Command(
     name = "tail",
@@ -182,7 +182,7 @@ public final class TailCommand extends JournalCommand
         }
     }
 
-    /** Prints all there is now. */
+    /** Prints all entries that are currently available. */
     private EntryWalk.Step drain(
         final EntryWalk walk, final long from, final EntryPrinter printer, final Output output) throws IOException
     {
@@ -217,7 +217,10 @@ public final class TailCommand extends JournalCommand
         hasEnded = follow && hasBegun && filter.ends(entry);
     }
 
-    /** Sequences are of one journal, the txids of a market are the same in all. */
+    /**
+     * Tracks the txid at which to resume if the journal is replaced. Sequences are specific to one journal, but a market's txids
+     * are the same in all.
+     */
     private void countTxid(final EntryView entry)
     {
         if (1 == filter.marketIds().size() && (entry.isFrame() || entry.isSuperseded()))

@@ -15,7 +15,7 @@ import io.belay.journal.tools.read.LayoutCache;
 import org.agrona.collections.LongArrayList;
 
 /**
- * Finds where the last entries of a journal begin, from its last file backwards.
+ * Finds the first of the last N entries of a journal, by scanning its files from newest to oldest.
  */
 final class TailStart
 {
@@ -31,11 +31,11 @@ final class TailStart
     }
 
     /**
-     * The place to begin.
+     * Finds the sequence at which to start reading.
      *
-     * @param count how many of the last entries are wanted.
-     * @return a sequence from which on so many entries match, or all when there are fewer.
-     * @throws IOException when a file cannot be read.
+     * @param count the number of entries to print.
+     * @return the sequence from which {@code count} entries match the filter, or the start of the journal if fewer match.
+     * @throws IOException if a file cannot be read.
      */
     long sequence(final int count) throws IOException
     {
@@ -63,14 +63,14 @@ final class TailStart
             }
             catch (final NoSuchFileException ex)
             {
-                break; // Retention was faster, and older files went before it.
+                break; // Retention has just deleted this file, and therefore all older ones.
             }
         }
 
         return begin;
     }
 
-    /** Gathers the sequences in a file that match; answers the one behind its last. */
+    /** Collects the sequences of a file's matching entries, and returns the sequence after the file's last entry. */
     private long collect(final CycleFile file, final LongArrayList matching)
     {
         layouts.load(file);

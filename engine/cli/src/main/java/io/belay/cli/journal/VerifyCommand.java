@@ -26,7 +26,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
- * Checks that a journal is whole.
+ * {@code belay verify}: checks the integrity of a journal.
  */
 @Command(
     name = "verify",
@@ -149,7 +149,7 @@ public final class VerifyCommand extends JournalCommand
             }
             catch (final NoSuchFileException ignore)
             {
-                // Retention was faster.
+                // Retention has just deleted the file.
             }
         }
 

@@ -8,12 +8,21 @@ import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
 
-/** A shell command that takes lines from this process, and ends with it. */
+/**
+ * The shell command of {@code belay read --exec}. Receives lines on its standard input, and terminates together with this
+ * process.
+ */
 final class FedCommand implements AutoCloseable
 {
-    /** Less than a process waits for its work to end that was told to end itself. */
+    /**
+     * How long the command may take to exit at shutdown. Shorter than the time for which {@link io.belay.cli.journal.output.Stop}
+     * delays the exit of this process.
+     */
     private static final long FAREWELL_MS = 1_000;
-    /** Ctrl-C reaches all that a terminal runs: this one is to end behind its last line instead. */
+    /**
+     * Makes the command ignore SIGINT. Ctrl-C signals the whole foreground process group, but the command should exit only after
+     * its last line of input.
+     */
     private static final String SHELL = "trap '' INT; exec sh -c \"$1\"";
 
     private final Process process;
@@ -26,11 +35,11 @@ final class FedCommand implements AutoCloseable
         input = new PrintWriter(process.outputWriter(StandardCharsets.UTF_8));
         if (!hook.tryRegister())
         {
-            terminate(); // This process was told to end a moment ago.
+            terminate(); // This process is already shutting down.
         }
     }
 
-    /** Starts a command as it was typed. What it prints goes where this process prints. */
+    /** Starts a command with {@code sh -c}. The command inherits this process's standard output and standard error. */
     static FedCommand start(final String text) throws IOException
     {
         return new FedCommand(new ProcessBuilder("sh", "-c", SHELL, "sh", text)
@@ -42,13 +51,16 @@ final class FedCommand implements AutoCloseable
         return input;
     }
 
-    /** Whether it takes nothing more; else all that was written is on its way to it. */
+    /** Flushes the input, and returns whether the command has exited or closed its input. */
     boolean isOver()
     {
         return input.checkError() || !process.isAlive();
     }
 
-    /** Lets it finish what it was given. Answers its exit code, and says whose that is. */
+    /**
+     * Closes the command's input, waits for it to exit, and returns its exit status. A non-zero status is also reported, so that
+     * it is not mistaken for Belay's own.
+     */
     int end(final PrintWriter err)
     {
         input.close();
@@ -62,7 +74,10 @@ final class FedCommand implements AutoCloseable
         return code;
     }
 
-    /** This process is told to end. Whoever writes to a command that reads no more would wait for good. */
+    /**
+     * Runs as a shutdown hook. Terminates a command that does not exit in time, because a write to a command that has stopped
+     * reading would block forever.
+     */
     private void endEarly()
     {
         if (!Interrupts.await(() -> process.waitFor(FAREWELL_MS, TimeUnit.MILLISECONDS)))

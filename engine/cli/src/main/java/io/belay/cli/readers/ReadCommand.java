@@ -29,7 +29,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** Prints frames as they commit. */
+/** {@code belay read}: prints frames as they are committed. */
 @Command(
     name = "read",
     header = "Prints frames as they are committed.",
@@ -54,7 +54,7 @@ public final class ReadCommand implements Callable<Integer>
     private static final int BATCH = 256;
     private static final int NAME_LENGTH_MAX = 64;
     private static final long PATIENCE_NS = 100_000_000;
-    /** A file is forced for that, maybe on the disk that the node waits for. */
+    /** The minimum interval between saves of the position. Each save fsyncs a file, possibly on the journal's disk. */
     private static final long STORE_NS = 100_000_000;
 
     @Option(names = "--market", split = ",", paramLabel = "NAME",
@@ -168,13 +168,14 @@ public final class ReadCommand implements Callable<Integer>
         }
 
         line = format.newLine();
-        try (Stop stop = new Stop(); // The last to be closed: the process does not end before.
+        try (Stop stop = new Stop(); // Closed last, so that the process does not exit before the others are.
             ResumeFile file = null == resume ? null : ResumeFile.open(resume);
             BelayReader reader = BelayReader.connect(context(null == file ? Map.of() : file.load()));
             FedCommand command = null == exec ? null : FedCommand.start(exec))
         {
             out = null == command ? spec.commandLine().getOut() : command.input();
-            store(file, reader); // What comes from now on is wanted, also when this run sees none of it.
+            // Save the starting position, so that the next run misses nothing even if this one reads no frame.
+            store(file, reader);
             long left = limit;
             boolean isOwed = false;
             while (left > 0 && !stop.isAsked())
@@ -197,7 +198,7 @@ public final class ReadCommand implements Callable<Integer>
             }
 
             final int code = null == command ? ExitCodes.OK : command.end(spec.commandLine().getErr());
-            if (ExitCodes.OK == code) // Else it may lack what it was given last, which then comes again.
+            if (ExitCodes.OK == code) // A failed command may have missed the last frames, so let the next run repeat them.
             {
                 store(file, reader);
             }

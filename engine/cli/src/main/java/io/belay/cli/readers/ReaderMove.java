@@ -6,12 +6,12 @@ import io.belay.fanout.MarketExtent;
 import io.belay.support.text.Line;
 
 /**
- * How a reader's place in one market changes.
+ * A change of a reader's position in one market.
  *
- * @param market   by name.
- * @param fromTxid of the frame that would have come next; {@link #NO_PLACE} when the reader had none.
- * @param toTxid   of the frame that comes next.
- * @param extent   of the market at the node.
+ * @param market   the market's name.
+ * @param fromTxid the next txid before the move, or {@link #NO_PLACE} if the reader had no position.
+ * @param toTxid   the next txid after the move.
+ * @param extent   the range of the market's frames that the node has.
  */
 record ReaderMove(String market, long fromTxid, long toTxid, MarketExtent extent)
 {
@@ -22,7 +22,10 @@ record ReaderMove(String market, long fromTxid, long toTxid, MarketExtent extent
         return NO_PLACE == fromTxid ? 0 : Math.max(0, toTxid - fromTxid);
     }
 
-    /** The old place may lie beyond the end, in another history. */
+    /**
+     * Returns the number of frames that are read again. After logs have diverged, the old position may be beyond the end of the
+     * market.
+     */
     private long againCount()
     {
         return Math.max(0, Math.min(fromTxid, extent.nextTxid()) - toTxid);

@@ -23,7 +23,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Lists, moves and forgets readers. */
+/** {@code belay readers}: the parent of the commands that list readers, reset their positions, and unregister them. */
 @Command(
     name = "readers",
     header = "Lists, moves and forgets readers.",
@@ -35,7 +35,7 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true)
 public final class ReadersCommand
 {
-    /** Options that no command precedes are those of the list. */
+    /** Makes {@code list} the default subcommand, also when only its options are given. */
     static final class ListByDefault implements IParameterPreprocessor
     {
         @Override
@@ -51,7 +51,7 @@ public final class ReadersCommand
         }
     }
 
-    /** Where the readers and their nodes are. */
+    /** The option that selects the media driver, whose directory contains the readers' status files. */
     static final class Driver
     {
         @Option(names = "--aeron-dir", paramLabel = "DIR",
@@ -71,7 +71,7 @@ public final class ReadersCommand
         }
     }
 
-    /** Removes the row of a reader. */
+    /** {@code belay readers forget}: deletes the status file of a stopped reader. */
     @Command(
         name = "forget",
         header = "Forgets a reader that is gone.",

@@ -22,7 +22,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Shows the readers of a machine. */
+/** {@code belay readers list}: lists the readers of this machine's nodes. */
 @Command(
     name = "list",
     header = "Lists the readers of this machine's nodes.",
@@ -107,7 +107,7 @@ final class ReadersListCommand implements Callable<Integer>
         table.print(out);
     }
 
-    /** In the middle, since names often differ at their ends. */
+    /** Shortens a name by removing its middle, because names often differ only at the end. */
     private static String cut(final String name, final int columns)
     {
         final String shown = StatusText.oneLine(name);

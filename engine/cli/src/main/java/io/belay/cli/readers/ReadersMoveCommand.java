@@ -29,7 +29,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** Sets the places in a file of positions. */
+/** {@code belay readers move}: resets the positions in a reader's resume file. */
 @Command(
     name = "move",
     header = "Sets where a reader goes on.",
@@ -72,7 +72,7 @@ final class ReadersMoveCommand implements Callable<Integer>
 
     @Spec
     private CommandSpec spec;
-    /** Null for the oldest and the newest. */
+    /** The parsed value of {@code --to}; null for {@code oldest} and {@code newest}. */
     private Bound bound;
 
     @Override
@@ -127,7 +127,7 @@ final class ReadersMoveCommand implements Callable<Integer>
         }
         catch (final IllegalArgumentException ignore)
         {
-            // Its words name forms that mean nothing here.
+            // The parser's message lists forms that this option does not accept.
         }
 
         throw new ParameterException(spec.commandLine(), "--to wants oldest, newest, txid:N from 1 on, or a time as " +

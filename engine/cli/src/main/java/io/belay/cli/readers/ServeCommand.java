@@ -14,7 +14,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** Sends frames to readers on other machines. */
+/** {@code belay serve}: streams committed frames to readers on other machines. */
 @Command(
     name = "serve",
     header = "Sends committed frames to readers on other machines.",

@@ -13,10 +13,10 @@ import io.belay.driver.DriverSetting;
 import io.belay.driver.PropertyFile;
 import io.belay.support.text.JsonLine;
 
-/** The effective configuration of a driver, each value with where it came from. */
+/** Prints the effective configuration of a media driver, with the source of each value. */
 final class ConfigListing
 {
-    /** How to print it. */
+    /** The output format. */
     enum Format
     {
         text, json
@@ -39,7 +39,10 @@ final class ConfigListing
         }
     }
 
-    /** What is set, and Aeron's default for every key that is not. An empty default is one that Aeron works out. */
+    /**
+     * Returns the configured settings, plus Aeron's default for every other key. An empty default is one that Aeron computes at
+     * run time.
+     */
     List<DriverSetting> effective()
     {
         final TreeSet<String> keys = new TreeSet<>(AeronKeys.all());
@@ -59,7 +62,7 @@ final class ConfigListing
         return key.equals(CommonContext.AERON_DIR_PROP_NAME) ? config.directory() : AeronKeys.defaultOf(key);
     }
 
-    /** Prints one object, with each setting on a line of its own. */
+    /** Prints one JSON object, with each setting on a line of its own. */
     private void printJson(final PrintWriter out)
     {
         final JsonLine json = new JsonLine();

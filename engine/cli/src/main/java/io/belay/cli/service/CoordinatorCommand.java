@@ -32,7 +32,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Runs one member of the group that decides which node goes on alone, until it is told to stop. */
+/** {@code belay coordinator}: runs one member of the coordinator cluster until the process is stopped. */
 @Command(
     name = "coordinator",
     header = "Runs a member of the group that decides which node goes on alone.",
@@ -107,7 +107,7 @@ public final class CoordinatorCommand implements Callable<Integer>
         return hasEnded.get() ? ExitCodes.INTERNAL : ExitCodes.OK;
     }
 
-    /** Says when this member is there and can decide nothing. */
+    /** Logs when the coordinator cluster loses or regains its quorum, as seen by this coordinator. */
     private final class Others implements CoordinatorLog.Listener
     {
         @Override

@@ -32,7 +32,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Runs a media driver until it is told to stop. */
+/** {@code belay driver}: runs a media driver until the process is stopped. */
 @Command(
     name = "driver",
     header = "Runs the media driver that nodes and trading processes share.",
@@ -85,7 +85,10 @@ public final class DriverCommand implements Callable<Integer>
         description = "Where the driver and its clients meet (aeron.dir). Default: Aeron's, /dev/shm/aeron-USER")
     private Path directory;
 
-    /** Given by those who know where clients look when nobody tells them. */
+    /**
+     * The saved default of {@code aeron.dir}, supplied by {@link io.belay.cli.common.SavedDefaults}, so that the driver uses the
+     * directory in which other commands expect it.
+     */
     @Option(names = "--default-dir", hidden = true)
     private String defaultDirectory;
 
@@ -112,7 +115,7 @@ public final class DriverCommand implements Callable<Integer>
         try
         {
             final DriverConfig config = config();
-            config.link(); // Refuses a secret that stands in the place of its file, before anything is listed.
+            config.link(); // Rejects a secret that was given instead of its file's path, before anything is printed.
             requireValidScheduling(config);
 
             return isPrintConfig ? print(config) : run(config);
@@ -180,7 +183,7 @@ public final class DriverCommand implements Callable<Integer>
         return directory == null ? config : config.withDirectory(directory.toString());
     }
 
-    /** A node's file names the profile too, so that one file is enough for both. */
+    /** Returns the profile to use. A node's properties file can set it too, so that one file configures both processes. */
     private DriverProfile chosenProfile()
     {
         String name = DriverProfile.ofMachine().profileName();
@@ -227,7 +230,7 @@ public final class DriverCommand implements Callable<Integer>
                 driver.link().warmUp();
             }
 
-            System.gc(); // Later ones are short then, and rare.
+            System.gc(); // Collect the start-up garbage now, so that later collections are short and rare.
             new DriverScheduling(config).standaloneCompiler().applyDefault(System.err::println);
             final PrintWriter out = spec.commandLine().getOut();
             out.println("READY driver dir=" + driver.aeronDirectoryName() +

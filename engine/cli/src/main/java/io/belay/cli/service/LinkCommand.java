@@ -25,7 +25,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Makes and checks the secrets that links are sealed with. */
+/** {@code belay link}: the parent of the commands that generate and check the secrets for link encryption. */
 @Command(
     name = "link",
     header = "Makes and checks the secrets that links are sealed with.",
@@ -51,7 +51,7 @@ public final class LinkCommand implements Callable<Integer>
         throw new ParameterException(spec.commandLine(), "say what to do: new, or check");
     }
 
-    /** Prints a secret. */
+    /** {@code belay link new}: generates a secret. */
     @Command(
         name = "new",
         description = "Prints a new secret: 'belay link new > FILE', or '>> FILE' for one more. A file that gets it is closed " +
@@ -118,7 +118,10 @@ public final class LinkCommand implements Callable<Integer>
             }
         }
 
-        /** The secret would become a part of that line, which may be a comment. */
+        /**
+         * Returns whether the file's last line has no line feed. The secret would otherwise be appended to that line, which may
+         * be a comment.
+         */
         private static boolean endsWithinALine(final Path file) throws IOException
         {
             if (!Files.isReadable(file))
@@ -134,7 +137,10 @@ public final class LinkCommand implements Callable<Integer>
             }
         }
 
-        /** A shell makes files as its umask has it. */
+        /**
+         * Removes the permissions of other users. The shell creates the file according to its umask, which usually lets everyone
+         * read it.
+         */
         private static void closeToOthers(final Path file) throws IOException
         {
             final Set<PosixFilePermission> permissions = Files.getPosixFilePermissions(file);
@@ -145,7 +151,7 @@ public final class LinkCommand implements Callable<Integer>
         }
     }
 
-    /** Says what a driver would do with a file. */
+    /** {@code belay link check}: validates a secret file, and prints which secrets a media driver would use. */
     @Command(
         name = "check",
         description = "Says what a driver would seal with and take, by ids that give no secret away. Equal ids on two " +

@@ -30,7 +30,8 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /**
- * Runs a node until it is told to stop.
+ * {@code belay node}: runs a node until the process is stopped. If the media driver is lost, the node restarts within the same
+ * process.
  */
 @Command(
     name = "node",
@@ -63,7 +64,7 @@ public final class NodeCommand implements Callable<Integer>
     private CommandSpec spec;
 
     @Override
-    @SuppressWarnings("try") // Keeping the journal is all that it is for.
+    @SuppressWarnings("try") // The resource only keeps the journal locked between restarts.
     public Integer call() throws Exception
     {
         final Settings settings = Settings.load(files, System.getenv(), System.getProperties(), defines.values());
@@ -112,25 +113,25 @@ public final class NodeCommand implements Callable<Integer>
         }
     }
 
-    @SuppressWarnings("ClosingStandardOutputStreams") // Nor does its coordinator.
+    @SuppressWarnings("ClosingStandardOutputStreams") // The coordinator does not close its log stream.
     private static NodeCoordinator coordinator(final NodeConfig config)
     {
         return new NodeCoordinator(config, System.err);
     }
 
     /**
-     * Runs the node from its start to its end, which closes it whole.
+     * Starts the node, runs it until it stops, and closes it completely.
      *
-     * @return why it ended, null when it was told to.
+     * @return the failure that stopped the node, or null if it was asked to stop.
      */
-    @SuppressWarnings("ClosingStandardOutputStreams") // The node does not close what it reports to.
+    @SuppressWarnings("ClosingStandardOutputStreams") // The node does not close its log stream.
     private NodeFailure run(
         final NodeConfig config, final NodeCoordinator coordinator, final StopSignal stop, final LongPredicate isToGoOn)
     {
         final AtomicReference<NodeFailure> failure = new AtomicReference<>();
         try (Node node = Node.launch(config, System.err, (cause) -> end(cause, failure, stop), isToGoOn, coordinator))
         {
-            System.gc(); // What the start leaves is old now: a collection under load takes 2 to 10 ms, else 35 to 95.
+            System.gc(); // Promote start-up objects now: a collection under load then takes 2 to 10 ms instead of 35 to 95.
             config.scheduling().standaloneCompiler(config.driverProfile(), config.idle()).applyDefault(System.err::println);
             ready(node, config, System.out);
             ServiceManager.tellReady(System.getenv(), spec.commandLine().getErr());
@@ -143,7 +144,7 @@ public final class NodeCommand implements Callable<Integer>
             if (null == failure.get())
             {
                 node.leave();
-                coordinator.close(); // Before the node, as that does with one of its own.
+                coordinator.close(); // Before the node, the order that a node uses for a coordinator that it owns.
             }
         }
         catch (final RuntimeException ex)
@@ -161,7 +162,7 @@ public final class NodeCommand implements Callable<Integer>
         return failure.get();
     }
 
-    /** On a thread of its own. */
+    /** Handles a failure of the node. Called on a separate thread. */
     private static void end(
         final NodeFailure cause, final AtomicReference<NodeFailure> failure, final StopSignal stop)
     {
@@ -169,7 +170,7 @@ public final class NodeCommand implements Callable<Integer>
         stop.raise();
         if (!cause.isPassing())
         {
-            stop.haltUnlessClosed(cause.kind().exitCode()); // A supervisor starts it again, though a disk may hang.
+            stop.haltUnlessClosed(cause.kind().exitCode()); // Exit even if a disk hangs, so that a supervisor can restart it.
         }
     }
 

@@ -1,6 +1,6 @@
 package io.belay.node.cli;
 
-/** The main class of earlier releases, for scripts that name it. */
+/** The main class under its name in earlier releases, for scripts that start it directly. */
 public final class Belay
 {
     private Belay()

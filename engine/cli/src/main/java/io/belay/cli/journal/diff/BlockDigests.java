@@ -7,12 +7,12 @@ import io.belay.journal.tools.read.EntryView;
 import org.agrona.collections.LongArrayList;
 
 /**
- * Digests of a market's entries, block by block of {@link #LENGTH} positions: so two long histories are compared in
- * little memory, in whichever order their journals mix the markets. Of one thread.
+ * The digests of one market's entries, one for each block of {@link #LENGTH} positions. They allow two long logs to be compared
+ * in little memory, however their journals interleave the markets. Not thread-safe.
  */
 final class BlockDigests
 {
-    /** How many positions a block has. */
+    /** The number of positions in a block. */
     static final int LENGTH = 256;
 
     private final long firstPosition;
@@ -24,8 +24,8 @@ final class BlockDigests
     private byte[] bytes = new byte[512];
 
     /**
-     * @param firstPosition of the positions to digest, where the first block begins.
-     * @param lastPosition  of them.
+     * @param firstPosition the first position to digest, at which the first block starts.
+     * @param lastPosition  the last position to digest, inclusive.
      */
     BlockDigests(final long firstPosition, final long lastPosition)
     {
@@ -42,9 +42,9 @@ final class BlockDigests
     }
 
     /**
-     * Takes in an entry, in the order of positions.
+     * Adds an entry to the digest of its block. Entries must be added in position order.
      *
-     * @param entry of the market.
+     * @param entry an entry of the market.
      */
     void onEntry(final EntryView entry)
     {
@@ -72,7 +72,7 @@ final class BlockDigests
         digest.update(bytes, 0, length);
     }
 
-    /** Ends the last block. */
+    /** Completes the digest of the current block. */
     void end()
     {
         if (block >= 0 && digests.size() <= block)
@@ -89,8 +89,8 @@ final class BlockDigests
     }
 
     /**
-     * @param other digests of the same positions.
-     * @return the first block that differs, or -1 when none does.
+     * @param other the digests of the same positions in the other journal.
+     * @return the index of the first block that differs, or -1 if all are equal.
      */
     int firstDifference(final BlockDigests other)
     {
@@ -108,8 +108,8 @@ final class BlockDigests
     }
 
     /**
-     * @param index of a block.
-     * @return a sequence at or before its first entry.
+     * @param index the index of a block.
+     * @return a sequence at or before the block's first entry.
      */
     long sequence(final int index)
     {
@@ -117,8 +117,8 @@ final class BlockDigests
     }
 
     /**
-     * @param index of a block.
-     * @return its first position.
+     * @param index the index of a block.
+     * @return the block's first position.
      */
     long position(final int index)
     {

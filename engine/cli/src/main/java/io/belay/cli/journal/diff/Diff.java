@@ -13,8 +13,8 @@ import io.belay.journal.tools.read.MarketSpan;
 import org.agrona.collections.LongHashSet;
 
 /**
- * Finds the first place at which two journals part, market by market, by position: sequences are of one journal, and
- * two journals mix their markets differently. Of one thread.
+ * Finds the first position at which each market differs between two journals. Entries are matched by position, because sequences
+ * are specific to one journal and journals interleave their markets differently. Not thread-safe.
  */
 public final class Diff
 {
@@ -24,10 +24,10 @@ public final class Diff
     private final boolean onlyCommon;
 
     /**
-     * @param a          the first journal, its digests taken.
-     * @param b          the second one, its digests taken.
-     * @param filter     of the entries.
-     * @param onlyCommon whether what one of them does not hold at all counts for nothing.
+     * @param a          the first journal, with its digests computed.
+     * @param b          the second journal, with its digests computed.
+     * @param filter     selects the entries to compare.
+     * @param onlyCommon whether to ignore markets and trailing entries that only one journal has.
      */
     public Diff(final DiffSide a, final DiffSide b, final EntryFilter filter, final boolean onlyCommon)
     {
@@ -38,10 +38,10 @@ public final class Diff
     }
 
     /**
-     * Looks for where they part.
+     * Compares all markets.
      *
-     * @return the first place of each market that has one.
-     * @throws IOException when a journal cannot be read.
+     * @return the first divergence of each market that differs.
+     * @throws IOException if a journal cannot be read.
      */
     public List<Divergence> find() throws IOException
     {
@@ -58,7 +58,7 @@ public final class Diff
         return found;
     }
 
-    /** Of all markets that either holds, in an order that does not depend on a hash map. */
+    /** Returns the ids of all markets in either journal, sorted so that the output is deterministic. */
     public Set<Long> marketIds()
     {
         final Set<Long> all = new TreeSet<>(Long::compareUnsigned);
@@ -152,7 +152,7 @@ public final class Diff
             "only " + (isMine ? a : b).name() + " holds this position", isMine ? mine : null, isMine ? null : theirs);
     }
 
-    /** Goes on to the next entry of a market within some positions. */
+    /** Advances to a market's next entry at or after {@code from}. Returns false if there is none up to {@code last}. */
     private static boolean advance(final LiveWalk walk, final long marketId, final long from, final long last)
         throws IOException
     {
@@ -187,7 +187,7 @@ public final class Diff
     }
 
     /**
-     * @return how many markets are in both.
+     * @return the number of markets that are in both journals.
      */
     public long comparedMarkets()
     {
@@ -195,7 +195,7 @@ public final class Diff
     }
 
     /**
-     * @return of how many markets the beginning is only in one journal, and could not be compared.
+     * @return the number of markets that start later in one journal, so that their first entries could not be compared.
      */
     public long laterBegun()
     {
@@ -206,7 +206,7 @@ public final class Diff
     }
 
     /**
-     * @return the markets asked for that neither holds.
+     * @return the requested markets that are in neither journal.
      */
     public LongHashSet absent()
     {

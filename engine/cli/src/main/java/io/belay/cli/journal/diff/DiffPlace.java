@@ -12,11 +12,11 @@ import io.belay.wire.Entry;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * One of two entries that should be the same.
+ * One of two entries that should be identical, with its location.
  *
- * @param file   that holds it.
- * @param offset in the file, in bytes.
- * @param entry  copied, so that the file may be closed.
+ * @param file   the journal file that contains the entry.
+ * @param offset the entry's offset in the file, in bytes.
+ * @param entry  a copy of the entry, which stays valid after the file is closed.
  */
 record DiffPlace(Path file, long offset, EntryView entry)
 {
@@ -36,7 +36,7 @@ record DiffPlace(Path file, long offset, EntryView entry)
         return entry.position();
     }
 
-    /** What differs, in words: first what has a name, then where the bytes part. */
+    /** Describes the difference: first the header fields that differ, then the offset of the first differing byte. */
     String difference(final DiffPlace other)
     {
         final EntryView theirs = other.entry;
@@ -59,7 +59,10 @@ record DiffPlace(Path file, long offset, EntryView entry)
         }
     }
 
-    /** The checksum differs wherever anything does, so it says nothing about where. */
+    /**
+     * Returns the offset of the first differing byte. The checksum is skipped, because it differs whenever anything else does;
+     * its offset is returned only if nothing else differs.
+     */
     private int firstDifference(final EntryView theirs)
     {
         final int length = Math.min(entry.length(), theirs.length());

@@ -11,7 +11,7 @@ import io.belay.journal.tools.read.MarketSpan;
 import org.agrona.collections.Long2ObjectHashMap;
 
 /**
- * One of two journals that are compared. Of one thread.
+ * One of the two journals that are compared. Not thread-safe.
  */
 public final class DiffSide
 {
@@ -36,27 +36,27 @@ public final class DiffSide
     }
 
     /**
-     * Looks at a journal.
+     * Opens a journal for comparison, and scans it for superseded entries.
      *
-     * @param name   to call it.
-     * @param files  of it.
-     * @param filter of the entries to compare.
-     * @return it, and what is dead in it.
-     * @throws IOException when it cannot be read.
+     * @param name   the journal's label in the output.
+     * @param files  the journal's files.
+     * @param filter selects the entries to compare.
+     * @return the opened journal.
+     * @throws IOException if the journal cannot be read.
      */
     public static DiffSide open(final String name, final JournalFiles files, final EntryFilter filter) throws IOException
     {
         return new DiffSide(name, files, filter, DeadEntries.find(files, 1));
     }
 
-    /** What happens from time to time. */
+    /** Receives periodic progress updates. */
     @FunctionalInterface
     public interface Ticker
     {
         void tick(long entries);
     }
 
-    /** Finds out which positions it holds. */
+    /** Scans the journal to find the range of positions of each market. */
     public void span(final Ticker ticker) throws IOException
     {
         try (LiveWalk walk = newWalk(1))
@@ -84,7 +84,7 @@ public final class DiffSide
         }
     }
 
-    /** Takes the digests of the positions that both have, and checks every byte on the way. */
+    /** Computes the digests of the positions that both journals have, and verifies the checksum of every entry that it reads. */
     public void digest(final DiffSide other, final Ticker ticker) throws IOException
     {
         for (final long marketId : spans.keySet())
@@ -120,7 +120,7 @@ public final class DiffSide
         digests.values().forEach(BlockDigests::end);
     }
 
-    /** How many entries were read with their checksums, up to damage. */
+    /** Returns the number of entries whose checksums were verified, up to any corruption. */
     public long checkedEntries()
     {
         return checkedEntries;
@@ -165,7 +165,7 @@ public final class DiffSide
     }
 
     /**
-     * @return how many entries were looked at so far, those that were looked at twice counted twice.
+     * @return the number of entries read so far, summed over both scans.
      */
     public long entries()
     {
@@ -173,7 +173,7 @@ public final class DiffSide
     }
 
     /**
-     * @return how many entries were there when it was opened.
+     * @return the number of entries in the journal when it was opened.
      */
     public long count()
     {
@@ -181,7 +181,7 @@ public final class DiffSide
     }
 
     /**
-     * @return what was found where reading ended, or null when it ended before.
+     * @return what was found at the end of the readable journal, or null if reading stopped earlier.
      */
     public Hole hole()
     {

@@ -6,29 +6,29 @@ import io.belay.wire.MarketId;
 import io.belay.wire.MarketNames;
 
 /**
- * Where a market's two histories part.
+ * The first point at which a market differs between two journals.
  *
- * @param marketId of the market.
- * @param kind     of it.
- * @param position the first at which they are not the same.
- * @param what     is different, in words.
- * @param a        the entry of the first journal, or null.
- * @param b        the entry of the second one, or null.
+ * @param marketId the market's id.
+ * @param kind     the kind of difference.
+ * @param position the first position that differs.
+ * @param what     a description of the difference.
+ * @param a        the entry in the first journal, or null.
+ * @param b        the entry in the second journal, or null.
  */
 public record Divergence(long marketId, Kind kind, long position, String what, DiffPlace a, DiffPlace b)
 {
-    /** In which way two histories part. */
+    /** The ways in which a market can differ between two journals. */
     enum Kind
     {
-        /** Both hold an entry there, and these differ. */
+        /** Both journals have an entry at the position, and the entries differ. */
         DIFFERS("differs"),
-        /** One of them lacks an entry that both should hold. */
+        /** One journal lacks an entry within the range that both cover. */
         MISSING("missing"),
-        /** One ends where the other goes on. */
+        /** The market ends in one journal, and continues in the other. */
         ENDS("ends"),
-        /** One holds nothing of the market. */
+        /** One journal has no entry of the market. */
         ONLY_IN_ONE("only-in-one"),
-        /** No position is held by both. */
+        /** The two ranges of positions do not overlap. */
         APART("apart");
 
         private final String word;

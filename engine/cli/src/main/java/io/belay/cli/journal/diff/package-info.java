@@ -1,8 +1,8 @@
 /**
  * Compares the markets of two journals.
  * <p>
- * Two nodes mix their markets in different orders. So each side is read once, for digests of blocks of positions
- * ({@code BlockDigests}), and only the first block that differs is compared entry by entry: that takes little memory
- * however long the journals are.
+ * Two nodes interleave their markets differently, so the journals cannot be compared in file order. Instead, each journal is
+ * scanned to compute digests of blocks of positions ({@code BlockDigests}), and only a market's first differing block is compared
+ * entry by entry. This needs little memory even for long journals.
  */
 package io.belay.cli.journal.diff;

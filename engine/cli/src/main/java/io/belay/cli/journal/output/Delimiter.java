@@ -1,14 +1,14 @@
 package io.belay.cli.journal.output;
 
 /**
- * What tells one frame from the next on standard output.
+ * How frames are separated on standard output.
  */
 public enum Delimiter
 {
-    /** A line feed behind each. */
+    /** A line feed after each frame. */
     NEWLINE,
-    /** The length before each: 4 bytes, little-endian. */
+    /** A length prefix before each frame: 4 bytes, little-endian. */
     LENGTH,
-    /** Nothing. */
+    /** No separator. */
     NONE
 }

@@ -4,11 +4,11 @@ import io.belay.support.text.JsonLine;
 import io.belay.support.text.Line;
 
 /**
- * How results are written to standard output.
+ * The format of results on standard output.
  */
 public enum Format
 {
-    /** A line for people. */
+    /** Human-readable lines. */
     TEXT,
     /** One JSON object per line. */
     JSON;

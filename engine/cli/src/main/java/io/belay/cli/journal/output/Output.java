@@ -9,7 +9,7 @@ import io.belay.support.process.OutputReader;
 import io.belay.support.process.StandardOutput;
 
 /**
- * Writes lines to standard output in large pieces, and notices when nobody reads them any more. Of one thread.
+ * Buffers lines for standard output, and detects when the output has been closed. Not thread-safe.
  */
 public final class Output
 {
@@ -24,7 +24,7 @@ public final class Output
         this.out = out;
     }
 
-    /** Ends a command without a message if its standard output has been closed. */
+    /** Throws an exception without a message, which ends the command silently, if standard output has been closed. */
     public static void requireReader() throws CommandException
     {
         if (OutputReader.isGone())
@@ -34,10 +34,10 @@ public final class Output
     }
 
     /**
-     * Ends a command that cannot write.
+     * Converts a failed write to standard output into the exception that ends the command.
      *
-     * @param failure of the write.
-     * @return with the exit code, and without a word when nobody is left to read.
+     * @param failure the failure of the write.
+     * @return an exception with the exit status, and without a message if the reader closed the output.
      */
     public static CommandException refusal(final IOException failure)
     {
@@ -60,12 +60,12 @@ public final class Output
         {
             out.append(pending);
             pending.setLength(0);
-            isClosed |= OutputReader.isGone(out); // It flushes, too.
+            isClosed |= OutputReader.isGone(out); // The check also flushes.
         }
     }
 
     /**
-     * @return whether standard output takes nothing any more, as behind {@code | head}.
+     * @return whether standard output has been closed, for example by {@code | head}.
      */
     public boolean isClosed()
     {

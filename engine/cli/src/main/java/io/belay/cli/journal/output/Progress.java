@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.NanoClock;
 
 /**
- * Tells people at a terminal how far a long piece of work is, how fast it goes and when it will be done. Of one thread.
+ * Displays the progress, rate and estimated remaining time of a long operation on a terminal. Not thread-safe.
  */
 public final class Progress
 {
@@ -27,10 +27,10 @@ public final class Progress
     private int length;
 
     /**
-     * @param out   to write to, or null to be silent.
-     * @param clock that says when to write again.
-     * @param total of the whole work, in its own measure.
-     * @param noun  what is counted for people, in the plural.
+     * @param out   where to display the progress, or null to display nothing.
+     * @param clock the clock that times the updates.
+     * @param total the total amount of work, in any unit.
+     * @param noun  the plural name of the items that are counted, such as "frames".
      */
     public Progress(final PrintWriter out, final NanoClock clock, final long total, final String noun)
     {
@@ -44,7 +44,7 @@ public final class Progress
     }
 
     /**
-     * @return one that is silent.
+     * @return an instance that displays nothing.
      */
     public static Progress none()
     {
@@ -69,8 +69,10 @@ public final class Progress
     }
 
     /**
-     * @param done  of the total.
-     * @param count of what is counted for people.
+     * Updates the display, at most five times per second.
+     *
+     * @param done  the work done so far, in the unit of the total.
+     * @param count the number of items processed so far.
      */
     public void update(final long done, final long count)
     {
@@ -104,7 +106,7 @@ public final class Progress
             String.format(Locale.ROOT, "%.1fM", perSecond / 1_000_000);
     }
 
-    /** Takes the line away. */
+    /** Erases the progress line. */
     public void end()
     {
         if (length > 0)

@@ -8,7 +8,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Ends long work in order: on Ctrl-C the process waits until what must be said was said. Of the thread that works.
+ * Lets a long operation stop gracefully. On SIGINT or SIGTERM a shutdown hook asks the worker to stop, and delays the exit for up
+ * to 1.5 s so that the worker can print its final output. The thread that creates the instance is the worker.
  */
 public final class Stop implements AutoCloseable
 {
@@ -28,10 +29,10 @@ public final class Stop implements AutoCloseable
     {
         isSignalled = true;
         LockSupport.unpark(worker);
-        Interrupts.await(() -> done.await(FAREWELL_MS, TimeUnit.MILLISECONDS)); // Its output may be blocked for good.
+        Interrupts.await(() -> done.await(FAREWELL_MS, TimeUnit.MILLISECONDS)); // The output may be blocked forever.
     }
 
-    /** Whether the work is to end, by a signal or an interrupt of its thread. */
+    /** Returns whether the worker should stop, because of a signal or because its thread was interrupted. */
     public boolean isAsked()
     {
         return isSignalled || worker.isInterrupted();

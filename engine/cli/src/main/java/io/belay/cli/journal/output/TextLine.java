@@ -4,7 +4,7 @@ import io.belay.support.text.Line;
 import io.belay.wire.Epoch;
 
 /**
- * A line for people: some leading words, then {@code name=value} after {@code name=value}.
+ * A human-readable line: leading values without names, followed by {@code name=value} pairs.
  */
 final class TextLine extends Line
 {

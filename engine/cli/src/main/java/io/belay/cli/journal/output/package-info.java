@@ -1,8 +1,7 @@
 /**
- * What every command needs: how to end, how to show progress, and lines of output as text or JSON. Uses no other room
- * of the journal.
+ * Output support for commands: text and JSON lines, progress display, and graceful stop on a signal.
  * <p>
- * Text that others wrote passes {@code TerminalText} or {@code JsonText}, so that a payload or a name can steer no
- * terminal.
+ * Untrusted text is escaped by {@code TerminalText} or {@code JsonText}, so that a payload or a name cannot inject terminal
+ * control sequences.
  */
 package io.belay.cli.journal.output;

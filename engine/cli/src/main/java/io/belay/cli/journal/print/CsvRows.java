@@ -6,14 +6,15 @@ import java.util.regex.Pattern;
 import io.belay.support.text.TerminalText;
 
 /**
- * Comma-separated values as RFC 4180 says: lines end with CR and LF, and a value with a comma, a quote or a line break
- * in it stands in quotes, its own quotes doubled. What is absent is empty, and a text that is empty is two quotes.
+ * Formats rows as CSV according to RFC 4180. Lines end with CR LF. A value that contains a comma, a quote or a line break is
+ * quoted, and its own quotes are doubled. A null value is an empty field, and an empty string is two quotes.
  */
 public final class CsvRows implements RowFormat
 {
     /**
-     * What a spreadsheet would take for a formula: at the beginning, or behind a character that ends a cell where
-     * semicolons or tabs separate them. There it may be a plain number.
+     * Matches text that a spreadsheet could evaluate as a formula (CSV injection): a formula character at the start, or after a
+     * semicolon, tab or line break, which may start a new cell. A plain signed number is allowed after those. Also matches
+     * bidirectional control characters.
      */
     private static final Pattern UNSAFE = Pattern.compile(
         "^[\\s\"]*[=+@\uFF1D\uFF0B\uFF0D\uFF20-]|" +
@@ -81,7 +82,7 @@ public final class CsvRows implements RowFormat
     @Override
     public String take()
     {
-        final String text = row.append('\r').toString(); // Whoever prints a line adds the LF.
+        final String text = row.append('\r').toString(); // The caller adds the LF when it prints the line.
         row.setLength(0);
         isFirst = true;
 

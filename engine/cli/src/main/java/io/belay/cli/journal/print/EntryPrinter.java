@@ -16,8 +16,8 @@ import io.belay.wire.ir.IrToken;
 import org.agrona.DirectBuffer;
 
 /**
- * Prints one entry to a line: what every entry has first, then its fields as the layouts of its own file name them. Of
- * one thread.
+ * Formats a journal entry as one line: first the fields that all entries have, then its own fields, decoded with the SBE schema
+ * in the entry's journal file. Not thread-safe.
  */
 public final class EntryPrinter
 {
@@ -28,9 +28,9 @@ public final class EntryPrinter
     private final Payload payload;
 
     /**
-     * @param format  of the line.
-     * @param names   of markets.
-     * @param payload how to show a frame's bytes.
+     * @param format  the output format.
+     * @param names   the known market names.
+     * @param payload how to encode a frame's payload.
      */
     public EntryPrinter(final Format format, final MarketNames names, final Payload payload)
     {
@@ -41,7 +41,7 @@ public final class EntryPrinter
         this.messages = new MessagePrinter(line, payload, hidden(isForPeople));
     }
 
-    /** What stands at the beginning of the line anyway, and what only a machine would compare. */
+    /** Returns the fields to omit. Text output also omits those that the start of the line already shows, and the checksum. */
     private static Set<String> hidden(final boolean isForPeople)
     {
         final Set<String> hidden = new HashSet<>(Set.of("reserved"));
@@ -54,11 +54,11 @@ public final class EntryPrinter
     }
 
     /**
-     * Makes the line of an entry.
+     * Formats an entry.
      *
-     * @param entry  to print.
-     * @param isDead whether a later entry ended its life.
-     * @return the line, without a line break.
+     * @param entry  the entry.
+     * @param isDead whether a later entry has superseded it.
+     * @return the line, without a line terminator.
      */
     public String print(final EntryView entry, final boolean isDead)
     {
@@ -77,7 +77,7 @@ public final class EntryPrinter
         }
         catch (final IllegalArgumentException ex)
         {
-            line.take(); // A message that contradicts its own layout is shown as bytes, not as a guess.
+            line.take(); // Discard the partial line, and print the raw bytes of a message that violates its schema.
             printLead(entry, isDead);
             line.text("undecodable", ex.getMessage());
             printRaw(entry);

@@ -10,7 +10,7 @@ import io.belay.wire.MarketId;
 import io.belay.wire.MarketNames;
 
 /**
- * Turns a frame into a row. Of one thread.
+ * Formats a frame as a row of {@code belay export}. Not thread-safe.
  */
 public final class ExportRow
 {
@@ -25,10 +25,10 @@ public final class ExportRow
     private final boolean tellsSuperseded;
 
     /**
-     * @param format          of the row.
-     * @param names           of markets.
-     * @param payload         how the bytes of a frame are written.
-     * @param tellsSuperseded whether a column says that a later entry ended the frame.
+     * @param format          the row format.
+     * @param names           the known market names.
+     * @param payload         how to encode a frame's payload.
+     * @param tellsSuperseded whether to add the {@code superseded} column.
      */
     public ExportRow(
         final RowFormat format, final MarketNames names, final Payload payload, final boolean tellsSuperseded)

@@ -5,7 +5,7 @@ import java.util.List;
 import io.belay.support.text.JsonLine;
 
 /**
- * A JSON object a row, with the names of the columns in each.
+ * Formats each row as a JSON object whose keys are the column names.
  */
 public final class JsonRows implements RowFormat
 {

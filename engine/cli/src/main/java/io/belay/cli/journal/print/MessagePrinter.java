@@ -12,8 +12,8 @@ import io.belay.wire.ir.IrType;
 import org.agrona.DirectBuffer;
 
 /**
- * Prints any message whose layout is in a {@link SchemaIr}, also one of a version that this program was not built for.
- * Of one thread.
+ * Prints any SBE message that a {@link SchemaIr} describes, even from a schema version that this program does not know. Not
+ * thread-safe.
  */
 final class MessagePrinter
 {
@@ -34,9 +34,9 @@ final class MessagePrinter
     private int version;
 
     /**
-     * @param line    to print to.
-     * @param payload how to show bytes of variable length.
-     * @param hidden  names of fields that are not printed.
+     * @param line    the line to print to.
+     * @param payload how to encode variable-length data.
+     * @param hidden  the names of fields to omit.
      */
     MessagePrinter(final Line line, final Payload payload, final Set<String> hidden)
     {
@@ -49,11 +49,11 @@ final class MessagePrinter
     /**
      * Prints the fields of a message.
      *
-     * @param layout of the message.
-     * @param buffer that holds it.
-     * @param offset where it begins.
-     * @param length of it in bytes.
-     * @throws IllegalArgumentException when it is shorter than its own layout says; part of it was printed then.
+     * @param layout the schema tokens of the message.
+     * @param buffer the buffer that contains the message.
+     * @param offset the offset of the message in the buffer.
+     * @param length the length of the message, in bytes.
+     * @throws IllegalArgumentException if the message is shorter than its schema requires. Part of it may have been printed.
      */
     void print(final List<IrToken> layout, final DirectBuffer buffer, final int offset, final int length)
     {
@@ -72,7 +72,7 @@ final class MessagePrinter
         }
     }
 
-    /** A block of fixed length, then the groups and the data behind it. */
+    /** Prints a fixed-length block, followed by its repeating groups and variable-length data. */
     private void printBody(final int first, final int last, final int blockLength)
     {
         final int block = take(blockLength, "block");

@@ -10,37 +10,37 @@ import io.belay.support.text.Line;
 import org.agrona.DirectBuffer;
 
 /**
- * How the bytes of a frame are shown.
+ * How a frame's payload is encoded for output.
  */
 public enum Payload
 {
-    /** As text when they are printable UTF-8, else in hexadecimal. */
+    /** As text if the payload is printable UTF-8, otherwise in hexadecimal. */
     TEXT,
     /** In hexadecimal. */
     HEX,
     /** In Base64. */
     BASE64,
-    /** Not at all, only their number. */
+    /** Omitted; only the length is printed. */
     NONE;
 
     /**
-     * Bytes as text.
+     * An encoded payload.
      *
-     * @param encoding which kind of text.
-     * @param text     of them.
+     * @param encoding the name of the encoding: text, hex or base64.
+     * @param text     the encoded bytes.
      */
     record Shown(String encoding, String text)
     {
     }
 
     /**
-     * Prints bytes: their number, how they are shown, and they themselves.
+     * Prints the length of some bytes and, unless this is {@link #NONE}, their encoding and content.
      *
-     * @param line   to print to.
-     * @param name   of the bytes.
-     * @param buffer that holds them.
-     * @param offset where they begin.
-     * @param length how many there are.
+     * @param line   the line to print to.
+     * @param name   the field name.
+     * @param buffer the buffer that contains the bytes.
+     * @param offset the offset of the first byte.
+     * @param length the number of bytes.
      */
     public void print(final Line line, final String name, final DirectBuffer buffer, final int offset, final int length)
     {
@@ -56,12 +56,12 @@ public enum Payload
     }
 
     /**
-     * Turns bytes into text.
+     * Encodes bytes as text.
      *
-     * @param buffer that holds the bytes.
-     * @param offset where they begin.
-     * @param length how many there are.
-     * @return them as text, and which kind of text.
+     * @param buffer the buffer that contains the bytes.
+     * @param offset the offset of the first byte.
+     * @param length the number of bytes.
+     * @return the text, and the encoding that was used.
      */
     Shown show(final DirectBuffer buffer, final int offset, final int length)
     {
@@ -87,7 +87,7 @@ public enum Payload
         }
         catch (final CharacterCodingException ex)
         {
-            return null; // Not UTF-8: shown in hexadecimal.
+            return null; // Not valid UTF-8, so the caller uses hexadecimal.
         }
 
         return text.codePoints().allMatch(Payload::isPrintable) ? text : null;

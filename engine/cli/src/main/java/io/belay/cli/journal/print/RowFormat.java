@@ -3,44 +3,45 @@ package io.belay.cli.journal.print;
 import java.util.List;
 
 /**
- * Prints rows of the same columns for programs. Of one thread.
+ * A machine-readable format for rows that all have the same columns. Not thread-safe.
  */
 public interface RowFormat
 {
     /**
-     * @param columns names, in their order.
-     * @return the line before all rows, or null when there is none.
+     * @param columns the column names, in order.
+     * @return the header line, or null if the format has none.
      */
     String header(List<String> columns);
 
     /**
-     * Adds the next value of the row.
+     * Adds a text value to the current row.
      *
-     * @param column name.
-     * @param value  any text, or null when there is none.
+     * @param column the column name.
+     * @param value  any text, or null if the value is absent.
      */
     void text(String column, String value);
 
     /**
-     * Adds the next value of the row.
+     * Adds a number to the current row.
      *
-     * @param column name.
-     * @param value  unsigned.
+     * @param column the column name.
+     * @param value  the number, which is treated as unsigned.
      */
     void unsigned(String column, long value);
 
     /**
-     * Whether whoever opens the rows sees this text, and nothing that is made of it.
+     * Checks that a program that opens the output would display the text literally, rather than interpret it, for example as a
+     * formula.
      *
-     * @param value text that somebody else wrote.
-     * @return false where it must be written in another form.
+     * @param value untrusted text.
+     * @return false if the text must be written in another encoding.
      */
     boolean isSafe(String value);
 
     /**
-     * Ends the row and begins the next one.
+     * Completes the current row, and starts the next one.
      *
-     * @return the row, without a line feed at its end.
+     * @return the row, without a trailing line feed.
      */
     String take();
 }

@@ -12,9 +12,9 @@ import io.belay.wire.ir.IrType;
 import org.agrona.DirectBuffer;
 
 /**
- * Prints the value of one field as its intermediate representation says.
+ * Prints the value of one field according to the SBE intermediate representation.
  * <p>
- * 64-bit ids are shown in hexadecimal, as everywhere. Of one thread.
+ * 64-bit ids are printed in hexadecimal, as in all other output. Not thread-safe.
  */
 final class ValuePrinter
 {
@@ -30,11 +30,11 @@ final class ValuePrinter
     /**
      * Prints a value.
      *
-     * @param name   of the field.
-     * @param tokens of the message.
-     * @param i      the token that begins the value's type.
-     * @param buffer that holds the message; all bytes of the value are known to be there.
-     * @param index  where the value begins.
+     * @param name   the field name.
+     * @param tokens the schema tokens of the message.
+     * @param i      the index of the first token of the value's type.
+     * @param buffer the buffer that contains the message. The caller has checked that the whole value is within bounds.
+     * @param index  the offset of the value in the buffer.
      */
     void print(final String name, final List<IrToken> tokens, final int i, final DirectBuffer buffer, final int index)
     {
@@ -80,7 +80,7 @@ final class ValuePrinter
             }
         }
 
-        line.number(name, value); // Of a later schema, or the value that stands for none.
+        line.number(name, value); // A value from a newer schema, or the null value.
     }
 
     private void printSet(

@@ -1,4 +1,4 @@
 /**
- * Shows entries: one by one for {@code dump} and {@code tail}, as rows of CSV or JSON for {@code export}.
+ * Formats journal entries: as single lines for {@code dump} and {@code tail}, and as CSV or JSON rows for {@code export}.
  */
 package io.belay.cli.journal.print;

@@ -11,8 +11,9 @@ import io.belay.transport.TransportException;
 import org.agrona.CloseHelper;
 
 /**
- * Sends frames to an Aeron stream, each as one message. It waits for a subscriber and for room, and drops nothing: when
- * the last subscriber leaves it waits for the next one, which then misses what the stream still held for the other.
+ * Publishes each frame as one message on an Aeron stream. Waits for a subscriber and during back pressure, and never drops a
+ * frame. If the last subscriber leaves, the target waits for a new one, which misses the frames that were still buffered for the
+ * previous subscriber.
  */
 final class AeronTarget implements ReplayTarget
 {
@@ -77,11 +78,11 @@ final class AeronTarget implements ReplayTarget
         }
     }
 
-    /** The driver sends on what the stream still holds, for as long as somebody reads it. */
+    /** Closes the publication. The media driver continues to send buffered frames while a subscriber is reading them. */
     @Override
     public void close()
     {
-        final boolean isInterrupted = Thread.interrupted(); // With it, Aeron would not close in order.
+        final boolean isInterrupted = Thread.interrupted(); // Aeron does not close cleanly on an interrupted thread.
         CloseHelper.quietCloseAll(stream, streams);
         if (isInterrupted)
         {

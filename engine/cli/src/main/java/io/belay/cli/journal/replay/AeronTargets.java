@@ -15,7 +15,7 @@ import io.belay.transport.OutboundStream;
 import org.agrona.CloseHelper;
 
 /**
- * Opens Aeron channels for a replay.
+ * Provides replay targets for Aeron channels.
  */
 public final class AeronTargets implements ReplayTargetProvider
 {

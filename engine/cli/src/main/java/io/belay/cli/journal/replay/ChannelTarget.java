@@ -13,7 +13,7 @@ import io.belay.journal.tools.ReplayTarget;
 import org.agrona.DirectBuffer;
 
 /**
- * Writes frames to a channel, as standard output is one, in large pieces.
+ * Writes frames through a large buffer to a byte channel, normally standard output.
  */
 final class ChannelTarget implements ReplayTarget
 {
@@ -25,9 +25,9 @@ final class ChannelTarget implements ReplayTarget
     private final ByteBuffer pending = ByteBuffer.allocateDirect(BUFFER_LENGTH).order(ByteOrder.LITTLE_ENDIAN);
 
     /**
-     * @param channel   to write to; it is left open.
-     * @param isWhole   whether whole SBE frames are written.
-     * @param delimiter between frames.
+     * @param channel   the channel to write to, which this target does not close.
+     * @param isWhole   whether to write complete SBE messages rather than only the payloads.
+     * @param delimiter how frames are separated.
      */
     ChannelTarget(final WritableByteChannel channel, final boolean isWhole, final Delimiter delimiter)
     {
@@ -100,6 +100,6 @@ final class ChannelTarget implements ReplayTarget
     @Override
     public void close()
     {
-        // The channel is that of the process.
+        // The channel belongs to the process, and stays open.
     }
 }

@@ -4,7 +4,7 @@ import io.belay.journal.tools.ReplayFrame;
 import io.belay.journal.tools.ReplayTarget;
 
 /**
- * Takes every frame and keeps none: what remains is reading and checking.
+ * Discards every frame, so that a replay only reads and verifies the journal.
  */
 final class NoTarget implements ReplayTarget
 {
@@ -17,6 +17,6 @@ final class NoTarget implements ReplayTarget
     @Override
     public void close()
     {
-        // Nothing is held.
+        // There is nothing to release.
     }
 }

@@ -6,11 +6,11 @@ import io.belay.journal.HlcText;
 import org.agrona.concurrent.NanoClock;
 
 /**
- * Says when a frame is due, by its own timestamp. Every due time counts from the first frame and none from the one
- * before, so a frame that leaves late makes none behind it late: nothing drifts. Of one thread.
+ * Computes when each frame is due, from its timestamp. Due times are relative to the first frame rather than the previous one, so
+ * a late frame does not delay later ones and the schedule does not drift. Not thread-safe.
  * <p>
- * A timestamp counts milliseconds, and events within one: these are due together. Where it lies before that of the
- * frame ahead, as between two markets of several owners, the frame is due at once.
+ * A timestamp consists of milliseconds and a logical counter; frames within the same millisecond are due together. A frame whose
+ * timestamp is lower than its predecessor's, which can happen between markets with different owners, is due immediately.
  */
 public final class Pacer
 {
@@ -28,7 +28,7 @@ public final class Pacer
     }
 
     /**
-     * @return whether any frame is ever waited for.
+     * @return false at maximum speed, where frames are never delayed.
      */
     boolean isPaced()
     {
@@ -36,8 +36,8 @@ public final class Pacer
     }
 
     /**
-     * @param hlc timestamp of a frame.
-     * @return in how many nanoseconds it is due; 0 or less when it is.
+     * @param hlc the frame's timestamp.
+     * @return the nanoseconds until the frame is due; 0 or less if it is due now.
      */
     long leftNs(final long hlc)
     {
@@ -61,9 +61,9 @@ public final class Pacer
     }
 
     /**
-     * Takes note of a frame that has left.
+     * Records how late a frame was sent.
      *
-     * @param hlc its timestamp.
+     * @param hlc the frame's timestamp.
      */
     void onSent(final long hlc)
     {
@@ -71,7 +71,7 @@ public final class Pacer
     }
 
     /**
-     * @return how late the latest frame left.
+     * @return the longest time by which a frame was sent late, in nanoseconds.
      */
     public long latenessMaxNs()
     {

@@ -21,7 +21,8 @@ import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.SystemNanoClock;
 
 /**
- * Hands the live frames of a journal to a target, each when it is due. Of one thread; allocates nothing per frame.
+ * Delivers the frames of a journal to a target, each when it is due. Superseded frames are skipped by default. Not thread-safe,
+ * and allocates nothing per frame.
  */
 public final class Replay
 {
@@ -51,12 +52,12 @@ public final class Replay
     private long framesLeft;
 
     /**
-     * @param filter  of the frames.
-     * @param target  that takes them.
-     * @param pacer   that says when.
-     * @param stop    whether to end now.
-     * @param limit   how many frames to hand over at the most.
-     * @param isWhole whether whole frames are counted, or the bytes in them.
+     * @param filter  selects the frames.
+     * @param target  receives the frames.
+     * @param pacer   decides when each frame is due.
+     * @param stop    returns true when the replay should stop early.
+     * @param limit   the maximum number of frames to deliver.
+     * @param isWhole whether the byte count covers complete SBE messages rather than only the payloads.
      */
     public Replay(
         final EntryFilter filter,
@@ -75,14 +76,14 @@ public final class Replay
         this.isWhole = isWhole;
     }
 
-    /** Hands over those frames, too, that a later entry ended. */
+    /** Makes the replay deliver superseded frames too. */
     public void includeSuperseded()
     {
         isDeadWanted = true;
     }
 
     /**
-     * @return how many frames were left out because a later entry ended them.
+     * @return the number of frames that were skipped because they are superseded.
      */
     public long framesLeft()
     {
@@ -90,12 +91,12 @@ public final class Replay
     }
 
     /**
-     * Tells people at a terminal how far it is.
+     * Creates the progress display of this replay, which is active only if standard error is a terminal.
      *
-     * @param files of the journal.
-     * @param dead  entries of it.
-     * @param notes to tell it on.
-     * @return what is told, to be ended.
+     * @param files the journal's files.
+     * @param dead  the journal's superseded entries.
+     * @param notes where to display the progress.
+     * @return the display, which the caller must end.
      */
     public Progress newProgress(final JournalFiles files, final DeadEntries dead, final PrintWriter notes)
     {
@@ -108,12 +109,12 @@ public final class Replay
     }
 
     /**
-     * Replays what is there now.
+     * Replays the journal up to its current end.
      *
-     * @param files of the journal.
-     * @param dead  entries of it.
-     * @throws IOException      when it cannot be read.
-     * @throws CommandException when the target can take no more, or a frame is none.
+     * @param files the journal's files.
+     * @param dead  the journal's superseded entries.
+     * @throws IOException      if the journal cannot be read.
+     * @throws CommandException if the target fails, or a frame is malformed.
      */
     public void run(final JournalFiles files, final DeadEntries dead) throws IOException, CommandException
     {
@@ -132,7 +133,7 @@ public final class Replay
         }
     }
 
-    /** Answers whether it came to the end of what can be read, and not of what was asked for. */
+    /** Delivers the frames. Returns true if it reached the end of the readable journal, and false if it stopped earlier. */
     private boolean run(final LiveWalk walk) throws IOException, CommandException
     {
         while (frames < limit && walk.next(true))
@@ -160,7 +161,7 @@ public final class Replay
         progress.update(resumeSequence - beginSequence, frames);
     }
 
-    /** Hands a frame over; answers false when it was told to stop before. */
+    /** Delivers one frame. Returns false if a stop was requested first. */
     private boolean deliver(final LiveWalk walk, final EntryView frame) throws CommandException
     {
         if (!frame.hasPayload())
@@ -190,7 +191,7 @@ public final class Replay
         return true;
     }
 
-    /** Hands a frame over again until there is room for it; answers false when it was told to stop before. */
+    /** Retries a frame until the target's back pressure ends. Returns false if a stop was requested first. */
     private boolean insist(final EntryView frame) throws CommandException
     {
         idle.reset();
@@ -266,7 +267,7 @@ public final class Replay
     }
 
     /**
-     * @return where to go on later: the sequence of the first entry that was not handed over.
+     * @return the sequence at which to resume: that of the first entry that was not delivered.
      */
     long resumeSequence()
     {
@@ -274,7 +275,7 @@ public final class Replay
     }
 
     /**
-     * @return sequence of the first frame that was handed over, 0 when none was.
+     * @return the sequence of the first delivered frame, or 0 if there was none.
      */
     public long firstSequence()
     {
@@ -282,7 +283,7 @@ public final class Replay
     }
 
     /**
-     * @return sequence of the last frame that was handed over, 0 when none was.
+     * @return the sequence of the last delivered frame, or 0 if there was none.
      */
     public long lastSequence()
     {
@@ -300,7 +301,7 @@ public final class Replay
     }
 
     /**
-     * @return what was found where reading ended, or null when it ended before.
+     * @return what was found at the end of the readable journal, or null if the replay stopped earlier.
      */
     public Hole hole()
     {

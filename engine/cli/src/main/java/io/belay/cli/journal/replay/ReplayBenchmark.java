@@ -20,15 +20,15 @@ import io.belay.support.text.Line;
 import org.agrona.concurrent.SystemNanoClock;
 
 /**
- * Measures how fast frames are replayed, against a plain sequential read of the same bytes of the same files: by
- * {@code read} into a buffer that is used again and again, and nothing is done with what is read. Both run in each round,
- * in alternating order, so that both find the files in the page cache and share what disturbs the machine.
+ * Measures replay throughput against a baseline: a plain sequential {@code read} of the same bytes into a reused buffer, with no
+ * processing. Each round runs both, in alternating order, so that both find the files in the page cache and are equally exposed
+ * to noise on the machine.
  */
 public final class ReplayBenchmark
 {
     private static final int READ_LENGTH = 256 * 1024;
     private static final int WARM_UPS = 2;
-    /** A small journal is replayed more often before, so that it is measured with compiled code as well. */
+    /** The minimum warm-up time, so that even a small journal is measured with JIT-compiled code. */
     private static final long WARM_UP_NS = 1_000_000_000L;
     private static final double MUST = 0.3;
     private static final double AIM = 0.7;
@@ -46,14 +46,14 @@ public final class ReplayBenchmark
     }
 
     /**
-     * One figure.
+     * One measurement.
      *
-     * @param name   of it.
-     * @param value  median over the rounds.
-     * @param spread largest less smallest, in parts of the median.
-     * @param rounds how many there were.
-     * @param must   what it must reach, or NaN.
-     * @param aim    what it should reach, or NaN.
+     * @param name   the name of the measurement.
+     * @param value  the median over all rounds.
+     * @param spread the maximum minus the minimum, as a fraction of the median.
+     * @param rounds the number of rounds.
+     * @param must   the minimum acceptable value, or NaN if there is none.
+     * @param aim    the target value, or NaN if there is none.
      */
     public record Row(String name, double value, double spread, int rounds, double must, double aim)
     {
@@ -100,10 +100,10 @@ public final class ReplayBenchmark
     }
 
     /**
-     * @param rounds to measure.
-     * @return the figures.
-     * @throws IOException      when the journal cannot be read.
-     * @throws CommandException when there is no frame.
+     * @param rounds the number of rounds to measure.
+     * @return the measurements.
+     * @throws IOException      if the journal cannot be read.
+     * @throws CommandException if the journal has no matching frame, or is corrupt.
      */
     public List<Row> run(final int rounds) throws IOException, CommandException
     {
@@ -136,7 +136,9 @@ public final class ReplayBenchmark
         return rows(ratios, replayed, read);
     }
 
-    /** Frames and bytes are the same on both sides, so one ratio holds for frames/s and for MB/s. */
+    /**
+     * Builds the result rows. Replay and baseline process the same frames and bytes, so one ratio covers both frames/s and MB/s.
+     */
     private List<Row> rows(final double[] ratios, final double[] replayed, final double[] read)
     {
         final double framesPerNs = frames * (double)TimeUnit.SECONDS.toNanos(1);
@@ -166,7 +168,9 @@ public final class ReplayBenchmark
             name, median, (sorted[sorted.length - 1] - sorted[0]) / median, sorted.length, must, aim);
     }
 
-    /** The same bytes are read on both sides, and not the zeros that a file was prepared with. */
+    /**
+     * Finds the used length of each file, so that the baseline reads the same bytes as the replay and not the preallocated zeros.
+     */
     private void findExtents() throws IOException
     {
         try (EntryWalk walk = new EntryWalk(files))
@@ -191,7 +195,7 @@ public final class ReplayBenchmark
         }
     }
 
-    /** All that {@code --target none} does, from looking for what is dead on. */
+    /** Times everything that {@code --target none} does, including the scan for superseded entries. */
     private long replayNs() throws IOException, CommandException
     {
         final long beginNs = System.nanoTime();

@@ -16,7 +16,8 @@ import io.belay.journal.tools.ReplayTargetProvider;
 import io.belay.node.cli.ExitCodes;
 
 /**
- * Finds the target that a name means: those that need nothing but this room, then those that other rooms add.
+ * Resolves the value of {@code --target}: first against the built-in targets, then against those of the
+ * {@link ReplayTargetProvider} plug-ins.
  */
 public final class ReplayTargets
 {
@@ -27,7 +28,7 @@ public final class ReplayTargets
     private final List<ReplayTargetProvider> added = new ArrayList<>();
 
     /**
-     * @param stdout to write to, or null for that of the process.
+     * @param stdout the channel for the {@code stdout} target, or null for the process's standard output.
      */
     public ReplayTargets(final WritableByteChannel stdout)
     {

@@ -1,23 +1,23 @@
 package io.belay.cli.journal.replay;
 
 /**
- * How fast a replay goes.
+ * The speed of a replay.
  *
- * @param factor by which time is shortened; 0 when there is no time between frames at all.
+ * @param factor the multiple of the original speed; 0 for maximum speed, with no delay between frames.
  */
 public record Speed(double factor)
 {
-    /** The forms, for messages and help. */
+    /** The accepted syntax, for error messages. */
     static final String FORMS = "1x, 10x, 0.5x and the like, or max";
 
     public static final Speed MAX = new Speed(0);
 
     /**
-     * Reads a speed.
+     * Parses a speed.
      *
-     * @param text in one of the {@link #FORMS}.
+     * @param text the speed, in one of the {@link #FORMS}.
      * @return the speed.
-     * @throws IllegalArgumentException when it has another form.
+     * @throws IllegalArgumentException if the text is not a valid speed.
      */
     public static Speed parse(final String text)
     {

@@ -1,4 +1,4 @@
 /**
- * Hands the frames of a journal to a target again, as fast as they were made or faster.
+ * Replays the frames of a journal to a target: at their original pace, at a multiple of it, or as fast as possible.
  */
 package io.belay.cli.journal.replay;
