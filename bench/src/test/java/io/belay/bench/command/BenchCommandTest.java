@@ -83,7 +83,7 @@ class BenchCommandTest
     void shouldSayInWordsWhatIsWrongWithAnOption()
     {
         assertEquals(2, run("bench", "latency", "--rate", "1000/s"));
-        assertTrue(err.toString().contains("'--rate': '1000/s' is no number"), err.toString());
+        assertTrue(err.toString().contains("'--rate': '1000/s' is not a number"), err.toString());
         assertEquals(2, run("bench", "latency", "--orders", "none.csv"));
         assertTrue(err.toString().contains("--orders: no such file: none.csv"), err.toString());
     }

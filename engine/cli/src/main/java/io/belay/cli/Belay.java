@@ -237,7 +237,8 @@ public final class Belay implements Callable<Integer>
     {
         if (args.stream().anyMatch(SecretFile::holdsSecret))
         {
-            throw new ParameterException(command.commandLine(), "an argument is a secret itself: name the file that holds it");
+            throw new ParameterException(command.commandLine(), "an argument contains a secret; pass the path of the secret " +
+                "file instead");
         }
 
         return false;
@@ -255,7 +256,7 @@ public final class Belay implements Callable<Integer>
             }
             catch (final NumberFormatException ex)
             {
-                throw new TypeConversionException("'" + text + "' is no " + words);
+                throw new TypeConversionException("'" + text + "' is not a " + words);
             }
         }));
     }
@@ -287,10 +288,10 @@ public final class Belay implements Callable<Integer>
         final PrintWriter err = refused.getErr();
         final boolean isNoCommand = null == refused.getParent() && ex instanceof UnmatchedArgumentException;
         err.println("belay: " + (isNoCommand ?
-            "there is no command '" + ((UnmatchedArgumentException)ex).getUnmatched().get(0) + "'" : ex.getMessage()));
+            "unknown command '" + ((UnmatchedArgumentException)ex).getUnmatched().get(0) + "'" : ex.getMessage()));
         UnmatchedArgumentException.printSuggestions(ex, err);
         err.print(refused.getHelp().fullSynopsis());
-        err.println("More: " + refused.getCommandSpec().qualifiedName() + " --help");
+        err.println("Run '" + refused.getCommandSpec().qualifiedName() + " --help' for more information.");
         err.flush();
 
         return ExitCodes.USAGE;
@@ -395,7 +396,7 @@ public final class Belay implements Callable<Integer>
     {
         if (ex instanceof NoSuchFileException)
         {
-            return "there is no " + ex.getMessage();
+            return "no such file or directory: " + ex.getMessage();
         }
 
         return null == ex.getMessage() || ex instanceof FileSystemException ? ex.toString() : ex.getMessage();

@@ -25,18 +25,24 @@ import picocli.CommandLine.Spec;
 /** Prints the class path of Belay's libraries, using the jars that are installed with this command. */
 @Command(
     name = "classpath",
+    header = "Prints the class path for programs that use Belay.",
     hidden = true,
-    mixinStandardHelpOptions = true,
     description = {
-        "Prints the class path of a program that uses Belay's libraries:",
+        "Prints the class path of the installed Belay libraries and their dependencies. Use it to compile and run a program " +
+            "without a build tool:",
         "  java --add-opens java.base/jdk.internal.misc=ALL-UNNAMED \\",
         "      -cp \"$(belay classpath client)\" MyProgram.java"},
-    exitCodeListHeading = "%nExit codes:%n",
-    exitCodeList = {"0:the class path was printed", "2:the command line is wrong", "6:a jar cannot be read"})
+    exitCodeListHeading = "%nExit status:%n",
+    exitCodeList = {
+        "0:the class path was printed",
+        "2:invalid command line",
+        "6:a jar cannot be read"},
+    mixinStandardHelpOptions = true)
 final class ClassPathCommand implements Callable<Integer>
 {
     @Parameters(arity = "1..*", paramLabel = "LIBRARY",
-        description = "client to append, reader to read markets and cold tiers, store for the key-value store.")
+        description = "One or more of: client, to append; reader, to read markets and cold tiers; store, to use the key-value " +
+            "store.")
     private List<Library> libraries;
 
     @Spec

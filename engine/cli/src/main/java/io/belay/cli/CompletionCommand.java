@@ -15,9 +15,13 @@ import picocli.CommandLine.Spec;
  */
 @Command(
     name = "completion",
+    header = "Prints a completion script for bash and zsh.",
     hidden = true,
-    mixinStandardHelpOptions = true,
-    description = "Prints a script for bash and zsh that completes commands and options: eval \"$(belay completion)\"")
+    description = {
+        "Prints a script that completes belay's commands and options in bash and zsh. To enable it, add this line to your " +
+            "shell's start-up file:",
+        "  eval \"$(belay completion)\""},
+    mixinStandardHelpOptions = true)
 final class CompletionCommand implements Callable<Integer>
 {
     @Spec

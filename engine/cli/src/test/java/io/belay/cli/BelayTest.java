@@ -102,8 +102,8 @@ class BelayTest
                 "append", "--market", "A", "--timeout", timeout);
         }
 
-        assertRefusal(ExitCodes.USAGE, "'--limit': '5/s' is no whole number", "read", "--limit", "5/s");
-        assertRefusal(ExitCodes.USAGE, "'--rows': 'all' is no whole number", "status", "--rows", "all", folder.toString());
+        assertRefusal(ExitCodes.USAGE, "'--limit': '5/s' is not a whole number", "read", "--limit", "5/s");
+        assertRefusal(ExitCodes.USAGE, "'--rows': 'all' is not a whole number", "status", "--rows", "all", folder.toString());
         assertRefusal(ExitCodes.USAGE, "--market: market name 'A B'", "append", "--market", "A B");
         assertRefusal(ExitCodes.USAGE, "--standby is empty", "assign", "--market", "A", "--standby", "");
     }
@@ -171,7 +171,7 @@ class BelayTest
     void shouldAnswerPreconditionWhenTheLinesAreNotThere()
     {
         final Path file = folder.resolve("lines");
-        assertRefusal(ExitCodes.PRECONDITION, "belay: there is no " + file,
+        assertRefusal(ExitCodes.PRECONDITION, "belay: no such file or directory: " + file,
             "append", "--market", "A", "--aeron-dir", folder.toString(), file.toString());
     }
 
@@ -284,7 +284,7 @@ class BelayTest
     void shouldNameTheExitCodesOfACommandInItsHelp(final String command, final String codes)
     {
         final String help = CommandRun.of(command, "--help").out();
-        final String list = help.substring(help.indexOf("Exit codes:"));
+        final String list = help.split("Exit (codes|status):", 2)[1];
         for (final String code : codes.split(" ", -1))
         {
             assertTrue(list.matches("(?s).*[ ,]" + code + " .*"), () -> code + " is not in " + list);

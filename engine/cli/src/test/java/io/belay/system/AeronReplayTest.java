@@ -144,9 +144,9 @@ class AeronReplayTest
             assertEquals(2, replay(wrong), wrong + ": " + err);
         }
 
-        assertTrue(err.toString().contains(": --target: 'aeron:udp' names no endpoint"), err.toString());
+        assertTrue(err.toString().contains(": --target: 'aeron:udp' has no endpoint"), err.toString());
         assertTrue(err.toString().contains(
-            "'udp:' is none of: stdout, none, aeron:udp?endpoint=HOST:PORT, aeron:ipc"), err.toString());
+            "'udp:' is not one of: stdout, none, aeron:udp?endpoint=HOST:PORT, aeron:ipc"), err.toString());
     }
 
     @Test
@@ -173,7 +173,7 @@ class AeronReplayTest
         try (MediaDriver other = MediaDriver.launch(context))
         {
             assertEquals(6, replay("aeron:ipc?term-length=17", "--aeron-dir", other.aeronDirectoryName()), err.toString());
-            assertTrue(err.toString().contains("replay: the media driver does not open aeron:ipc?"), err.toString());
+            assertTrue(err.toString().contains("replay: the media driver cannot open aeron:ipc?"), err.toString());
         }
     }
 
@@ -182,7 +182,7 @@ class AeronReplayTest
     {
         journal(1, 1);
         assertEquals(6, replay("aeron:udp?endpoint=no.such.host.invalid:1"), err.toString());
-        assertTrue(err.toString().contains("replay: the media driver does not open aeron:udp?"), err.toString());
+        assertTrue(err.toString().contains("replay: the media driver cannot open aeron:udp?"), err.toString());
         assertEquals(6, replay("aeron:ipc?term-length=17"), err.toString());
     }
 
@@ -298,7 +298,7 @@ class AeronReplayTest
             assertTrue(process.waitFor(40, TimeUnit.SECONDS));
             assertEquals(143, process.exitValue());
             assertTrue(read(words).contains(
-                "replay: stopped before sequence 1; go on with the same command and --from 1 "), read(words));
+                "replay: stopped before sequence 1; to resume, run the same command with --from 1 "), read(words));
             assertTrue(read(figures).startsWith("stopped frames=0 "), read(figures));
         }
         finally

@@ -98,13 +98,13 @@ class AnnouncedFilesTest
         }
 
         expect(2, "is not a published file", site.files(ALPHA, "rm", "rates/empty", "unknown"));
-        expect(6, "there is no", site.files(ALPHA, "add", source.resolve("empty"), directory.resolve("none")));
-        expect(2, "nobody could pull", site.files(ALPHA, "add", source, "-Dbelay.node.alpha.files="));
+        expect(6, "no such file or directory", site.files(ALPHA, "add", source.resolve("empty"), directory.resolve("none")));
+        expect(2, "other machines cannot download", site.files(ALPHA, "add", source, "-Dbelay.node.alpha.files="));
         expect(2, "differs only by case", site.files(ALPHA, "add", source.resolve("empty"), "--as", "Rates/other"));
         expect(2, "contains no files", site.files(ALPHA, "add", source, Files.createDirectory(directory.resolve("unmounted"))));
         expect(2, "belay.files.pull.workers", site.files(ALPHA, "list", "-Dbelay.files.pull.workers=0"));
         Files.createSymbolicLink(source.resolve("link"), site.cluster.file(ALPHA));
-        expect(6, "is a link", site.files(ALPHA, "add", source, "--as", "again"));
+        expect(6, "is a symbolic link", site.files(ALPHA, "add", source, "--as", "again"));
         expect(0, "files=3 missing=0", site.files(ALPHA, "pull"));
     }
 

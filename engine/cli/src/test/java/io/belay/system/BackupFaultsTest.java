@@ -116,8 +116,8 @@ class BackupFaultsTest
     @Test
     void shouldCheckWithAnExitStatusForEachKindOfDefect() throws IOException
     {
-        expect(2, "name the cold tier with --from", belay("files", "check"));
-        expect(6, "has no market", check());
+        expect(2, "no cold tier is configured: use --from", belay("files", "check"));
+        expect(6, "contains no market", check());
         site.startNodes();
         final Child process = site.runFiles(ALPHA);
         awaitStored(BTC, site.append(ALPHA, 100, 100));
@@ -281,7 +281,7 @@ class BackupFaultsTest
         final String setting = "-D" + FilesKeys.MARKET + "=" + QUIET;
         Files.deleteIfExists(announcedObject("0.9"));
         expect(0, "missingFiles=0", check(setting));
-        assertTrue(check().err().contains("missing announced files are not detected"));
+        assertTrue(check().err().contains("missing published files cannot be detected"));
 
         Files.writeString(announcedObject("1.08"), "1.");
         expect(1, "the file 'rate' is missing or truncated", check(setting));
@@ -291,8 +291,8 @@ class BackupFaultsTest
         expect(0, "missingFiles=0", check(setting, "--market", BTC));
 
         final Path rebuilt = directory.resolve("rebuilt");
-        expect(0, "lacks the announced file 'rate'", belay("rebuild", rebuilt, "--from", cold, setting, "--dry-run"));
-        expect(0, "lacks the announced file 'rate'", belay("rebuild", rebuilt, "--from", cold, setting));
+        expect(0, "lacks the published file 'rate'", belay("rebuild", rebuilt, "--from", cold, setting, "--dry-run"));
+        expect(0, "lacks the published file 'rate'", belay("rebuild", rebuilt, "--from", cold, setting));
     }
 
     private Path announcedObject(final String content)

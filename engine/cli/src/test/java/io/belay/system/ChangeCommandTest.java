@@ -79,7 +79,7 @@ class ChangeCommandTest
             run("assign", "--node", ALPHA, "--market", "BTC-USD", "--standby", "gamma"));
         final CommandRun wrong = run("promote", "--node", BETA, "--all-of", GAMMA);
         assertRefused("owns no market", wrong);
-        assertEquals("belay: gamma owns no market that node beta keeps; right is here --all-of alpha", wrong.err().strip());
+        assertEquals("belay: gamma owns no market that has a replica on node beta; try --all-of alpha", wrong.err().strip());
     }
 
     private static void assertRefused(final String reason, final CommandRun run)
@@ -134,7 +134,7 @@ class ChangeCommandTest
         final CommandRun none = run("assign", "--node", ALPHA, "--all-of", GAMMA, "--standby", BETA);
         assertEquals(6, none.code(), none::toString);
         assertTrue(none.err().contains(
-            "node alpha owns no market that gamma stands by for; right is here --all-of beta. What gamma"), none::toString);
+            "node alpha owns no market whose standby is gamma; try --all-of beta. If gamma"), none::toString);
 
         final RunningNode gamma = cluster.start(GAMMA);
         beta.close();
@@ -154,8 +154,8 @@ class ChangeCommandTest
             !"LIVE".equals(alpha.market("ETH-USD").state()));
         final CommandRun run = run("rebalance", "--node", ALPHA);
         assertEquals(1, run.code(), run::toString);
-        assertTrue(run.out().startsWith("NOT BALANCED: 0 moved; markets owned: alpha 2, beta 0; refused, or not live on two " +
-            "disks: BTC-USD, ETH-USD"), run::out);
+        assertTrue(run.out().startsWith("NOT BALANCED: 0 moved; markets owned: alpha 2, beta 0; refused, or not live at W=2: " +
+            "BTC-USD, ETH-USD"), run::out);
     }
 
     @Test
@@ -165,7 +165,7 @@ class ChangeCommandTest
         beta.awaitState("ETH-USD", "FOLLOWING");
         final CommandRun plan = run("rebalance", "--node", ALPHA, "--dry-run");
         assertEquals("would hand BTC-USD over to beta\nbalanced then: 1 moved; markets owned: alpha 1, beta 1\n", plan.out());
-        assertTrue(plan.err().contains("Nothing would be lost"), plan::err);
+        assertTrue(plan.err().contains("No data would be lost"), plan::err);
         assertTrue(alpha.market("BTC-USD").isOwner(), "nothing has changed");
 
         final CommandRun there = run("rebalance", "--node", ALPHA);

@@ -104,14 +104,14 @@ class ColdTierTest
     @Test
     void shouldRefuseARebuildThatCannotBeAndLeaveNoJournal() throws IOException
     {
-        expect(6, "has no market", belay("rebuild", copy, "--from", cold));
+        expect(6, "contains no market", belay("rebuild", copy, "--from", cold));
         site.startNodes();
         final Child process = site.runFiles(ALPHA);
         awaitStored(cold, site.append(ALPHA, 1_000, 100));
         assertEquals(143, process.terminate());
 
         expect(6, "already exists and is not empty", belay("rebuild", site.alpha.directory(), "--from", cold));
-        expect(2, "--to wants txid:N", belay("rebuild", copy, "--from", cold, "--to", "17"));
+        expect(2, "--to must be txid:N", belay("rebuild", copy, "--from", cold, "--to", "17"));
         expect(6, "is after the last txid in the cold tier, 1000",
             belay("rebuild", copy, "--from", cold, "--to", "txid:1001"));
         expect(6, "is before the market's first entry",
@@ -159,13 +159,13 @@ class ColdTierTest
         process.awaitLine("belay: cold tier: WARNING market 'BTC-USD' cannot be rebuilt from " + cold);
         awaitStored(cold, 100);
         awaitPlan(cold, "plan QUIET");
-        expect(2, "say --to BTC-USD=txid:50", belay("rebuild", copy, "--from", cold, "--to", "txid:50"));
-        expect(0, "WARNING QUIET of this cold tier would be left out",
+        expect(2, "use --to BTC-USD=txid:50", belay("rebuild", copy, "--from", cold, "--to", "txid:50"));
+        expect(0, "WARNING QUIET in this cold tier would not be rebuilt",
             belay("rebuild", copy, "--from", cold, "--market", BTC, "--accept-loss", "--dry-run"));
         expect(0, "rebuilt QUIET", belay("rebuild", copy, "--from", cold, "--to", BTC + "=txid:50", "--accept-loss"));
         final CommandRun dry = belay("rebuild", copy, "--from", cold, "--to", BTC + "=txid:50", "--accept-loss", "--dry-run");
-        expect(0, "'BTC-USD' would give up all behind txid:50, and what was acknowledged after txid", dry);
-        expect(0, "without --dry-run it would be refused (6)", dry);
+        expect(0, "'BTC-USD' would lose all frames after txid:50, and any frames that were acknowledged after txid", dry);
+        expect(0, "without --dry-run the rebuild would be refused with exit status 6", dry);
         assertEquals(50, frames(copy).size());
     }
 
@@ -194,7 +194,7 @@ class ColdTierTest
         awaitStored(other, last);
         final Path segment = objects(cold, ".segment").get(0);
         assertEquals(-1, Files.mismatch(segment, other.resolve(cold.relativize(segment))));
-        expect(0, "is for reading", belay("rebuild", copy, "--from", other));
+        expect(0, "is only for reading", belay("rebuild", copy, "--from", other));
         expect(0, "", belay("verify", copy));
         assertEquals(frames(site.beta.directory()), frames(copy));
     }

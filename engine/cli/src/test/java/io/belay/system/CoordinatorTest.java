@@ -112,7 +112,7 @@ class CoordinatorTest
         assertEquals(0, cluster("snapshot", file).code());
         final String[] follower =
             all.out().lines().filter((line) -> line.endsWith("THERE")).findFirst().orElseThrow().split(" +", -1);
-        assertRefusal(2, " leads, and is not among the members named: name all of them",
+        assertRefusal(2, " is the leader, but is not in the given member list; list all coordinators",
             "cluster", "files", "--members", follower[0] + "@" + follower[1]);
 
         running.remove().close();
@@ -154,12 +154,12 @@ class CoordinatorTest
     void shouldSayThatItWaitsForOthersAndWhenItTakesPart()
     {
         final String members = new Cluster(directory).withCoordinators(3).get(CoordinatorConfig.MEMBERS);
-        final Child first = coordinator(members, "c1").awaitLine("belay: this member waits for others");
+        final Child first = coordinator(members, "c1").awaitLine("belay: this coordinator is waiting for a quorum");
         final Child second = coordinator(members, "c2");
-        first.awaitLine("belay: this member takes part now");
+        first.awaitLine("belay: this coordinator has joined a quorum");
 
         second.kill();
-        first.awaitLines("belay: this member waits for others", 2);
+        first.awaitLines("belay: this coordinator is waiting for a quorum", 2);
         assertFalse(first.output().contains("WARN"), first::output);
     }
 

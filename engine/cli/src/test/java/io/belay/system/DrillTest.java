@@ -72,10 +72,11 @@ class DrillTest
         thread.interrupt();
         thread.join();
         assertTrue(1 == run[0].code() && run[0].out().contains("NOT PASSED"), run[0]::toString);
-        assertTrue(run[0].err().contains("may not be back. See 'belay status'; 'belay promote --node alpha"), run[0]::err);
+        assertTrue(run[0].err().contains("may not be back at its original owner. Check 'belay status'. To restore the original " +
+            "owner, run 'belay promote --node alpha"), run[0]::err);
 
         final CommandRun refused = CommandRun.of(drill(ALPHA, "--market", BTC));
-        assertTrue(1 == refused.code() && refused.err().contains("not live on two disks"), refused::toString);
+        assertTrue(1 == refused.code() && refused.err().contains("not live at W=2"), refused::toString);
         assertFalse(alpha.market(BTC).isOwner());
     }
 

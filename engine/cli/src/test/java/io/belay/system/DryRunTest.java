@@ -105,17 +105,17 @@ class DryRunTest
         startNodes();
         assertRefused("promote --node beta --market XRP-USD", "does not know the market");
         assertRefused("promote --node beta --all-of gamma", "gamma owns no market");
-        assertRefused("handover --node beta --market BTC-USD --to alpha", "tell it to alpha");
-        assertRefused("handover --node alpha --market BTC-USD --to gamma", "gamma is not its standby");
+        assertRefused("handover --node beta --market BTC-USD --to alpha", "run the command on alpha");
+        assertRefused("handover --node alpha --market BTC-USD --to gamma", "gamma is not the market's standby");
         assertRefused("assign --node alpha --market BTC-USD --standby alpha", "name another node");
         assertRefused("assign --node alpha --market BTC-USD --standby delta", "the nodes are alpha, beta, gamma");
 
         final List<Long> before = epochs();
-        assertTrue(run("assign --node alpha --all-of beta --standby gamma --dry-run").out().contains("whether gamma runs"));
+        assertTrue(run("assign --node alpha --all-of beta --standby gamma --dry-run").out().contains("whether gamma is running"));
         assertEquals(0, run("promote --node beta --all-of alpha --accept-loss --dry-run").code());
         assertEquals(0, run("promote --node beta --market BTC-USD --dry-run").code());
         assertEquals(0, run("handover --node alpha --market BTC-USD --to beta --dry-run").code());
-        assertDone("assign --node alpha --market BTC-USD --standby beta", ALPHA, 2, "the standby already");
+        assertDone("assign --node alpha --market BTC-USD --standby beta", ALPHA, 2, "already the standby");
         assertEquals(before, epochs(), "nothing has changed");
 
         assertDone("handover --node alpha --market BTC-USD --to beta", BETA, 2, NO_LOSS);
@@ -124,7 +124,7 @@ class DryRunTest
         awaitPair(alpha, beta);
         assertDone("assign --node alpha --market BTC-USD --standby none", ALPHA, 1, "beta is released");
         beta.awaitState(BTC, "RELEASED");
-        assertRefused("promote --node beta --market BTC-USD", "alpha lives");
+        assertRefused("promote --node beta --market BTC-USD", "alpha is running");
         assertDone("assign --node alpha --market BTC-USD --standby beta", ALPHA, 2, NO_LOSS);
     }
 
@@ -146,7 +146,7 @@ class DryRunTest
         startNodes();
         alpha.crash();
         beta.awaitState(BTC, "OWNER_SILENT");
-        assertRefused("promote --node beta --market BTC-USD", "no right to go on alone");
+        assertRefused("promote --node beta --market BTC-USD", "no permission to run degraded");
         beta.awaitState(BTC, "OWNER_SILENT");
         assertDone("promote --node beta --market BTC-USD --accept-loss", BETA, 1, LOSS);
     }
@@ -162,7 +162,7 @@ class DryRunTest
             CommandRun.of("cluster", "keepers", "--config", cluster.file(ALPHA).toString()).out().contains(BTC));
         alpha.crash();
         beta.awaitState(BTC, "OWNER_SILENT");
-        assertDone("promote --node beta --market BTC-USD", BETA, 1, "if the coordinators let it");
+        assertDone("promote --node beta --market BTC-USD", BETA, 1, "if the coordinators grant permission");
     }
 
     @Test
@@ -171,8 +171,8 @@ class DryRunTest
         startNodes();
         beta.crash();
         Await.until("the standby missed", () -> !alpha.market(BTC).isWell());
-        assertRefused("handover --node alpha --market BTC-USD --to beta", "does not hold all of it");
-        assertRefused("promote --node alpha --market BTC-USD", "takes no appends");
+        assertRefused("handover --node alpha --market BTC-USD --to beta", "has not caught up");
+        assertRefused("promote --node alpha --market BTC-USD", "is not accepting appends");
         assertRefused("assign --node alpha --market BTC-USD --standby none", "--old-disk-is-wiped");
         assertDone("assign --node alpha --market BTC-USD --standby none --old-disk-is-wiped", ALPHA, 1, LOSS);
     }

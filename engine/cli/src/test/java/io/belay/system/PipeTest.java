@@ -131,7 +131,7 @@ class PipeTest
         lines.write('\n');
         lines.flush();
 
-        assertEquals("belay: 1 DURABLE, 0 UNKNOWN, 0 REFUSED; nothing from line 2 on was sent\n",
+        assertEquals("belay: 1 DURABLE, 0 UNKNOWN, 0 REFUSED; line 2 and later lines were not sent\n",
             endAfterALine(append, "append"));
         assertEquals("", endAfterALine(tail, "tail"));
         status.getInputStream().close();

@@ -120,7 +120,7 @@ class ProcessTest
         }
 
         node.awaitLine(
-            "belay: the media driver in " + aeronDirectory + " has stopped or is unresponsive; the node begins again by itself");
+            "belay: the media driver in " + aeronDirectory + " has stopped or is unresponsive; the node restarts automatically");
         Await.until("it is said", () -> NodeStatus.read(cluster.directoryOf(ALPHA)).starting());
         final CommandRun status = CommandRun.of("status", cluster.directoryOf(ALPHA).toString());
         assertEquals(1, status.code(), status::toString);
@@ -234,7 +234,8 @@ class ProcessTest
         assertEquals(4, append.awaitExit(), append::output);
         final List<String> said = append.output().lines().toList();
         final Matcher last = Pattern.compile(
-            "belay: (\\d+) DURABLE, (\\d+) UNKNOWN, 0 REFUSED; nothing from line (\\d+) on was sent\\. An UNKNOWN line may be .*")
+            "belay: (\\d+) DURABLE, (\\d+) UNKNOWN, 0 REFUSED; line (\\d+) and later lines were not sent\\. An UNKNOWN line " +
+                "may have been .*")
             .matcher(said.get(said.size() - 1));
         assertTrue(last.matches(), () -> said.get(said.size() - 1));
         final long durable = said.stream().filter((line) -> line.startsWith("DURABLE ")).count();
@@ -245,7 +246,7 @@ class ProcessTest
         assertTrue(unknown >= 1);
         assertEquals(durable + unknown + 1, Long.parseLong(last.group(3)));
         // Whether its market or the whole node is missed first is a matter of microseconds.
-        assertTrue(Pattern.compile("^belay: .*node 'alpha' (or its media driver )?is gone")
+        assertTrue(Pattern.compile("^belay: .*node 'alpha' (or its media driver has stopped|is gone)")
             .matcher(said.get(said.size() - 2)).find(), () -> said.get(said.size() - 2));
         assertFalse(append.output().contains("connect again"));
     }
@@ -314,7 +315,7 @@ class ProcessTest
         assertTrue(status.out().contains("STALLED: not run for "), status::toString);
         node.signal("CONT");
         node.awaitLines("READY", 2);
-        assertTrue(Pattern.compile("belay: this process was paused for \\d+ s, .*; the node begins again by itself")
+        assertTrue(Pattern.compile("belay: this process was paused for \\d+ s, .*; the node restarts automatically")
             .matcher(node.output()).find(), node::output);
         assertFalse(node.output().contains("has stopped or is unresponsive"), node::output);
         assertFalse(node.output().contains("AgentTermination"), node::output);

@@ -127,7 +127,7 @@ class ReaderJournalTest
         assertEquals(1, sources.toFile().list().length);
         final CommandRun unset = CommandRun.of(command(Path.of("")));
         assertEquals(2, unset.code(), unset::toString);
-        assertTrue(unset.err().contains("'--journal'") && unset.err().contains("it is empty"), unset::toString);
+        assertTrue(unset.err().contains("'--journal'") && unset.err().contains("the path is empty"), unset::toString);
         assertFalse(Files.exists(cluster.directoryOf(ALPHA).resolve("position")));
 
         try (Child reader = Child.belay(command(copy)))

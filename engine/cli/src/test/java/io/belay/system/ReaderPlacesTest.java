@@ -169,7 +169,7 @@ class ReaderPlacesTest
             BelayReader other = BelayReader.connect(local().name(longName).markets(ETH)))
         {
             readUntil(reader, "BTC-USD 2");
-            expect(1, "lives", "readers forget risk");
+            expect(1, "is still running", "readers forget risk");
             expect(0, "\n- " + longName, "readers list");
             assertTrue(run("readers --places").out().lines().allMatch((line) -> line.length() <= 80), other::nodeName);
         }
@@ -195,10 +195,10 @@ class ReaderPlacesTest
         final Instant time = append(BTC, 1, LONG_FRAME);
         append(ETH, 1, 8);
         final Instant late = append(BTC, 9, LONG_FRAME);
-        expect(6, "there is no " + file, "readers move --resume FILE --to oldest");
+        expect(6, file + " does not exist", "readers move --resume FILE --to oldest");
         expect(0, "txid=3", "read --all --resume FILE --payload none --limit 23");
-        expect(2, "--to wants oldest", "readers move --resume FILE --to 7");
-        expect(2, "each market counts its own", "readers move --resume FILE --to txid:7");
+        expect(2, "--to must be oldest", "readers move --resume FILE --to 7");
+        expect(2, "txids are per market", "readers move --resume FILE --to txid:7");
         expect(6, "has no txid 22 yet", "readers move --resume FILE --market BTC-USD --to txid:22");
         expect(6, "does not keep market XRP", "readers move --resume FILE --market XRP --to oldest");
         try (ResumeFile used = ResumeFile.open(file))
@@ -306,7 +306,7 @@ class ReaderPlacesTest
     void shouldJumpOnlyInTheMarketThatHasAnotherHistory()
     {
         start();
-        expect(2, "cannot jump", "read --journal FILE --when-gone newest");
+        expect(2, "cannot skip frames", "read --journal FILE --when-gone newest");
         assertThrows(IllegalArgumentException.class, () -> connect(local().journal(file), WhenGone.OLDEST));
         append(BTC, 2, 8);
         append(ETH, 2, 8);

@@ -27,23 +27,29 @@ import picocli.CommandLine.Spec;
  */
 @Command(
     name = "append",
-    header = "Appends each line of a file or of standard input.",
+    header = "Appends each line of a file or standard input as a frame.",
     description = {
-        "Appends each line of a file, or of standard input, as one frame, and prints how each ended before it sends the " +
-            "next: programs that need more than some hundred a second use the client. It goes on after a line that is " +
-            "REFUSED or UNKNOWN, unless --stop is given or the node is gone, and says on standard error how many there " +
-            "were, and from which line on nothing was sent.",
-        "The bytes of a line are stored as they are, in whatever character set. Not among them are the LF or CR LF " +
-            "that ends it, and a UTF-8 byte-order mark at the very beginning. An empty line is an empty frame; the last " +
-            "line needs no end. UTF-16 is refused."},
-    footerHeading = "%nExit codes:%n",
-    footer = {
-        "  0 all DURABLE, 2 wrong command line, 4 no media driver or node there, or it",
-        "  was lost, 5 one is not DURABLE, 6 not possible here: no such file or market,",
-        "  it cannot be read, another node owns the market, 70 a defect,",
-        "  74 outcomes cannot be written, as on a full disk, 130 interrupted,",
-        "  141 nobody reads them any more."
-    },
+        "Appends each line of FILE, or of standard input, to a market as one frame, and prints its outcome: DURABLE, REFUSED " +
+            "or UNKNOWN. Use it in scripts and to try Belay. Each append completes before the next is sent, so use the Java " +
+            "client for more than a few hundred appends per second.",
+        "",
+        "The command continues after a REFUSED or UNKNOWN line, unless --stop is given or the node is lost. It then prints the " +
+            "counts of outcomes, and the first line that was not sent, on standard error.",
+        "",
+        "The bytes of a line are stored unchanged, in any character set. The line terminator (LF or CR LF) and a UTF-8 " +
+            "byte-order mark at the start of the input are removed. An empty line becomes an empty frame, and the last line " +
+            "needs no terminator. UTF-16 input is rejected."},
+    exitCodeListHeading = "%nExit status:%n",
+    exitCodeList = {
+        "0:all lines are DURABLE",
+        "2:invalid command line",
+        "4:the media driver or node is not running, or was lost",
+        "5:at least one line is not DURABLE",
+        "6:the file or market does not exist, the file cannot be read, or another node owns the market",
+        "70:internal error",
+        "74:the outcomes cannot be written, for example because the disk is full",
+        "130:interrupted (Ctrl-C)",
+        "141:standard output was closed"},
     mixinStandardHelpOptions = true)
 public final class AppendCommand implements Callable<Integer>
 {
@@ -51,45 +57,48 @@ public final class AppendCommand implements Callable<Integer>
     private String marketName;
 
     @Option(names = "--aeron-dir", paramLabel = "DIR",
-        description = "Directory of the media driver that the node uses (default: Aeron's own default).")
+        description = "Directory of the node's media driver (default: Aeron's default directory).")
     private String aeronDirectory;
 
-    @Option(names = "--node", paramLabel = "NAME", description = "Node, when several share the driver.")
+    @Option(names = "--node", paramLabel = "NAME",
+        description = "Node to connect to. Needed only if several nodes share the media driver.")
     private String nodeName;
 
     @Option(names = "--remote",
-        description = "Goes to a node of another machine when the market is there, or the node here is dead: those that " +
-            "belay.node.NAME.clients names in the configuration of the nodes.")
+        description = "Connect to a node on another machine if it owns the market, or if the local node fails. The addresses " +
+            "come from belay.node.NAME.clients in the nodes' configuration.")
     private boolean isRemote;
 
     @Option(names = "--to", split = ",", paramLabel = "NAME=HOST:PORT",
-        description = "Where such a node is, as --remote, for a machine whose nodes do not say so. It needs no node here, and " +
-            "no running driver.")
+        description = "Like --remote, but with explicit node addresses, separated by commas. This machine then needs neither a " +
+            "node nor a running media driver.")
     private Map<String, String> remoteNodes = Map.of();
 
     @Mixin
     private LinkOptions link;
 
     @Option(names = "--timeout", paramLabel = "DURATION", defaultValue = "2s",
-        description = "After which an outcome counts as UNKNOWN, with its unit: 500ms, 2s (default: ${DEFAULT-VALUE}). Until " +
-            "then a line is sent again when its node was away, and is stored once: with 10m there is time to start that again. " +
-            "The end of the media driver ends this command, also of one inside the node.")
+        description = "How long to wait for each outcome before reporting UNKNOWN, such as 500ms or 2s (default: " +
+            "${DEFAULT-VALUE}). Until then the line is retried while the node is unavailable, without creating a duplicate; " +
+            "10m leaves time to restart a node. The command always exits if the media driver stops, including one that is " +
+            "embedded in the node.")
     private String timeout;
 
     @Option(names = "--stop",
-        description = "Stops at the first line that is not DURABLE (default: goes on, one outcome a line).")
+        description = "Stop at the first line that is not DURABLE (default: continue, and print one outcome per line).")
     private boolean isToStop;
 
     @Option(names = "--held",
-        description = "Also prints, as held-us or heldNs, after how long both machines held a line that was not yet on their " +
-            "disks. No line has that at W=1, nor before the next heartbeat has told the standby that it is wanted.")
+        description = "Also print the time until the early acknowledgement, when both nodes had received the line but not yet " +
+            "fsynced it: held-us in text, heldNs in JSON. There is no early acknowledgement at W=1, or before the owner's next " +
+            "heartbeat has requested it from the standby.")
     private boolean isHeldShown;
 
-    @Option(names = "--format", defaultValue = "text", description = "text or json (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--format", defaultValue = "text", description = "Output format: text or json (default: ${DEFAULT-VALUE}).")
     private Format format;
 
     @Parameters(arity = "0..1", paramLabel = "FILE", converter = InputPath.class,
-        description = "Lines to append (default: standard input).")
+        description = "File with the lines to append (default: standard input).")
     private Path file;
 
     @Spec

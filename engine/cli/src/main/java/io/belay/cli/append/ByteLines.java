@@ -110,8 +110,8 @@ final class ByteLines
     {
         if (begins(bytes, UTF_16_MARK) || begins(bytes, UTF_16_BIG_ENDIAN_MARK))
         {
-            throw new IOException("the input is UTF-16, where a line is no sequence of bytes that others could read. " +
-                "Turn it into UTF-8 first: iconv -f UTF-16 -t UTF-8 FILE | belay append ...");
+            throw new IOException("the input is encoded in UTF-16, which cannot be split into lines byte by byte. Convert it " +
+                "to UTF-8 first: iconv -f UTF-16 -t UTF-8 FILE | belay append ...");
         }
 
         return begins(bytes, UTF_8_MARK) ? UTF_8_MARK.length : 0;

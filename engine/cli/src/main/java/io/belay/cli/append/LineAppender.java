@@ -115,7 +115,7 @@ final class LineAppender
             }
 
             return tellLoss(!client.isUsable() ? gone() : ex.getMessage() +
-                ". Start the owner again, or let 'belay promote' make another node the owner");
+                ". Restart the owner, or make another node the owner with 'belay promote'");
         }
 
         return !isEnd && printer.isClosed() ? ExitCodes.OUTPUT_CLOSED :
@@ -125,7 +125,7 @@ final class LineAppender
     private String gone()
     {
         return client.wasPaused() ? AeronStreams.PAUSED + "; check 'belay status'" :
-            "node '" + client.nodeName() + "' or its media driver is gone; start it again";
+            "node '" + client.nodeName() + "' or its media driver has stopped; restart it";
     }
 
     private void appendAll(final Market market, final ByteLines lines) throws IOException
@@ -189,7 +189,7 @@ final class LineAppender
 
     private int tellLoss(final String loss)
     {
-        err.println("belay: " + loss + ". Then append the rest");
+        err.println("belay: " + loss + ". Then append the remaining lines");
 
         return ExitCodes.UNREACHABLE;
     }
@@ -200,11 +200,11 @@ final class LineAppender
         if (!isTold && !(isEnd && isAllDurable()))
         {
             err.println("belay: " + count(OutcomeKind.DURABLE) + " DURABLE, " + count(OutcomeKind.UNKNOWN) +
-                " UNKNOWN, " + count(OutcomeKind.REFUSED) + " REFUSED; " + (isEnd ? "no line is left" :
-                "nothing from line " + (isLineSent ? lineNumber + 1 : lineNumber) + " on was sent") +
-                (0 == count(OutcomeKind.UNKNOWN) ? "" : ". An UNKNOWN line may be stored: look with 'belay dump' before you " +
-                "append it again. With a longer --timeout append sends it again itself, and it is stored once, unless " +
-                "the media driver has ended"));
+                " UNKNOWN, " + count(OutcomeKind.REFUSED) + " REFUSED; " + (isEnd ? "all input was processed" :
+                "line " + (isLineSent ? lineNumber + 1 : lineNumber) + " and later lines were not sent") +
+                (0 == count(OutcomeKind.UNKNOWN) ? "" : ". An UNKNOWN line may have been stored: check with 'belay dump' " +
+                "before you append it again. With a longer --timeout, 'belay append' retries the line itself without creating " +
+                "a duplicate, unless the media driver has stopped"));
         }
 
         isTold = true;

@@ -27,25 +27,33 @@ import picocli.CommandLine.Spec;
  */
 @Command(
     name = "snapshot",
-    header = "Stores what an application knows after a txid.",
-    description = "Stores the state that an application has after a txid: a restart then needs only this and the " +
-        "frames behind it, and so does a node whose disk was lost. 'belay restore' gives it back.",
-    footerHeading = "%nExit codes:%n",
-    footer = {
-        "  0 stored, 1 refused or failed, 2 wrong command line, 4 no media driver or",
-        "  node there, 6 the file is empty or cannot be read, 70 a defect."
-    },
+    header = "Stores a snapshot of an application's state.",
+    description = {
+        "Stores FILE as the snapshot of an application's state after the given txid. Run it on the market's owner, which " +
+            "replicates the snapshot to the standby. 'belay restore' retrieves it.",
+        "",
+        "Store snapshots regularly: a restarting application, or a node whose disk was replaced, then needs only the newest " +
+            "snapshot and the frames after it."},
+    exitCodeListHeading = "%nExit status:%n",
+    exitCodeList = {
+        "0:the snapshot was stored",
+        "1:the snapshot was refused, or storing it failed",
+        "2:invalid command line",
+        "4:the media driver or node is not running",
+        "6:the file is empty or cannot be read",
+        "70:internal error"},
     mixinStandardHelpOptions = true)
 public final class SnapshotCommand implements Callable<Integer>
 {
-    @Option(names = "--market", required = true, paramLabel = "NAME", description = "Market whose state it is.")
+    @Option(names = "--market", required = true, paramLabel = "NAME", description = "Market that the snapshot belongs to.")
     private String market;
 
     @Option(names = "--txid", required = true, paramLabel = "TXID",
-        description = "Last txid whose effect is in it; acknowledged.")
+        description = "Txid of the last frame that the snapshot reflects. That frame must have been acknowledged.")
     private long txid;
 
-    @Parameters(paramLabel = "FILE", converter = InputPath.class, description = "File that holds it, of any length but 0.")
+    @Parameters(paramLabel = "FILE", converter = InputPath.class,
+        description = "File that contains the snapshot. It can have any length, but must not be empty.")
     private Path file;
 
     @Mixin
@@ -80,8 +88,8 @@ public final class SnapshotCommand implements Callable<Integer>
         if (Files.isRegularFile(file) && 0 == Files.size(file))
         {
             throw new FileSystemException(file.toString(), null,
-                "is empty, and frames may be deleted once a snapshot covers them; an application without a state has " +
-                    "BelayClient.snapshot for it");
+                "is empty. It was not stored, because retention may delete the frames that a snapshot covers. To store an " +
+                    "empty snapshot for a stateless application, call BelayClient.snapshot");
         }
     }
 

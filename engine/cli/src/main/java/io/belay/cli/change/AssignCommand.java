@@ -22,35 +22,41 @@ import picocli.CommandLine.Spec;
  */
 @Command(
     name = "assign",
-    header = "Gives a market another standby, or none.",
-    description = "Gives a market another standby, or none. It is told to the owner. The old standby must accept " +
-        "that it is none any more, since it may hold the right to go on alone; until the new one holds all, the " +
-        "market goes on with W=1. Ends within 20 s: a new standby that has not caught up by then is counted by " +
-        "itself once it has.",
-    footerHeading = "%nExit codes:%n",
-    footer = {
-        "  0 done, 1 refused or failed, 2 wrong command line, 4 no media driver or node",
-        "  there, 6 the node owns no such market, 70 a defect."
-    },
+    header = "Replaces or removes a market's standby.",
+    description = {
+        "Makes another node the standby of a market, or leaves the market without a standby. Use it to replace a machine, or " +
+            "to resolve diverged logs. Run it on the market's owner.",
+        "",
+        "The old standby must confirm its release, because it may have permission to run degraded (at W=1). The market runs at " +
+            "W=1 until the new standby has caught up. The command waits at most 20 s for that; a standby that needs longer " +
+            "counts towards W automatically once it has caught up."},
+    exitCodeListHeading = "%nExit status:%n",
+    exitCodeList = {
+        "0:the standby was changed",
+        "1:the change was refused or failed",
+        "2:invalid command line",
+        "4:the media driver or node is not running",
+        "6:the node owns no market that matches --all-of",
+        "70:internal error"},
     mixinStandardHelpOptions = true)
 public final class AssignCommand implements Callable<Integer>
 {
     @ArgGroup(multiplicity = "1")
     private Which which;
 
-    @Option(names = "--standby", required = true, paramLabel = "NODE",
-        description = "The new standby, or 'none'.")
+    @Option(names = "--standby", required = true, paramLabel = "NODE", description = "Name of the new standby, or 'none'.")
     private String standby;
 
     @Option(names = "--accept-loss",
-        description = "The new standby drops what only it holds, though that may have been acknowledged: an owner that " +
-            "went on while another node was promoted by force. What is lost is named, and stays in its journal as " +
-            "superseded. With --old-disk-is-wiped: the owner goes on though the coordinators say that others may hold more.")
+        description = "Let the new standby discard entries that only it has, even if they were acknowledged. That is needed " +
+            "for a former owner that kept running while another node was forcibly promoted. The discarded entries are " +
+            "reported, and remain in its journal as superseded. With --old-disk-is-wiped, also lets the owner continue " +
+            "although the coordinators report that other nodes may have more entries.")
     private boolean isLossAccepted;
 
     @Option(names = "--old-disk-is-wiped",
-        description = "Vouches that the disk of the old standby, which cannot be asked, is wiped before it is used " +
-            "again. Written into the journal.")
+        description = "Proceed without the confirmation of an unreachable old standby. You guarantee that its disk is wiped " +
+            "before it is used again. This is recorded in the journal.")
     private boolean isVouched;
 
     @Option(names = "--dry-run", description = ChangeOptions.DRY_RUN)
@@ -65,11 +71,12 @@ public final class AssignCommand implements Callable<Integer>
     /** Selects the markets: one by name, or all that have a given standby. */
     static final class Which
     {
-        @Option(names = "--market", paramLabel = "NAME", description = "This market.")
+        @Option(names = "--market", paramLabel = "NAME", description = "Market to change.")
         private String market;
 
         @Option(names = "--all-of", paramLabel = "STANDBY",
-            description = "All markets of the node that STANDBY stands by for, one after the other: for a machine that goes.")
+            description = "Change all of this node's markets whose standby is STANDBY, one at a time. Use it to retire a " +
+                "machine.")
         private String standby;
     }
 
@@ -80,7 +87,7 @@ public final class AssignCommand implements Callable<Integer>
         if (standby.isEmpty())
         {
             throw new ParameterException(
-                spec.commandLine(), "--standby is empty; say 'none' when the market shall have no standby");
+                spec.commandLine(), "--standby is empty; use 'none' to leave the market without a standby");
         }
 
         options.checkNodeName("--standby", standby);
@@ -100,10 +107,10 @@ public final class AssignCommand implements Callable<Integer>
             final List<String> markets = null == which.market ? marketsOfStandby(shown) : List.of(which.market);
             if (markets.isEmpty())
             {
-                spec.commandLine().getErr().println("belay: node " + client.nodeName() + " owns no market that " +
-                    which.standby + " stands by for" + ChangeOptions.rightNames(
+                spec.commandLine().getErr().println("belay: node " + client.nodeName() + " owns no market whose standby is " +
+                    which.standby + ChangeOptions.rightNames(
                         client.nodeName(), shown, (market) -> market.isOwner() ? market.standby() : "") +
-                    ". What " + which.standby + " owns itself, 'belay handover' or 'belay promote' moves first");
+                    ". If " + which.standby + " owns markets itself, first move them with 'belay handover' or 'belay promote'");
 
                 return ExitCodes.PRECONDITION;
             }

@@ -10,9 +10,10 @@ import picocli.CommandLine.Spec;
 /** {@code belay drill}: the parent of the commands that rehearse failure handling. */
 @Command(
     name = "drill",
-    header = "Rehearses a change of owner.",
-    hidden = true, // The list of commands fills a screen: its last line names this one.
-    description = "Rehearses, with real nodes and their clients, what an accident would ask for.",
+    header = "Rehearses a failover on a running cluster.",
+    hidden = true,
+    description = "Rehearses failure handling on real nodes with their clients, so that you can observe the effect before a " +
+        "real failure occurs.",
     subcommands = DrillFailoverCommand.class,
     mixinStandardHelpOptions = true)
 public final class DrillCommand implements Callable<Integer>
@@ -23,6 +24,6 @@ public final class DrillCommand implements Callable<Integer>
     @Override
     public Integer call()
     {
-        throw new ParameterException(spec.commandLine(), "say what to rehearse: 'belay drill failover --market NAME'");
+        throw new ParameterException(spec.commandLine(), "missing subcommand; use 'belay drill failover --market NAME'");
     }
 }

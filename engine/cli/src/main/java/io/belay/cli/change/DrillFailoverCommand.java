@@ -28,26 +28,30 @@ import picocli.CommandLine.Spec;
     name = "failover",
     header = "Hands a market to its standby, waits, and hands it back.",
     description = {
-        "Hands a market that is live on two disks to its standby, waits, hands it back, and reports the pause of each step as " +
-            "the node has measured it. Ctrl-C ends the wait, and hands back. It can be told to either node, loses nothing and " +
-            "appends nothing.",
-        "Clients meet what they would meet after a failover: one that cannot go to the other node is refused (NOT_OWNER) until " +
-            "the market is back. A real death costs belay.market.failover.after on top."},
-    footerHeading = "%nExit codes:%n",
-    footer = {
-        "  0 there and back, 1 not live on two disks, or a step went wrong, 2 wrong",
-        "  command line, 4 no media driver or node there, 6 no such market,",
-        "  130 interrupted."},
+        "Hands a market over to its standby, waits, and hands it back. Reports how long appends paused in each step, as " +
+            "measured by the node. The market must be live at W=2. Run the command on either of its nodes. It loses no data " +
+            "and appends no frames. Ctrl-C ends the wait and hands the market back.",
+        "",
+        "Clients see the same as after a real failover: a client that cannot reach the other node is refused with NOT_OWNER " +
+            "until the market is back. A real failover additionally takes belay.market.failover.after to detect the failure."},
+    exitCodeListHeading = "%nExit status:%n",
+    exitCodeList = {
+        "0:the market was handed over and back",
+        "1:the market is not live at W=2, or a step failed",
+        "2:invalid command line",
+        "4:the media driver or node is not running",
+        "6:the market does not exist on this node",
+        "130:interrupted (Ctrl-C)"},
     mixinStandardHelpOptions = true)
 final class DrillFailoverCommand implements Callable<Integer>
 {
     private static final long LOOK_NS = 5_000_000;
 
-    @Option(names = "--market", required = true, paramLabel = "NAME", description = "Market to rehearse with.")
+    @Option(names = "--market", required = true, paramLabel = "NAME", description = "Market to use for the drill.")
     private String market;
 
     @Option(names = "--hold", paramLabel = "DURATION", defaultValue = "5s",
-        description = "How long the standby owns it, with its unit (default: ${DEFAULT-VALUE}).")
+        description = "How long the standby owns the market, such as 500ms or 1m (default: ${DEFAULT-VALUE}).")
     private String hold;
 
     @Mixin
@@ -73,14 +77,16 @@ final class DrillFailoverCommand implements Callable<Integer>
             final NodeStatus.Market shown = find(ShownMarkets.settled(options.aeronDirectory(), self));
             if (null == shown)
             {
-                throw new IOException("node " + self + " does not keep market " + market + ": 'belay status' lists its markets");
+                throw new IOException("node " + self + " has no replica of market " + market + ": 'belay status' lists its " +
+                    "markets");
             }
 
             final MarketPair home = MarketPair.of(shown);
             if (!MarketPair.isLive(shown) || !(self.equals(home.owner()) || self.equals(home.standby())))
             {
-                warn("market " + market + " is not live on two disks at node " + self + " (" + shown.state() + ", W=" +
-                    shown.w() + "), so nothing was done: tell it to the owner or the standby, once 'belay status' is well");
+                warn("market " + market + " is not live at W=2 on node " + self + " (" + shown.state() + ", W=" +
+                    shown.w() + "), so the drill was not started. Run it on the owner or the standby once 'belay status' shows " +
+                    "the market as healthy");
 
                 return ExitCodes.NEGATIVE;
             }
@@ -109,7 +115,7 @@ final class DrillFailoverCommand implements Callable<Integer>
         {
             if (!isHome)
             {
-                warn("market " + market + " may not be back. " + wayBack(home));
+                warn("market " + market + " may not be back at its original owner. " + wayBack(home));
             }
         }
 
@@ -139,7 +145,7 @@ final class DrillFailoverCommand implements Callable<Integer>
 
         if (stop.isAsked())
         {
-            warn("interrupted: handing back. Should no line say DONE for that: " + wayBack(home));
+            warn("interrupted: handing the market back. If that step does not report DONE, recover as follows. " + wayBack(home));
             Thread.interrupted(); // Clear the interrupt: it ended the wait, and must not abort the failback.
         }
     }
@@ -188,8 +194,8 @@ final class DrillFailoverCommand implements Callable<Integer>
 
     private String wayBack(final MarketPair home)
     {
-        return "See 'belay status'; 'belay promote --node " + home.owner() + " --market " + market + "' on the machine of " +
-            home.owner() + " makes that node the owner again";
+        return "Check 'belay status'. To restore the original owner, run 'belay promote --node " + home.owner() +
+            " --market " + market + "' on the machine of " + home.owner();
     }
 
     /** Returns whether a step completed at W=2. A promoted standby runs at W=1 if the owner does not respond in time. */
@@ -203,7 +209,7 @@ final class DrillFailoverCommand implements Callable<Integer>
         final PrintWriter out = spec.commandLine().getOut();
         out.println(options.isJson() ? json(isPassed, isHome) :
             (isPassed ? "passed" : "NOT PASSED") + ": pause " + pause(there) + " over, " + pause(back) + " back; " +
-                (isHome ? home.owner() + " owns " + market : market + " is not back on two disks"));
+                (isHome ? home.owner() + " owns " + market : market + " is not back at its original owner with W=2"));
         out.flush();
     }
 

@@ -14,21 +14,28 @@ import picocli.CommandLine.Option;
 @Command(
     name = "handover",
     header = "Hands a market over from its owner to its standby.",
-    description = "Hands a market over to its standby. It is told to the owner. Nothing is lost; appends wait for some " +
-        "milliseconds, and clients are then told which node owns the market. A client that keeps what is in flight " +
-        "(resendBufferLength) sends it again there by itself; another one hears REFUSED NOT_OWNER for it.",
-    footerHeading = "%nExit codes:%n",
-    footer = {
-        "  0 done, 1 refused or failed, 2 wrong command line, 4 no media driver or node",
-        "  there, 70 a defect."
-    },
+    description = {
+        "Performs a planned hand-over of a market to its standby, for example before maintenance. Run it on the market's " +
+            "owner. If the owner is dead, use 'belay promote' instead.",
+        "",
+        "No data is lost. Appends pause for a few milliseconds, and clients are then notified of the new owner. A client with " +
+            "a resend buffer (resendBufferLength) retries its in-flight appends there automatically. Other clients receive " +
+            "REFUSED NOT_OWNER for those appends."},
+    exitCodeListHeading = "%nExit status:%n",
+    exitCodeList = {
+        "0:the market was handed over",
+        "1:the hand-over was refused or failed",
+        "2:invalid command line",
+        "4:the media driver or node is not running",
+        "70:internal error"},
     mixinStandardHelpOptions = true)
 public final class HandoverCommand implements Callable<Integer>
 {
     @Option(names = "--market", required = true, paramLabel = "NAME", description = "Market to hand over.")
     private String market;
 
-    @Option(names = "--to", required = true, paramLabel = "NODE", description = "Its standby, which is to own it.")
+    @Option(names = "--to", required = true, paramLabel = "NODE",
+        description = "The new owner, which must be the market's standby.")
     private String target;
 
     @Option(names = "--dry-run", description = ChangeOptions.DRY_RUN)

@@ -21,20 +21,25 @@ import picocli.CommandLine.Spec;
  */
 @Command(
     name = "promote",
-    header = "Makes a node the owner of a market, also when the old one is dead.",
-    description = "Makes a node the owner of a market. An owner that answers hands the market over, and nothing is " +
-        "lost. When it is silent, the node becomes the owner alone (W=1) if it holds the right to go on alone, and " +
-        "counts the other disk again by itself once that has come back and caught up. Else it is refused, unless " +
-        "--accept-loss is given.",
-    footerHeading = "%nExit codes:%n",
-    footer = {
-        "  0 done, 1 refused or failed, 2 wrong command line, 4 no media driver or node",
-        "  there, 70 a defect.",
+    header = "Makes a node the owner, even if the current owner is dead.",
+    description = {
+        "Makes a node the owner of a market. Use it for a manual failover. Run it on the node that is to become the owner.",
         "",
-        "The right to go on alone is written in the node's own journal. An old copy of",
-        "its directory has it too, and lacks what was acknowledged since: never start a",
-        "node on one, but on an empty directory, which is filled."
-    },
+        "If the current owner responds, it hands the market over and no data is lost. If it does not respond, the node takes " +
+            "over at W=1, provided that it has permission to run degraded. The market returns to W=2 automatically when the " +
+            "other node is back and has caught up. Without that permission the promotion is refused, unless --accept-loss is " +
+            "given.",
+        "",
+        "The permission to run degraded is recorded in the node's own journal. An old copy of the node's directory contains it " +
+            "too, but lacks later acknowledged appends. Never start a node on such a copy. Start it on an empty directory " +
+            "instead, and it catches up from the other node."},
+    exitCodeListHeading = "%nExit status:%n",
+    exitCodeList = {
+        "0:the node is the owner",
+        "1:the promotion was refused or failed",
+        "2:invalid command line",
+        "4:the media driver or node is not running",
+        "70:internal error"},
     mixinStandardHelpOptions = true)
 public final class PromoteCommand implements Callable<Integer>
 {
@@ -42,8 +47,9 @@ public final class PromoteCommand implements Callable<Integer>
     private Which which;
 
     @Option(names = "--accept-loss",
-        description = "Goes on although appends that were acknowledged elsewhere may be lost. All nodes are asked first " +
-            "what they hold: that is shown, and it is refused when another node holds more. Written into the journal.")
+        description = "Promote even though appends that another node acknowledged may be lost. All nodes are first asked which " +
+            "entries they have. Their responses are printed, and the promotion is refused if one of them has more. This is " +
+            "recorded in the journal.")
     private boolean isLossAccepted;
 
     @Option(names = "--dry-run", description = ChangeOptions.DRY_RUN)
@@ -58,10 +64,10 @@ public final class PromoteCommand implements Callable<Integer>
     /** Selects the markets: one by name, or all that have a given owner. */
     static final class Which
     {
-        @Option(names = "--market", paramLabel = "NAME", description = "This market.")
+        @Option(names = "--market", paramLabel = "NAME", description = "Market to take over.")
         private String market;
 
-        @Option(names = "--all-of", paramLabel = "OWNER", description = "All markets that OWNER owns now.")
+        @Option(names = "--all-of", paramLabel = "OWNER", description = "Take over all markets that OWNER currently owns.")
         private String owner;
     }
 
@@ -96,8 +102,8 @@ public final class PromoteCommand implements Callable<Integer>
             final List<NodeStatus.Market> markets = ShownMarkets.of(options.aeronDirectory(), client.nodeName());
             if (!change.isDone() && markets.stream().noneMatch((market) -> which.owner.equals(market.owner())))
             {
-                spec.commandLine().getErr().println("belay: " + which.owner + " owns no market that node " +
-                    client.nodeName() + " keeps" + ChangeOptions.rightNames(
+                spec.commandLine().getErr().println("belay: " + which.owner + " owns no market that has a replica on node " +
+                    client.nodeName() + ChangeOptions.rightNames(
                     client.nodeName(), markets, NodeStatus.Market::owner));
             }
 

@@ -26,23 +26,29 @@ import picocli.CommandLine.Spec;
  */
 @Command(
     name = "rebalance",
-    header = "Hands markets over until nodes own equally many.",
-    description = "After a failover one node owns all markets. This hands them over to their standbys, one after the other, " +
-        "until no node owns two more than the other one; first those that the configuration gives to the other node. Each is " +
-        "a planned hand-over: nothing is lost, and appends wait for some milliseconds. It can be told to either node, and " +
-        "concerns the markets that this one owns or stands by for. A market that is not live on two disks stays where it is.",
-    footerHeading = "%nExit codes:%n",
-    footer = {
-        "  0 balanced, 1 a market was refused or could not be moved, 2 wrong command",
-        "  line, 4 no media driver or node there, 6 the node keeps no market,",
-        "  70 a defect."
-    },
+    header = "Spreads the ownership of markets evenly over the nodes.",
+    description = {
+        "Hands markets over to their standbys, one at a time, until the numbers of markets that owner and standby own differ " +
+            "by at most one. Use it after a failover, which leaves one node owning all markets. Markets that return to their " +
+            "configured owner are moved first.",
+        "",
+        "Each move is a planned hand-over: no data is lost, and appends pause for a few milliseconds. Run the command on " +
+            "either node. It considers the markets for which that node is owner or standby, and skips those that are not live " +
+            "at W=2."},
+    exitCodeListHeading = "%nExit status:%n",
+    exitCodeList = {
+        "0:ownership is balanced",
+        "1:a hand-over was refused, or a market could not be moved",
+        "2:invalid command line",
+        "4:the media driver or node is not running",
+        "6:the node is neither owner nor standby of any market",
+        "70:internal error"},
     mixinStandardHelpOptions = true)
 public final class RebalanceCommand implements Callable<Integer>
 {
     private static final int NAMED_MAX = 8;
 
-    @Option(names = "--dry-run", description = "Says what it would do, and changes nothing.")
+    @Option(names = "--dry-run", description = "Print the planned hand-overs without changing anything.")
     private boolean isDryRun;
 
     @Mixin
@@ -69,7 +75,7 @@ public final class RebalanceCommand implements Callable<Integer>
             if (places.isEmpty())
             {
                 spec.commandLine().getErr().println(
-                    "belay: node " + self + " neither owns a market now nor stands by for one: tell it to a node that does");
+                    "belay: node " + self + " is neither owner nor standby of any market; run the command on a node that is");
 
                 return ExitCodes.PRECONDITION;
             }
@@ -84,9 +90,9 @@ public final class RebalanceCommand implements Callable<Integer>
             print(options.isJson() ? json(plan) : text(plan));
             if (isDryRun && movedCount > 0)
             {
-                FilesAction.warn(spec.commandLine().getErr(), "nothing was changed. Nothing would be lost, and each market " +
-                    "would pause for some milliseconds. Only node " + self + " was looked at: a market that stops being live " +
-                    "on two disks meanwhile is refused, or goes on with W=1");
+                FilesAction.warn(spec.commandLine().getErr(), "dry run: nothing was changed. No data would be lost, and each " +
+                    "market would pause for a few milliseconds. Only the status of node " + self + " was checked: if a market " +
+                    "stops being live at W=2 in the meantime, its hand-over is refused or it continues at W=1");
             }
 
             return plan.isBalanced() && !isRefused ? ExitCodes.OK : ExitCodes.NEGATIVE;
@@ -162,7 +168,7 @@ public final class RebalanceCommand implements Callable<Integer>
 
         return (plan.isBalanced() ? "balanced" : "NOT BALANCED") + (isDryRun ? " then" : "") + ": " + movedCount +
             " moved; markets owned: " + counts +
-            (stuck.isEmpty() ? "" : "; refused, or not live on two disks: " + named + " (see 'belay status')");
+            (stuck.isEmpty() ? "" : "; refused, or not live at W=2: " + named + " (see 'belay status')");
     }
 
     private static String plannedJson(final String what)

@@ -35,25 +35,25 @@ import picocli.CommandLine.Spec;
 @Command
 public final class ChangeOptions
 {
-    public static final String DRY_RUN = "Says what would happen, what might be lost and what it cannot know, and changes " +
-        "nothing. The exit code is the one that is to be expected.";
+    public static final String DRY_RUN = "Print the expected result, what might be lost and what cannot be predicted, without " +
+        "changing anything. The exit status is the one expected from the real command.";
     private static final long CONNECT_NS_MAX = TimeUnit.SECONDS.toNanos(5);
 
     @Option(names = "--aeron-dir", paramLabel = "DIR",
-        description = "Directory of the media driver that the node uses (default: Aeron's own default).")
+        description = "Directory of the node's media driver (default: Aeron's default directory).")
     private String aeronDirectory;
 
     @Option(names = "--node", paramLabel = "NAME",
-        description = "Node that is told, when several share the driver: the market's owner, the node that is " +
-            "promoted, or any one to rebalance.")
+        description = "Node that receives the command, if several share the media driver: the market's owner, the node to " +
+            "promote, or either node for rebalance and drill.")
     private String nodeName;
 
     @Option(names = "--timeout", paramLabel = "DURATION", defaultValue = "30s",
-        description = "How long to wait for the end, with its unit; a change goes on when it is over " +
-            "(default: ${DEFAULT-VALUE}).")
+        description = "How long to wait for the result, such as 500ms or 2m (default: ${DEFAULT-VALUE}). A change that has " +
+            "started continues after the timeout.")
     private String timeout;
 
-    @Option(names = "--format", defaultValue = "text", description = "text or json (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--format", defaultValue = "text", description = "Output format: text or json (default: ${DEFAULT-VALUE}).")
     private Format format;
 
     @Spec(Spec.Target.MIXEE)
@@ -61,7 +61,7 @@ public final class ChangeOptions
 
     public long timeoutNs()
     {
-        return timeoutNs(spec, timeout, "leaves no time");
+        return timeoutNs(spec, timeout, "must be greater than zero");
     }
 
     /** Parses the {@code --timeout} option of any command. Zero is a usage error, whose message ends with the given text. */
@@ -138,8 +138,8 @@ public final class ChangeOptions
         if (!BelayDriver.isAliveIn(directory))
         {
             throw new UnreachableException("no media driver runs in " + directory +
-                "; start one with 'belay driver', or name the directory of the one that the node uses with --aeron-dir. " +
-                "A node with belay.driver.embedded brings its own: start that node");
+                "; start one with 'belay driver', or pass the directory of the node's driver with --aeron-dir. If the node has " +
+                "belay.driver.embedded set, start the node, which runs its own driver");
         }
 
         final BelayClient.Context context =
@@ -167,7 +167,8 @@ public final class ChangeOptions
                 if (BelayException.Code.SEVERAL_NODES == ex.code())
                 {
                     throw new ParameterException(spec.commandLine(),
-                        ex.getMessage() + " with --node: the market's owner, the node to promote, or for the rest any one", ex);
+                        ex.getMessage() + " with --node: the market's owner, the node to promote, or any node for other commands",
+                            ex);
                 }
 
                 if (BelayException.Code.TIMEOUT != ex.code() || deadlineNs - System.nanoTime() <= 0)
@@ -177,7 +178,7 @@ public final class ChangeOptions
 
                 if (isFirst)
                 {
-                    spec.commandLine().getErr().println("belay: " + ex.getMessage() + "; trying until --timeout " + timeout);
+                    spec.commandLine().getErr().println("belay: " + ex.getMessage() + "; retrying until --timeout " + timeout);
                 }
             }
         }
@@ -199,7 +200,7 @@ public final class ChangeOptions
             .filter((name) -> !name.isEmpty() && !name.equals(nodeName))
             .distinct().sorted().map((name) -> "--all-of " + name).toList();
 
-        return names.isEmpty() ? "" : "; right is here " + String.join(" or ", names);
+        return names.isEmpty() ? "" : "; try " + String.join(" or ", names);
     }
 
     /** Sends an operator command to the node, prints the result, and returns the exit status. */
@@ -231,8 +232,8 @@ public final class ChangeOptions
         forecasts.forEach((forecast) -> out.println(isJson() ? forecast.json() : forecast.text()));
         if (!isJson())
         {
-            out.println(Paragraph.of("", "Nothing was changed. This is what node " + node + " shows now: no " +
-                "other node was asked, and another change under way or a disk that stands still is not seen."));
+            out.println(Paragraph.of("", "Nothing was changed. The prediction is based only on the current status of node " +
+                node + ". It does not account for other nodes, a change in progress or a stalled disk."));
         }
 
         out.flush();

@@ -12,8 +12,8 @@ import picocli.CommandLine.Option;
 public final class ConfigOptions
 {
     @Option(names = "--config", paramLabel = "FILE", converter = InputPath.class,
-        description = "Property file, as of a node; may be repeated (default: ~/.config/belay/belay.properties, else " +
-            "/etc/belay/belay.properties).")
+        description = "Properties file in the format of a node's configuration. May be repeated (default: " +
+            "~/.config/belay/belay.properties if it exists, otherwise /etc/belay/belay.properties).")
     private List<Path> files;
 
     @Mixin

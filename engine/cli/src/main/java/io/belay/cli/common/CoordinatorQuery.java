@@ -49,11 +49,12 @@ public abstract class CoordinatorQuery implements Callable<Integer>
     private static final class Place
     {
         @Option(names = "--config", paramLabel = "FILE", converter = InputPath.class,
-            description = "Property file of a coordinator or node.")
+            description = "Properties file of a coordinator or node, which lists the coordinators.")
         private Path file;
 
-        @Option(names = "--members", paramLabel = "MEMBERS", description = "As in belay.coordination.members: " +
-            "c1@HOST:PORT,c2@HOST:PORT,c3@HOST:PORT.")
+        @Option(names = "--members", paramLabel = "MEMBERS",
+            description = "The coordinators, in the format of belay.coordination.members: " +
+                "c1@HOST:PORT,c2@HOST:PORT,c3@HOST:PORT.")
         private String text;
     }
 
@@ -125,8 +126,8 @@ public abstract class CoordinatorQuery implements Callable<Integer>
     {
         if (null != findings.missing())
         {
-            throw new ParameterException(spec.commandLine(), "coordinator " + findings.missing() + " leads, and is not among " +
-                "the members named: name all of them, as their own files do");
+            throw new ParameterException(spec.commandLine(), "coordinator " + findings.missing() + " is the leader, but is not " +
+                "in the given member list; list all coordinators, as in their own configuration files");
         }
     }
 

@@ -14,7 +14,7 @@ import picocli.CommandLine.Option;
 public final class Defines
 {
     @Option(names = "-D", paramLabel = "KEY=VALUE", mapFallbackValue = "",
-        description = "Sets one key of the configuration; wins over files and environment.")
+        description = "Set one configuration key. Overrides files and environment variables. May be repeated.")
     private final Map<String, String> values = new LinkedHashMap<>();
 
     public Map<String, String> values()

@@ -42,7 +42,7 @@ public abstract class FilesAction implements Callable<Integer>
     @Mixin
     private ConfigOptions options;
 
-    @Option(names = "--format", defaultValue = "text", description = "text or json (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--format", defaultValue = "text", description = "Output format: text or json (default: ${DEFAULT-VALUE}).")
     private Format format;
 
     /** Runs the command, and returns the exit status. */
@@ -55,7 +55,7 @@ public abstract class FilesAction implements Callable<Integer>
         config = settings.withoutColdTier();
         if (config.market().isEmpty())
         {
-            throw new ConfigException("'" + FilesKeys.MARKET + "' is not set: name a market whose frames announce files");
+            throw new ConfigException("'" + FilesKeys.MARKET + "' is not set: set it to the market in which files are published");
         }
 
         folder = new FilesFolder(config.folder());

@@ -78,7 +78,8 @@ public final class FilesSettings
         final FilesConfig config = config(keys.place().isEmpty() ? null : coldTier(keys.place()));
         if (null == node() && !keys.place().isEmpty() && keys.market().isEmpty() && null == config.address())
         {
-            throw settings.wrong(FilesKeys.COLD, keys.place(), "is written beside a node, and none is named: set belay.node");
+            throw settings.wrong(FilesKeys.COLD, keys.place(), "requires a node on this machine, but none is configured: set " +
+                "belay.node");
         }
 
         return config;
@@ -90,8 +91,8 @@ public final class FilesSettings
         final boolean isBesideNode = null != node();
         if (!isBesideNode && !keys.market().isEmpty() && keys.from().isEmpty())
         {
-            throw new ConfigException("announcements are read at a node: name that of this machine in belay.node, or a " +
-                "'belay serve' of another one in " + FilesKeys.FROM);
+            throw new ConfigException("the files market must be read from a node: set belay.node to this machine's node, or " +
+                "put the address of another machine's 'belay serve' in " + FilesKeys.FROM);
         }
 
         final Path folder = settings.has(FilesKeys.DIRECTORY) || !settings.has("belay.dir") ?
@@ -133,7 +134,7 @@ public final class FilesSettings
         }
         catch (final IllegalArgumentException ex)
         {
-            throw settings.wrong("belay.markets", text, "cannot be: " + ex.getMessage());
+            throw settings.wrong("belay.markets", text, "is invalid: " + ex.getMessage());
         }
     }
 
@@ -243,7 +244,8 @@ public final class FilesSettings
             }
         }
 
-        throw new ConfigException("the owner of market '" + keys.market() + "' is not on this machine: run this beside it" +
+        throw new ConfigException("the owner of market '" + keys.market() + "' is not on this machine: run the command on the " +
+            "owner's machine" +
             (owner.isEmpty() ? "" : " (node " + owner + ")") + ", or set belay.node.NAME.clients for all nodes");
     }
 }

@@ -14,7 +14,7 @@ import io.belay.node.NodeStatus;
  */
 public final class Forecasts
 {
-    private static final String PASSED = "the owner hands the market over, and appends wait for some milliseconds";
+    private static final String PASSED = "the owner hands the market over, and appends pause for a few milliseconds";
 
     private final String self;
     private final List<NodeStatus.Market> markets;
@@ -33,8 +33,8 @@ public final class Forecasts
             .map((market) -> promote(market.name(), isLossAccepted)).toList();
 
         return !all.isEmpty() ? all : List.of(Forecast.refused("promote all of " + owner, self.equals(owner) ?
-            owner + " is this node itself; name the node that the markets are to be taken from" :
-            owner + " owns no market that node " + self + " keeps"));
+            owner + " is the node being promoted; name the node that currently owns the markets" :
+            owner + " owns no market that has a replica on node " + self));
     }
 
     public Forecast promote(final String name, final boolean isLossAccepted)
@@ -48,27 +48,29 @@ public final class Forecasts
 
         if (market.isOwner())
         {
-            return market.isWell() ? asItIs(what, market, self + " is the owner already") :
-                Forecast.refused(what, self + " is the owner already, and takes no appends (" + market.state() + "): start its " +
-                    "standby, or see 'belay assign'").notKnowing("whether it only tries to be the owner, as after a start; " +
-                    "then it is promoted as a standby is");
+            return market.isWell() ? asItIs(what, market, self + " is already the owner") :
+                Forecast.refused(what, self + " is already the owner, but is not accepting appends (" + market.state() +
+                    "): start its standby, or see 'belay assign'")
+                    .notKnowing("whether the node is still trying to become the owner, as after a restart; if so, it is " +
+                    "promoted like a standby");
         }
 
         if (MarketPair.isLive(market) && self.equals(market.standby()))
         {
-            return Forecast.done(what, self, market.owner(), PASSED).notKnowing("whether " + market.owner() + " answers " +
-                "within 100 ms; if not, it counts as dead" + (isLossAccepted && !hasRight(market) ?
-                ", and --accept-loss gives up what it acknowledges alone from then on" : ""));
+            return Forecast.done(what, self, market.owner(), PASSED).notKnowing("whether " + market.owner() +
+                " responds within 100 ms; if not, it is treated as dead" + (isLossAccepted && !hasRight(market) ?
+                ", and --accept-loss discards anything that it later acknowledges at W=1" : ""));
         }
 
         return switch (market.state())
         {
-            case "FOLLOWING", "BEHIND", "RELEASED" -> Forecast.refused(what, market.owner() + " lives, and " + self +
-                " is not its standby in step (" + market.state() + ", W=" + market.w() + "): wait, or assign it first");
+            case "FOLLOWING", "BEHIND", "RELEASED" -> Forecast.refused(what, market.owner() + " is running, and " + self +
+                " is not its in-sync standby (" + market.state() + ", W=" + market.w() + "): wait for it to catch up, or first " +
+                "make it the standby with 'belay assign'");
             case "OWNER_SILENT" -> promoteAlone(what, market, isLossAccepted)
-                .notKnowing("whether " + market.owner() + " is dead, or only not heard here");
-            default -> promoteAlone(what, market, isLossAccepted).notKnowing("whether " + market.owner() + " lives, which " +
-                market.state() + " does not tell: if it answers as the owner, this is refused");
+                .notKnowing("whether " + market.owner() + " is dead, or only unreachable from this node");
+            default -> promoteAlone(what, market, isLossAccepted).notKnowing("whether " + market.owner() + " is running, which " +
+                "the state " + market.state() + " does not show; if it responds as the owner, the command is refused");
         };
     }
 
@@ -79,29 +81,30 @@ public final class Forecasts
 
     private Forecast promoteAlone(final String what, final NodeStatus.Market market, final boolean isLossAccepted)
     {
-        final String alone = self + " goes on behind txid " + market.txid() + " on one disk, until another node has caught up";
-        final Forecast byRight = Forecast.done(what, self, "", alone + ": it has the right to go on alone")
-            .notKnowing("whether it runs on an old copy of its directory, or on a disk that was said to be wiped; then it " +
-                "lacks what came since");
+        final String alone = self + " continues after txid " + market.txid() + " at W=1, until another node has caught up";
+        final Forecast byRight = Forecast.done(what, self, "", alone + ": it has permission to run degraded")
+            .notKnowing("whether the node runs on an old copy of its directory, or on a disk that was declared wiped; if so, " +
+                "it lacks later entries");
         if (isLossAccepted)
         {
-            return (hasRight(market) ? byRight : Forecast.done(what, self, "", alone + ", by --accept-loss")
-                .losing("all that " + market.owner() + " has acknowledged without this node; this one holds up to txid " +
+            return (hasRight(market) ? byRight : Forecast.done(what, self, "", alone + ", because of --accept-loss")
+                .losing("all appends that " + market.owner() + " acknowledged without this node, which has entries up to txid " +
                     market.txid() + ", position " + market.position())
-                .notKnowing("how much that is: 'belay status' of its directory says it, also when it is dead"))
-                .notKnowing("whether another node answers that it holds more; then this is refused");
+                .notKnowing("how many appends that is; run 'belay status' on the old owner's directory, which also works for a " +
+                    "dead node"))
+                .notKnowing("whether another node reports more entries; if so, the command is refused");
         }
 
         if (MayGoAlone.COORDINATORS == market.mayGoAlone() && self.equals(market.standby()))
         {
-            return Forecast.done(what, self, "", alone + ", if the coordinators let it")
-                .notKnowing("whether they do: more than half must run, and not have let " + market.owner() +
-                    " go on alone; see 'belay cluster status'");
+            return Forecast.done(what, self, "", alone + ", if the coordinators grant permission")
+                .notKnowing("whether the coordinators grant it: a majority must be running, and must not have permitted " +
+                    market.owner() + " to run degraded; see 'belay cluster status'");
         }
 
-        return hasRight(market) ? byRight : Forecast.refused(what, self + " has no right to go on alone, and may lack what " +
-            market.owner() + " has acknowledged after txid " + market.txid() + ": start that node or, if it never comes back, " +
-            "say --accept-loss");
+        return hasRight(market) ? byRight : Forecast.refused(what, self + " has no permission to run degraded, and " +
+            "may lack appends that " + market.owner() + " acknowledged after txid " + market.txid() +
+            ": start that node or, if it is lost for good, use --accept-loss");
     }
 
     public Forecast handOver(final String name, final String target)
@@ -116,8 +119,8 @@ public final class Forecasts
 
         return MarketPair.isLive(market) && target.equals(market.standby()) ?
             Forecast.done(what, target, self, PASSED)
-                .notKnowing("whether " + target + " takes it within 2 s; if not, " + self + " takes it back") :
-            Forecast.refused(what, target + " is not its standby, or does not hold all of it (" + market.state() + ", W=" +
+                .notKnowing("whether " + target + " takes over within 2 s; if not, " + self + " remains the owner") :
+            Forecast.refused(what, target + " is not the market's standby, or has not caught up (" + market.state() + ", W=" +
                 market.w() + ")");
     }
 
@@ -139,23 +142,23 @@ public final class Forecasts
 
         if (2 == market.w() && next.equals(market.standby()) && market.isWell())
         {
-            return asItIs(what, market, next + " is the standby already");
+            return asItIs(what, market, next + " is already the standby");
         }
 
         final Forecast forecast = !next.isEmpty() && next.equals(market.standby()) ?
-            asItIs(what, market, next + " is the standby already, and counts once it has caught up") :
+            asItIs(what, market, next + " is already the standby, and counts towards W once it has caught up") :
             replace(what, market, next, isLossAccepted, isVouched);
         if (next.isEmpty() || !forecast.isDone())
         {
             return forecast;
         }
 
-        final String onlyThere = "whether " + next + " holds entries that " + self + " lacks, which 'belay status' of " +
-            self + " names";
+        final String onlyThere = "whether " + next + " has entries that " + self + " lacks, which 'belay status' on " +
+            self + " would list";
 
-        return !isLossAccepted ? forecast.notKnowing(onlyThere + "; then it needs --accept-loss") :
-            forecast.losing((forecast.loss().isEmpty() ? "" : forecast.loss() + "; ") + "all that only " + next +
-                " holds, though it may have been acknowledged there").notKnowing(onlyThere);
+        return !isLossAccepted ? forecast.notKnowing(onlyThere + "; if so, --accept-loss is required") :
+            forecast.losing((forecast.loss().isEmpty() ? "" : forecast.loss() + "; ") + "all entries that only " + next +
+            " has, even if they were acknowledged there").notKnowing(onlyThere);
     }
 
     private Forecast replace(
@@ -166,7 +169,7 @@ public final class Forecasts
         final boolean isVouched)
     {
         final String old = market.standby().isEmpty() ? "the old standby" : market.standby();
-        final String then = "the market is on one disk" + (next.isEmpty() ? " from then on" : " until " + next + " holds all");
+        final String then = "the market runs at W=1" + (next.isEmpty() ? " from then on" : " until " + next + " has caught up");
         final Forecast forecast;
         if (market.isWell() || MayGoAlone.OWNER == market.mayGoAlone())
         {
@@ -174,19 +177,22 @@ public final class Forecasts
         }
         else if (isVouched)
         {
-            final Forecast vouched = Forecast.done(what, self, next, old + " is released unasked; " + then)
-                .losing("all that " + old + " has acknowledged, or will, if it goes on alone; " + self + " holds up to txid " +
-                    market.txid()).notKnowing("whether " + old + " has gone on alone, and whether its disk is wiped");
+            final Forecast vouched = Forecast.done(what, self, next, old + " is released without its confirmation; " + then)
+                .losing("all appends that " + old + " has acknowledged or will acknowledge if it runs degraded; " + self +
+                    " has entries up to txid " + market.txid())
+                    .notKnowing("whether " + old + " has run degraded, and whether its disk is really wiped");
             forecast = isLossAccepted || MayGoAlone.COORDINATORS != market.mayGoAlone() ? vouched :
-                vouched.notKnowing("whether the coordinators let " + self + " go on alone; if not, this is refused");
+                vouched.notKnowing("whether the coordinators permit " + self + " to run degraded; if not, the command is " +
+                "refused");
         }
         else
         {
-            return Forecast.refused(what, old + " does not follow now (" + market.state() + "), and may hold the right to go " +
-                "on alone: start it again or, if it never comes back, say --old-disk-is-wiped");
+            return Forecast.refused(what, old + " is not currently following (" + market.state() + "), and may have " +
+                "permission to run degraded: restart it or, if it is lost for good, use --old-disk-is-wiped");
         }
 
-        return next.isEmpty() ? forecast : forecast.notKnowing("whether " + next + " runs; if it is silent, this is refused");
+        return next.isEmpty() ? forecast : forecast.notKnowing("whether " + next + " is running; if it does not respond, the " +
+            "command is refused");
     }
 
     /**
@@ -202,7 +208,7 @@ public final class Forecasts
 
         if (!market.isOwner())
         {
-            return Forecast.refused(what, self + " does not own the market: tell it to " +
+            return Forecast.refused(what, self + " does not own the market: run the command on " +
                 (market.owner().isEmpty() || self.equals(market.owner()) ? "its owner" : market.owner()));
         }
 
@@ -215,7 +221,7 @@ public final class Forecasts
             .filter((node) -> node.getKey() > 0).map(Map.Entry::getValue).sorted().toList();
 
         return other.isEmpty() || nodes.contains(other) ? null :
-            Forecast.refused(what, other + " is not configured here; the nodes are " + String.join(", ", nodes));
+            Forecast.refused(what, other + " is not a configured node; the nodes are " + String.join(", ", nodes));
     }
 
     private Forecast unknownMarket(final String what)

@@ -24,7 +24,7 @@ public final class InputPath implements ITypeConverter<Path>
     {
         if (text.isBlank())
         {
-            throw new TypeConversionException("it is empty, and names no file or folder");
+            throw new TypeConversionException("the path is empty");
         }
 
         return Path.of(text);

@@ -59,7 +59,7 @@ public final class KvSettings
             .toList();
         if (stores.isEmpty())
         {
-            throw new ConfigException("there is nothing to serve: set belay.kv.NAME.markets to a market of its own");
+            throw new ConfigException("no store is configured: set belay.kv.NAME.markets to a market that only this store uses");
         }
 
         return new ProcessConfig(node.self().name(), node.directory(), NodeDriver.directoryOf(node),

@@ -22,10 +22,12 @@ public final class LinkOptions
     static final String CLUSTER_OPTION = "--link-cluster";
 
     @Option(names = FILE_OPTION, paramLabel = "FILE",
-        description = "The cluster's " + LinkConfig.FILE_KEY + ", where its links to other machines are sealed.")
+        description = "File with the cluster's shared secret, as in " + LinkConfig.FILE_KEY + ". Needed if links between " +
+            "machines are encrypted.")
     private String file;
 
-    @Option(names = CLUSTER_OPTION, paramLabel = "NAME", description = "Its " + LinkConfig.CLUSTER_KEY + ", if it has one.")
+    @Option(names = CLUSTER_OPTION, paramLabel = "NAME",
+        description = "The cluster's " + LinkConfig.CLUSTER_KEY + " setting, if it has one.")
     private String cluster;
 
     @Spec(Spec.Target.MIXEE)

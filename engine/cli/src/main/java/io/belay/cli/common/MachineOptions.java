@@ -18,11 +18,12 @@ import picocli.CommandLine.Spec;
 public final class MachineOptions
 {
     @Parameters(paramLabel = "NODE-DIR",
-        description = "Directories of nodes (default: belay.dir, else all nodes that use the media driver).")
+        description = "Directories of the nodes (default: belay.dir if it is set, otherwise all nodes that use the media " +
+            "driver).")
     private List<Path> directories = List.of();
 
     @Option(names = SavedDefaults.DRIVER_OPTION, paramLabel = "DIR",
-        description = "Directory of that driver (default: as the configuration says).")
+        description = "Directory of the media driver (default: aeron.dir from the configuration).")
     private String aeronDirectory;
 
     @Mixin
@@ -43,7 +44,8 @@ public final class MachineOptions
             if (Files.isRegularFile(directory))
             {
                 throw new ParameterException(
-                    spec.commandLine(), directory + " is a file: name a node's directory, or say --config");
+                    spec.commandLine(), directory + " is a file: pass a node's directory, or use --config for a configuration " +
+                        "file");
             }
         }
 

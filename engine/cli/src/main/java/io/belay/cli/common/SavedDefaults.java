@@ -147,8 +147,8 @@ public final class SavedDefaults implements IDefaultValueProvider
             }
             else if (!Files.notExists(file) && DRIVER_KEY.equals(key))
             {
-                arg.command().commandLine().getErr().println("belay: WARNING this user may not read " + file +
-                    ", so the media driver that it names is not known; " + DRIVER_OPTION + " says it");
+                arg.command().commandLine().getErr().println("belay: WARNING no permission to read " + file +
+                    ", so its media driver directory is unknown; pass the directory with " + DRIVER_OPTION);
             }
         }
 
@@ -171,7 +171,7 @@ public final class SavedDefaults implements IDefaultValueProvider
                 arg instanceof OptionSpec option ? option.longestName() : arg.paramLabel(), words(arg)))
             .collect(Collectors.joining());
 
-        return lines.isEmpty() ? "" : String.format("%nWhen not given, saved in %s%nor %s:%n%s",
+        return lines.isEmpty() ? "" : String.format("%nSaved defaults, from %s%nor %s:%n%s",
             files.get(0), files.get(files.size() - 1), lines);
     }
 
@@ -184,7 +184,7 @@ public final class SavedDefaults implements IDefaultValueProvider
             final DriverSetting setting = find(arg);
             final String gap = key.length() + variable.length() > SHORT_NAMES_MAX ? String.format("%n%17s", "") : " ";
 
-            return null == setting ? "nothing yet: " + key + "," + gap + "or the variable " + variable :
+            return null == setting ? "not set; use " + key + "," + gap + "or the variable " + variable :
                 setting.value() + String.format("%n%17sfrom %s", "", setting.origin());
         }
         catch (final ConfigException ex)

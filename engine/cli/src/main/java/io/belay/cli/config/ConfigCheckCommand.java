@@ -31,14 +31,19 @@ import picocli.CommandLine.Spec;
 /** {@code belay config check}: validates a node's configuration file, and optionally compares it with another machine's. */
 @Command(
     name = "check",
+    header = "Validates a configuration file, or compares two.",
     description = {
-        "Says whether a node would start with a file, in the node's own words. It opens nothing that the file names. A file " +
-            "that leaves belay.node to the service is checked for each node in it.",
-        "With the files of two machines it also shows what differs in effect, apart from keys that belong to one machine. " +
-            "The variables of this shell do not count then."},
-    footer = {
-        "Exit codes: 0 it would start, 1 the two files differ where they must agree,",
-        "2 wrong command line or configuration."},
+        "Checks whether a node would start with FILE, and prints the errors and warnings that the node would print. Use it " +
+            "before you deploy a change. No directory or address that the file names is opened. If the file does not set " +
+            "belay.node, it is checked for each node that it defines.",
+        "",
+        "With FILE2, also compares the effective settings of the two machines, except machine-specific ones, and marks those " +
+            "that must agree. Environment variables are then ignored."},
+    exitCodeListHeading = "%nExit status:%n",
+    exitCodeList = {
+        "0:the configuration is valid",
+        "1:the files differ in a setting that must agree",
+        "2:invalid command line or configuration"},
     mixinStandardHelpOptions = true)
 final class ConfigCheckCommand implements Callable<Integer>
 {
@@ -46,11 +51,11 @@ final class ConfigCheckCommand implements Callable<Integer>
     private static final Machine AMPLE = new Machine(
         Integer.MAX_VALUE, Path.of("/"), "tmpfs", 0, Long.MAX_VALUE / 2, Integer.MAX_VALUE, Integer.MAX_VALUE);
 
-    @Parameters(index = "0", paramLabel = "FILE", converter = InputPath.class, description = "Property file of a machine.")
+    @Parameters(index = "0", paramLabel = "FILE", converter = InputPath.class, description = "Properties file of one machine.")
     private Path file;
 
     @Parameters(index = "1", arity = "0..1", paramLabel = "FILE2", converter = InputPath.class,
-        description = "That of another machine of the same cluster.")
+        description = "Properties file of another machine in the same cluster.")
     private Path other;
 
     @Mixin
@@ -117,7 +122,7 @@ final class ConfigCheckCommand implements Callable<Integer>
             node.config().link().requireFileWhereSealed();
 
             return Preflight.checks(node.driver(), AMPLE).stream().filter((check) -> Check.Result.FAILURE == check.result())
-                .map((check) -> check.why() + "; mend: " + check.mend()).toList();
+                .map((check) -> check.why() + "; fix: " + check.mend()).toList();
         }
         catch (final DriverRefusedException ex)
         {
@@ -138,8 +143,9 @@ final class ConfigCheckCommand implements Callable<Integer>
 
         final long count = differences.stream().filter(Difference::mustAgree).count();
         out.println();
-        out.println(differences.isEmpty() ? "no difference in effect" : 0 == count ? "they agree where they must" :
-            "they differ in " + count + " that must agree: give both files the same value there");
+        out.println(differences.isEmpty() ? "the effective settings are identical" :
+            0 == count ? "the files agree on all settings that must agree" :
+            "the files differ in " + count + " of the settings that must agree: use the same value in both files");
 
         return 0 == count ? ExitCodes.OK : ExitCodes.NEGATIVE;
     }

@@ -11,9 +11,10 @@ import picocli.CommandLine.Spec;
 /** {@code belay config}: the parent of the commands that check and explain settings. */
 @Command(
     name = "config",
-    header = "Checks and explains settings.",
-    hidden = true, // The list of commands fills a screen: its last line names this one.
-    description = "Checks and explains settings, and starts nothing. 'belay doctor' checks the machine.",
+    header = "Checks, compares and explains settings.",
+    hidden = true,
+    description = "Validates configuration files and explains settings, without starting anything. To check the machine " +
+        "itself, use 'belay doctor'.",
     subcommands = {ConfigCheckCommand.class, ConfigExplainCommand.class, ConfigCommand.Docs.class},
     mixinStandardHelpOptions = true)
 public final class ConfigCommand implements Callable<Integer>
@@ -24,13 +25,14 @@ public final class ConfigCommand implements Callable<Integer>
     @Override
     public Integer call()
     {
-        throw new ParameterException(spec.commandLine(), "say what to do: check, explain, or docs");
+        throw new ParameterException(spec.commandLine(), "missing subcommand; use check, explain or docs");
     }
 
     /** {@code belay config docs}: prints the settings reference of the manual. */
     @Command(
         name = "docs",
-        description = "Prints each key with its default, range and meaning: the manual's tables, in Markdown.",
+        header = "Prints the reference of all settings in Markdown.",
+        description = "Prints every setting with its default, range and description, as the Markdown tables of the manual.",
         mixinStandardHelpOptions = true)
     static final class Docs implements Callable<Integer>
     {

@@ -30,14 +30,20 @@ import picocli.CommandLine.Spec;
 /** {@code belay config explain}: prints the description, range, default and effective value of one setting. */
 @Command(
     name = "explain",
-    description = "Says what a key means, what it takes, its default, and the value in effect with where that comes from.",
-    footer = "Exit codes: 0 explained, 2 wrong command line, or no such key.",
+    header = "Describes one setting and prints its effective value.",
+    description = "Prints the description of a setting, the values that it accepts, its default, and its effective value " +
+        "together with the source of that value. Also works for a configuration with which a node does not start.",
+    exitCodeListHeading = "%nExit status:%n",
+    exitCodeList = {
+        "0:the setting was explained",
+        "2:invalid command line, or unknown key"},
     mixinStandardHelpOptions = true)
 final class ConfigExplainCommand implements Callable<Integer>
 {
     private static final int NAMES_MAX = 5;
 
-    @Parameters(paramLabel = "KEY", description = "As belay.disk.timeout, belay.node.alpha.endpoint or aeron.mtu.length.")
+    @Parameters(paramLabel = "KEY",
+        description = "Key of the setting, such as belay.disk.timeout, belay.node.alpha.endpoint or aeron.mtu.length.")
     private String key;
 
     @Mixin
@@ -55,7 +61,8 @@ final class ConfigExplainCommand implements Callable<Integer>
         {
             final List<String> meant = keys.meantBy(key);
             throw new ConfigException("unknown key '" + key + "'; " +
-                (meant.isEmpty() ? "'belay config docs' lists all" : "did you mean '" + String.join("' or '", meant) + "'?"));
+                (meant.isEmpty() ? "'belay config docs' lists all keys" : "did you mean '" + String.join("' or '", meant) +
+                "'?"));
         }
 
         final Map<String, Map<String, DriverSetting>> valuesByNode = valuesByNode(options.settings());
@@ -88,18 +95,19 @@ final class ConfigExplainCommand implements Callable<Integer>
 
         say("machines", switch (known.scope())
         {
-            case OWN -> "each has its own";
-            case ANY -> "may differ in it";
-            case SAME -> "must agree on it";
+            case OWN -> "each machine has its own value";
+            case ANY -> "may use different values";
+            case SAME -> "must all use the same value";
         });
     }
 
     private void describeAerons()
     {
-        say("means", "aeron.dir".equals(key) ? "the folder in memory where driver, nodes and trading processes meet" :
-            AeronKeys.all().contains(key) ? "a key of Aeron, which its own manual explains; Belay passes it on" :
-            "nothing to a driver or node: it is for Java itself, or for other parts of Aeron");
-        say("default", AeronKeys.defaultOf(key).isEmpty() ? "Aeron publishes none" : AeronKeys.defaultOf(key) + " in Aeron");
+        say("means", "aeron.dir".equals(key) ? "The media driver's shared-memory directory, through which nodes and client " +
+            "processes connect to it." :
+            AeronKeys.all().contains(key) ? "An Aeron setting, which Belay passes through. See the Aeron documentation." :
+            "Not used by a media driver or node. The key belongs to the JVM or to another Aeron component.");
+        say("default", AeronKeys.defaultOf(key).isEmpty() ? "not published by Aeron" : AeronKeys.defaultOf(key) + " in Aeron");
     }
 
     /**

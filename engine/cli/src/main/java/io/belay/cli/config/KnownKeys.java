@@ -63,7 +63,8 @@ public final class KnownKeys
             final SettingForm form = forms.get(head[0]);
             if (null == form || 1 == parts.length)
             {
-                throw new IllegalStateException("meanings.txt has " + head[0] + " without a meaning, or no node reads that key");
+                throw new IllegalStateException("meanings.txt lists " + head[0] + " without a description, or no node reads " +
+                    "that key");
             }
 
             keys.add(new KnownKey(

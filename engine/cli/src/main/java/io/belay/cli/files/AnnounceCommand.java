@@ -84,7 +84,7 @@ abstract class AnnounceCommand extends FilesAction
 
             if (!outcome.isDurable())
             {
-                warn(spec.commandLine().getErr(), "'" + file.name() + "' and the files after it may not be announced: " +
+                warn(spec.commandLine().getErr(), "'" + file.name() + "' and the files after it may not have been published: " +
                     outcome + ". It is safe to repeat the command");
 
                 return false;
@@ -126,11 +126,17 @@ abstract class AnnounceCommand extends FilesAction
     /** {@code belay files add}: publishes files. */
     @Command(
         name = "add",
-        description = "Copies files into belay.files.dir, and announces them: then each machine pulls them. A name that is " +
-            "announced already gets the new bytes.",
-        footer = {"Exit codes: 0 announced, 2 wrong command line, name or configuration, 4 no",
-            "node there, 5 not every announcement is durable, 6 a file cannot be copied or",
-            "changed during the copy."},
+        header = "Publishes files to all machines.",
+        description = "Copies files into belay.files.dir and publishes them, by appending an announcement for each to the " +
+            "files market. Every machine then downloads them. Adding a name that is already published replaces its content. It " +
+            "is safe to repeat the command.",
+        exitCodeListHeading = "%nExit status:%n",
+        exitCodeList = {
+            "0:all files were published",
+            "2:invalid command line, file name or configuration",
+            "4:the node is not running",
+            "5:not every announcement is durable",
+            "6:a file cannot be copied, or changed while it was copied"},
         mixinStandardHelpOptions = true)
     static final class Add extends AnnounceCommand
     {
@@ -140,14 +146,15 @@ abstract class AnnounceCommand extends FilesAction
         private final List<Path> emptyFolders = new ArrayList<>();
 
         @Parameters(arity = "1..*", paramLabel = "PATH",
-            description = "A file, or a folder with all files below it. Its last part is the name; within belay.files.dir, its " +
-                "path there.")
+            description = "A file, or a directory to add recursively. The published name is the last element of the path or, " +
+                "for a path inside belay.files.dir, the path relative to that directory.")
         private List<Path> paths;
 
-        @Option(names = "--as", paramLabel = "NAME", description = "Another name for one PATH, such as rates/eur.csv.")
+        @Option(names = "--as", paramLabel = "NAME",
+            description = "Publish a single PATH under this name, such as rates/eur.csv.")
         private String as;
 
-        @Option(names = "--progress", description = "Prints progress on standard error even if that is not a terminal.")
+        @Option(names = "--progress", description = "Print progress on standard error even if it is not a terminal.")
         private boolean isProgressShown;
 
         @Override
@@ -155,12 +162,12 @@ abstract class AnnounceCommand extends FilesAction
         {
             if (null != as && paths.size() > 1)
             {
-                throw new ParameterException(spec.commandLine(), "--as names one PATH, and there are " + paths.size());
+                throw new ParameterException(spec.commandLine(), "--as requires exactly one PATH, not " + paths.size());
             }
 
             if (null == config.address())
             {
-                throw new ConfigException("nobody could pull a file from here: set belay.node." +
+                throw new ConfigException("other machines cannot download files from this machine: set belay.node." +
                     (config.name().isEmpty() ? "NAME.files, and belay.node=NAME" : config.name() + ".files"));
             }
 
@@ -177,7 +184,8 @@ abstract class AnnounceCommand extends FilesAction
             emptyFolders.forEach((path) -> warn(spec.commandLine().getErr(), "WARNING skipping the empty directory " + path));
             if (!folder.isTaken())
             {
-                warn(spec.commandLine().getErr(), "WARNING nobody gets these files until 'belay files run' runs here");
+                warn(spec.commandLine().getErr(), "WARNING other machines cannot download these files until 'belay files run' " +
+                    "is started on this machine");
             }
 
             return add(List.copyOf(sources.values()));
@@ -248,7 +256,7 @@ abstract class AnnounceCommand extends FilesAction
             }
             else if (!Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS) || !Files.isReadable(path))
             {
-                throw new IOException(path + " is a link, no ordinary file, or not to be read. Nothing was added");
+                throw new IOException(path + " is a symbolic link, is not a regular file, or is not readable. Nothing was added");
             }
             else if (null != sources.put(name, new Stager.Source(name, path, Files.size(path))))
             {
@@ -260,9 +268,14 @@ abstract class AnnounceCommand extends FilesAction
     /** {@code belay files rm}: deletes published files on all machines. */
     @Command(
         name = "rm",
-        description = "Has each machine delete announced files.",
-        footer = {"Exit codes: 0 announced, 2 wrong command line, name or configuration, 4 no",
-            "node there, 5 not every announcement is durable."},
+        header = "Deletes published files on all machines.",
+        description = "Deletes published files on every machine, by appending a removal to the files market.",
+        exitCodeListHeading = "%nExit status:%n",
+        exitCodeList = {
+            "0:all removals were published",
+            "2:invalid command line, file name or configuration",
+            "4:the node is not running",
+            "5:not every removal is durable"},
         mixinStandardHelpOptions = true)
     static final class Remove extends AnnounceCommand
     {
@@ -284,8 +297,8 @@ abstract class AnnounceCommand extends FilesAction
                 final String name = unescaped(typed);
                 final List<String> exact = null != manifest.get(name) ? List.of(name) : matching(manifest, name, (same) -> same);
                 final List<String> found = exact.isEmpty() ? matching(manifest, name, NameSpellings::normalized) : exact;
-                refuseIf(name, !found.isEmpty() || isCaughtUp ? null : "is not announced as far as this machine knows, but " +
-                    "'belay files run' is not running here or has not caught up. Try again when 'belay files list' shows it");
+                refuseIf(name, !found.isEmpty() || isCaughtUp ? null : "is not a published file as far as this machine knows, " +
+                    "but 'belay files run' is not running here or has not caught up. Try again when 'belay files list' shows it");
                 distinct.addAll(found.isEmpty() ? List.of(name) : found);
             }
 

@@ -156,7 +156,7 @@ public final class AnnouncementSnapshots implements AutoCloseable
         final Outcome outcome = client.market(config.market()).appendAndAwait(new UnsafeBuffer(new byte[0]), 0, 0);
         if (!outcome.isDurable())
         {
-            throw new IOException("an append ended as " + outcome.kind() + " " + outcome.code());
+            throw new IOException("an append to the files market had the outcome " + outcome.kind() + " " + outcome.code());
         }
     }
 

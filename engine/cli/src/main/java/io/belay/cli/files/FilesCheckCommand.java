@@ -52,30 +52,35 @@ import picocli.CommandLine.Spec;
 /** {@code belay files check}: verifies a cold tier. The check is read-only, and needs no node. */
 @Command(
     name = "check",
+    header = "Verifies that a cold tier can be restored.",
     description = {
-        "Verifies that each market can be rebuilt from a cold tier, and prints its recovery point. It only reads, from any " +
-            "machine, and may run while the cold tier is written.",
-        "By default it lists the objects and reads a few headers: that finds missing and empty objects. --deep also finds " +
-            "corrupt ones. With belay.files.market set, it also finds missing announced files."},
-    footer = {
-        "Exit codes: 0 all is sound, 1 a market cannot be rebuilt, has a gap or has two",
-        "histories, or an announced file is missing, 2 wrong command line or",
-        "configuration, 3 an object is corrupt, 6 the cold tier or a part of it cannot",
-        "be read."},
+        "Verifies that each market can be rebuilt from a cold tier, and prints its recovery point. The check is read-only. It " +
+            "runs on any machine, even while the cold tier is being written.",
+        "",
+        "By default it lists the objects and reads a few headers, which finds missing and empty objects. --deep also finds " +
+            "corrupt objects. If belay.files.market is set, the check also finds missing published files."},
+    exitCodeListHeading = "%nExit status:%n",
+    exitCodeList = {
+        "0:no problem was found",
+        "1:a market cannot be rebuilt, has a gap or has diverged histories, or a published file is missing",
+        "2:invalid command line or configuration",
+        "3:an object is corrupt",
+        "6:the cold tier, or a part of it, cannot be read"},
     mixinStandardHelpOptions = true)
 final class FilesCheckCommand implements Callable<Integer>
 {
-    @Option(names = "--from", paramLabel = "PLACE", description = "s3://bucket/prefix, or a folder (default: belay.files.cold).")
+    @Option(names = "--from", paramLabel = "LOCATION",
+        description = "Cold tier to check: s3://bucket/prefix, or a directory (default: belay.files.cold).")
     private String from;
 
     @Option(names = "--market", split = ",", paramLabel = "NAME",
-        description = "May be repeated (default: those of the cold tier and of belay.markets).")
+        description = "Check only this market. May be repeated (default: all markets in the cold tier and in belay.markets).")
     private List<String> markets = new ArrayList<>();
 
-    @Option(names = "--deep", description = "Reads every object, and verifies its checksums.")
+    @Option(names = "--deep", description = "Read every object and verify its checksums.")
     private boolean isDeep;
 
-    @Option(names = "--format", defaultValue = "text", description = "text or json (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--format", defaultValue = "text", description = "Output format: text or json (default: ${DEFAULT-VALUE}).")
     private Format format;
 
     @Mixin
@@ -101,7 +106,7 @@ final class FilesCheckCommand implements Callable<Integer>
         final String place = null == from ? settings.text(FilesKeys.COLD, "") : from;
         if (place.isEmpty())
         {
-            throw new ParameterException(spec.commandLine(), "name the cold tier with --from, or set " + FilesKeys.COLD);
+            throw new ParameterException(spec.commandLine(), "no cold tier is configured: use --from, or set " + FilesKeys.COLD);
         }
 
         final String filesMarket = settings.text(FilesKeys.MARKET, "");
@@ -141,7 +146,7 @@ final class FilesCheckCommand implements Callable<Integer>
 
         if (listings.isEmpty())
         {
-            throw new IOException(store + " has no market: name the place that belay.files.cold names");
+            throw new IOException(store + " contains no market: use the location that is configured in belay.files.cold");
         }
 
         startProgress(listings.values().stream().mapToLong(MarketListing::bytes).sum());
@@ -164,7 +169,7 @@ final class FilesCheckCommand implements Callable<Integer>
         final List<StoredObject> objects = store.list(AnnouncedObjects.PREFIX, "");
         if (filesMarket.isEmpty() && !objects.isEmpty())
         {
-            spec.commandLine().getErr().println("belay: WARNING missing announced files are not detected: pass the " +
+            spec.commandLine().getErr().println("belay: WARNING missing published files cannot be detected: pass the " +
                 "configuration, or -D" + FilesKeys.MARKET + "=NAME");
         }
 

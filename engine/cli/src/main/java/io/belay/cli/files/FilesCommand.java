@@ -41,12 +41,17 @@ import picocli.CommandLine.Spec;
  */
 @Command(
     name = "files",
-    header = "Writes a cold tier, and brings announced files to each machine.",
-    hidden = true, // The list of commands fills a screen: its last line names this one.
+    header = "Backs up markets to a cold tier and distributes files.",
+    hidden = true,
     description = {
-        "'belay files run' runs beside each node, with the node's configuration. With belay.files.cold it writes all markets " +
-            "into S3 or a folder, from where 'belay rebuild' brings them back. With belay.files.market it pulls each " +
-            "announced file into belay.files.dir, from the processes named in belay.node.NAME.files."},
+        "Manages backup and file distribution. Both are done by 'belay files run', which runs on each node's machine with the " +
+            "node's configuration.",
+        "",
+        "Backup: if belay.files.cold is set, all markets are uploaded to that cold tier, which is an S3 bucket or a directory. " +
+            "'belay rebuild' restores them.",
+        "",
+        "File distribution: if belay.files.market is set, each file that is published with 'belay files add' is downloaded " +
+            "into belay.files.dir, from the peers listed in belay.node.NAME.files."},
     subcommands = {
         FilesCommand.Run.class, AnnounceCommand.Add.class, AnnounceCommand.Remove.class, FilesCommand.ListFiles.class,
         FilesCommand.Verify.class, FilesCommand.Pull.class, FilesCheckCommand.class},
@@ -61,7 +66,7 @@ public final class FilesCommand implements Callable<Integer>
     @Override
     public Integer call()
     {
-        throw new ParameterException(spec.commandLine(), "say what to do: run, check, add, rm, list, verify, or pull");
+        throw new ParameterException(spec.commandLine(), "missing subcommand; use run, check, add, rm, list, verify or pull");
     }
 
     /** A running files process. Includes an embedded media driver if the machine has neither a node nor a running driver. */
@@ -97,10 +102,15 @@ public final class FilesCommand implements Callable<Integer>
     /** {@code belay files run}: runs the files process. */
     @Command(
         name = "run",
-        description = "Runs until it is told to stop. It waits for its node, and for a cold tier that fails; the node never " +
-            "waits for it.",
-        footer = {"Exit codes: 2 wrong command line or configuration, 6 the folder is in use, or",
-            "the cold tier cannot be used or is another cluster's, 143 terminated."},
+        header = "Runs the backup and file distribution service.",
+        description = "Uploads markets to the cold tier, and downloads and serves published files, until it is stopped. Run it " +
+            "on each node's machine, with the node's configuration. It waits for its node to start, and retries while the cold " +
+            "tier is unavailable. The node never waits for this process.",
+        exitCodeListHeading = "%nExit status:%n",
+        exitCodeList = {
+            "2:invalid command line or configuration",
+            "6:the directory is in use, or the cold tier is unusable or belongs to another cluster",
+            "143:terminated (SIGTERM)"},
         mixinStandardHelpOptions = true)
     static final class Run implements Callable<Integer>
     {
@@ -143,8 +153,13 @@ public final class FilesCommand implements Callable<Integer>
     /** {@code belay files list}: lists the published files. */
     @Command(
         name = "list",
-        description = "Prints the announced files that this machine knows of, whether each is here, and the puller's counts.",
-        footer = "Exit codes: 0 listed, 2 wrong command line or configuration.",
+        header = "Lists the published files.",
+        description = "Lists the published files that this machine knows of, each as 'here' or 'missing', followed by download " +
+            "statistics.",
+        exitCodeListHeading = "%nExit status:%n",
+        exitCodeList = {
+            "0:the files were listed",
+            "2:invalid command line or configuration"},
         mixinStandardHelpOptions = true)
     static final class ListFiles extends FilesAction
     {
@@ -162,10 +177,15 @@ public final class FilesCommand implements Callable<Integer>
     /** {@code belay files verify}: checks each local file against its digest. */
     @Command(
         name = "verify",
-        description = "Reads each announced file, and prints those that are damaged or missing. The next walk of the puller, " +
-            "or 'belay files pull', fetches them again.",
-        footer = {"Exit codes: 0 all are good, 1 some are missing, 2 wrong command line or",
-            "configuration, 3 some are damaged."},
+        header = "Checks the local copies of published files.",
+        description = "Checks the SHA-256 of each published file on this machine, and prints those that are corrupt or " +
+            "missing. 'belay files run' downloads them again at its next scan, and 'belay files pull' does so immediately.",
+        exitCodeListHeading = "%nExit status:%n",
+        exitCodeList = {
+            "0:all files are intact",
+            "1:some files are missing",
+            "2:invalid command line or configuration",
+            "3:some files are corrupt"},
         mixinStandardHelpOptions = true)
     static final class Verify extends FilesAction
     {
@@ -196,15 +216,20 @@ public final class FilesCommand implements Callable<Integer>
     /** {@code belay files pull}: downloads the missing files immediately. */
     @Command(
         name = "pull",
-        description = "Fetches all missing announced files from the peers or the cold tier, and exits. It uses " +
-            "'belay files run' if that is running.",
-        footer = {"Exit codes: 0 all is here, 1 not all, 2 wrong command line or configuration,",
-            "4 the announcements cannot be read."},
+        header = "Downloads all missing published files now.",
+        description = "Downloads all missing published files from the peers or the cold tier, and exits. Use it to wait until " +
+            "this machine has every file. If 'belay files run' is running, that process does the download.",
+        exitCodeListHeading = "%nExit status:%n",
+        exitCodeList = {
+            "0:all files are present",
+            "1:some files are still missing",
+            "2:invalid command line or configuration",
+            "4:the files market cannot be read"},
         mixinStandardHelpOptions = true)
     static final class Pull extends FilesAction
     {
         @Option(names = "--timeout", paramLabel = "DURATION", defaultValue = "1h",
-            description = "After which it waits no more (default: ${DEFAULT-VALUE}).")
+            description = "Maximum time to wait for the downloads, such as 30s or 10m (default: ${DEFAULT-VALUE}).")
         private String timeout;
 
         /**
@@ -219,7 +244,8 @@ public final class FilesCommand implements Callable<Integer>
             }
             catch (final ConfigException ex)
             {
-                warn(spec.commandLine().getErr(), "WARNING pulling from peers only, not from the cold tier: " + ex.getMessage());
+                warn(spec.commandLine().getErr(), "WARNING downloading from peers only, not from the cold tier: " +
+                    ex.getMessage());
 
                 return config;
             }
@@ -247,7 +273,7 @@ public final class FilesCommand implements Callable<Integer>
         @SuppressWarnings("try") // The resource only has to stay open.
         protected int run() throws IOException
         {
-            final long deadlineNs = System.nanoTime() + ChangeOptions.timeoutNs(spec, timeout, "leaves no time");
+            final long deadlineNs = System.nanoTime() + ChangeOptions.timeoutNs(spec, timeout, "must be greater than zero");
             try (Running own = runUnlessTaken())
             {
                 folder.requireOwn();
@@ -258,7 +284,8 @@ public final class FilesCommand implements Callable<Integer>
                 {
                     if (!folder.isTaken() || (state.isEmpty() && System.nanoTime() - patienceNs > 0))
                     {
-                        throw new UnreachableException("the puller has ended, or reaches no node: its standard error says why");
+                        throw new UnreachableException("the files process has stopped, or cannot reach a node: see its " +
+                            "standard error for the cause");
                     }
 
                     LockSupport.parkNanos(LOOK_NS);

@@ -55,17 +55,21 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "rebuild",
     header = "Restores a node's directory from a cold tier.",
-    hidden = true, // The list of commands fills a screen: its last line names this one.
+    hidden = true,
     description = {
-        "Prints a plan, then writes the markets and their snapshots into a new directory. It refuses to omit a market that is " +
-            "stored or in belay.markets. If it is interrupted, run it again: it resumes.",
-        "Without --accept-loss or --rehearsal the result is for 'belay verify', 'diff' and 'replay'. With either, a node " +
-            "accepts appends on it at W=1, and fills its standby when that starts on an empty directory."},
-    footerHeading = "%nExit codes:%n",
-    footer = {
-        "  0 rebuilt, 2 wrong command line or configuration, 3 a needed object is",
-        "  corrupt, 4 the peer does not answer, 6 not possible: DIR is not empty, the",
-        "  cold tier cannot be read or lacks what is asked for, or histories compete."},
+        "Restores markets and their snapshots from a cold tier into a new node directory, after printing a plan. Use it for " +
+            "disaster recovery, when both replicas are lost. Every market in the cold tier or in belay.markets must be either " +
+            "rebuilt or explicitly left out. If the rebuild is interrupted, run it again to resume.",
+        "",
+        "By default the result is only for reading, with 'belay verify', 'diff' and 'replay'. With --accept-loss or " +
+            "--rehearsal, a node that starts on it accepts appends at W=1. Its standby then catches up from an empty directory."},
+    exitCodeListHeading = "%nExit status:%n",
+    exitCodeList = {
+        "0:the markets were rebuilt",
+        "2:invalid command line or configuration",
+        "3:a required object is corrupt",
+        "4:the peer does not respond",
+        "6:NEW-DIR is not empty, the cold tier cannot be read or lacks the requested data, or a market has competing histories"},
     mixinStandardHelpOptions = true)
 public final class RebuildCommand implements Callable<Integer>
 {
@@ -74,57 +78,65 @@ public final class RebuildCommand implements Callable<Integer>
     private static final long FIRST_RETRY_NS_DEFAULT = TimeUnit.SECONDS.toNanos(10);
     private static final long RETRY_NS_DEFAULT = TimeUnit.MINUTES.toNanos(15);
 
-    @Parameters(paramLabel = "NEW-DIR", description = "Empty, or not there: the belay.dir of the node that is to run on it.")
+    @Parameters(paramLabel = "NEW-DIR",
+        description = "Directory to create, which becomes the belay.dir of the new node. If it exists, it must be empty.")
     private Path directory;
 
-    @Option(names = "--from", required = true, paramLabel = "PLACE",
-        description = "s3://bucket/prefix, a folder, or HOST:PORT of a 'belay files run' whose cold tier is a folder.")
+    @Option(names = "--from", required = true, paramLabel = "LOCATION",
+        description = "Cold tier to read: s3://bucket/prefix, a directory, or the HOST:PORT of a 'belay files run' whose cold " +
+            "tier is a directory.")
     private String from;
 
     @Option(names = "--market", split = ",", paramLabel = "NAME",
-        description = "Rebuilds only these; may be repeated (default: all that are stored or configured).")
+        description = "Rebuild only this market. May be repeated (default: all markets in the cold tier and in belay.markets).")
     private List<String> markets = new ArrayList<>();
 
-    @Option(names = "--exclude-market", split = ",", paramLabel = "NAME", description = "Leaves these out; may be repeated.")
+    @Option(names = "--exclude-market", split = ",", paramLabel = "NAME",
+        description = "Do not rebuild this market. May be repeated.")
     private List<String> excluded = new ArrayList<>();
 
     @Option(names = "--to", paramLabel = "[MARKET=]txid:N|TIME",
-        description = "The last frame that is wanted: a txid, or a time as 2026-11-21T09:30:00Z or -1h. With a market's name " +
-            "it cuts that one alone, and may be repeated.")
+        description = "Last frame to restore: a txid, or a time such as 2026-11-21T09:30:00Z or -1h. With MARKET= it applies " +
+            "only to that market, and may be repeated (default: the last frame in the cold tier).")
     private List<String> ends = new ArrayList<>();
 
-    @Option(names = "--history", paramLabel = "[MARKET=]WHICH",
-        description = "Chooses among histories: 'highest' has the highest epoch, 'outranked' is the one that competes with it. " +
-            "With a market's name also the epoch of any listed history. May be repeated.")
+    @Option(names = "--history", paramLabel = "[MARKET=]HISTORY",
+        description = "History to restore if the cold tier has diverged logs: 'highest' is the one with the highest epoch, and " +
+            "'outranked' is the one that competes with it. With MARKET= it can also be the epoch of any history that --dry-run " +
+            "lists. May be repeated.")
     private List<String> histories = new ArrayList<>();
 
-    @Option(names = "--newest-snapshot",
-        description = "Starts each market at its newest snapshot, and omits the frames before it.")
+    @Option(names = "--newest-snapshot", description = "Start each market at its newest snapshot, and omit the earlier frames.")
     private boolean isFromNewestSnapshot;
 
-    @Option(names = "--after-gap", description = "Starts a market after its last gap even if no snapshot covers the gap. The " +
-        "frames before it are omitted.")
+    @Option(names = "--after-gap",
+        description = "Start a market after its last gap, even if no snapshot covers the gap. The earlier frames are omitted.")
     private boolean mayLackStart;
 
-    @Option(names = "--dry-run", description = "Prints the plan and what would be lost, and writes nothing.")
+    @Option(names = "--dry-run", description = "Print the plan and what would be lost, without writing anything.")
     private boolean isDry;
 
-    @Option(names = "--accept-loss", description = "Makes a node that accepts appends and replaces the cluster that wrote " +
-        "PLACE. What had not reached PLACE is lost.")
+    @Option(names = "--accept-loss",
+        description = "Build a node that accepts appends and replaces the cluster that wrote the cold tier. Frames that had " +
+            "not been uploaded are lost.")
     private boolean acceptsLoss;
 
-    @Option(names = "--rehearsal", description = "As --accept-loss, but the new cluster cannot write to PLACE.")
+    @Option(names = "--rehearsal",
+        description = "Like --accept-loss, but the new cluster cannot write to this cold tier. Use it to test a recovery while " +
+            "production is running.")
     private boolean isRehearsal;
 
-    @Option(names = "--node-id", paramLabel = "ID", description = "With --accept-loss or --rehearsal: id of the node that " +
-        "is to own the markets (default: the last owner of the first market).")
+    @Option(names = "--node-id", paramLabel = "ID",
+        description = "With --accept-loss or --rehearsal: id of the node that will own the markets (default: the last owner of " +
+            "the first market).")
     private Integer nodeId;
 
     @Option(names = "--retry-timeout", paramLabel = "DURATION",
-        description = "How long one outage or throttling of S3 may last (default: 15m, but 10s for the first request).")
+        description = "How long to retry during each S3 outage or period of throttling (default: 15m, but 10s for the first " +
+            "request).")
     private String retryTimeout;
 
-    @Option(names = "--format", defaultValue = "text", description = "text or json (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--format", defaultValue = "text", description = "Output format: text or json (default: ${DEFAULT-VALUE}).")
     private Format format;
 
     @Mixin
@@ -146,7 +158,7 @@ public final class RebuildCommand implements Callable<Integer>
         Stream.concat(markets.stream(), excluded.stream()).forEach((market) -> ChangeOptions.checkMarketName(spec, market));
         if (null != nodeId && (!acceptsLoss || nodeId < 1 || nodeId > Epoch.NODE_ID_MAX))
         {
-            throw usage("--node-id goes with --accept-loss or --rehearsal, and is 1 to " + Epoch.NODE_ID_MAX);
+            throw usage("--node-id requires --accept-loss or --rehearsal, and must be between 1 and " + Epoch.NODE_ID_MAX);
         }
 
         toByMarket = byMarket("--to", ends, "end");
@@ -197,7 +209,7 @@ public final class RebuildCommand implements Callable<Integer>
             final int sign = value.indexOf('=');
             if (null != byMarket.put(value.substring(0, Math.max(0, sign)), value.substring(sign + 1)))
             {
-                throw usage(option + " " + value + " is the second " + noun + " of the same market");
+                throw usage(option + " " + value + " is the second " + noun + " for the same market");
             }
         }
 
@@ -213,7 +225,7 @@ public final class RebuildCommand implements Callable<Integer>
 
         if (OTHERS.equals(market) || !which.matches("\\d+(\\.\\d+)?"))
         {
-            throw usage("--history wants highest, outranked, or MARKET=EPOCH with an epoch that --dry-run lists, not '" +
+            throw usage("--history must be highest, outranked, or MARKET=EPOCH with an epoch that --dry-run lists, not '" +
                 which + "'");
         }
 
@@ -240,7 +252,7 @@ public final class RebuildCommand implements Callable<Integer>
             // The parser's message lists forms that this option does not accept.
         }
 
-        throw usage("--to wants txid:N from 1 on, or a time as 2026-11-21T09:30:00Z, " +
+        throw usage("--to must be txid:N with N of at least 1, or a time such as 2026-11-21T09:30:00Z, " +
             "'2026-11-21 09:30' (UTC) or -1h, not '" + to + "'");
     }
 
@@ -302,8 +314,8 @@ public final class RebuildCommand implements Callable<Integer>
         chosen.addAll(plan.failures().keySet());
         if (RebuildGoal.ALL != goals.get(OTHERS).txid() && chosen.size() > 1)
         {
-            throw usage("each market counts its own txids: say --to " + chosen.iterator().next() + "=" + toByMarket.get(OTHERS) +
-                ", which leaves the others whole");
+            throw usage("txids are per market: use --to " + chosen.iterator().next() + "=" + toByMarket.get(OTHERS) +
+                ", which rebuilds the other markets in full");
         }
 
         chosen.addAll(plan.begunLater());
@@ -317,7 +329,7 @@ public final class RebuildCommand implements Callable<Integer>
         {
             if (!OTHERS.equals(market) && !chosen.isEmpty() && !chosen.contains(market))
             {
-                throw usage(option + " names '" + market + "', which is none of " + chosen);
+                throw usage(option + " names '" + market + "', which is not one of " + chosen);
             }
         }
     }
@@ -326,19 +338,20 @@ public final class RebuildCommand implements Callable<Integer>
     {
         if (null != plan.listingFailure() && markets.isEmpty() && excluded.isEmpty())
         {
-            throw new IOException(plan + " may have further markets. To rebuild the planned ones, name them with --market");
+            throw new IOException(plan + " may contain more markets. To rebuild only the planned ones, list them with --market");
         }
 
         if (plan.markets().isEmpty())
         {
             final String to = toByMarket.get(OTHERS);
-            throw new IOException(plan + " has no market" + (null == to ? "" : " that was begun by " + to) +
-                (plan.leftOut().isEmpty() ? ": name the place that belay.files.cold names" : " that is not left out"));
+            throw new IOException(plan + " contains no market" + (null == to ? "" : " that had entries by " + to) +
+                (plan.leftOut().isEmpty() ? ": use the location that is configured in belay.files.cold" :
+                " that is not excluded"));
         }
 
         if (choices.containsValue(HistoryChoice.OUTRANKED) && !plan.hasConflict())
         {
-            throw new IOException("none of these markets has an outranked history: leave out --history, or choose an abandoned " +
+            throw new IOException("none of these markets has an outranked history: omit --history, or choose an abandoned " +
                 "history with --history MARKET=EPOCH");
         }
     }

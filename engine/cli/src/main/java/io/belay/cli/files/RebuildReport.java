@@ -68,11 +68,12 @@ final class RebuildReport
         plan.failures().forEach((market, failure) -> warn("market '" + market + "' cannot be rebuilt: " + textOf(failure)));
         warnOf("", plan.begunLater(), " had no entry yet at the time of --to, and will begin with txid 1 if configured");
         warnOf(acceptsLoss ? "WARNING " : "", acceptsLoss || !configured.isEmpty() ? plan.leftOut() : List.of(),
-            " of this cold tier would be left out" + (acceptsLoss ? ". Take them out of belay.markets: otherwise they begin " +
-            "again with txid 1, and 'belay files run' refuses to upload them here" : ""));
+            " in this cold tier would not be rebuilt" + (acceptsLoss ? ". Remove them from belay.markets: otherwise they " +
+                "restart at txid 1, and 'belay files run' refuses to upload them here" : ""));
         final Set<String> unconfigured = new TreeSet<>(configured.isEmpty() ? Set.of() : plan.markets().keySet());
         configured.forEach(unconfigured::remove);
-        warnOf("belay.markets lacks ", acceptsLoss ? unconfigured : List.of(), ": a node serves only the markets named there");
+        warnOf("belay.markets does not list ", acceptsLoss ? unconfigured : List.of(), ": a node serves only the markets that " +
+            "are listed there");
     }
 
     private void warnOf(final String before, final Collection<String> markets, final String after)
@@ -128,7 +129,7 @@ final class RebuildReport
         if (plan.txidBefore() > 0 && (plan.lacksBeginning() || plan.beginsWithPlaceholder()))
         {
             warn("WARNING market '" + name + "' lacks txids 1 to " + plan.txidBefore() + " and their application state" +
-                (acceptsLoss ? ". A placeholder snapshot takes their place, from which the standby is filled" : ""));
+                (acceptsLoss ? ". A placeholder snapshot replaces them, so that the standby can catch up" : ""));
         }
     }
 
@@ -154,7 +155,7 @@ final class RebuildReport
         {
             if (reportedCorrupt.add(damage.name()))
             {
-                warn("WARNING market '" + market.name() + "' does without a corrupt object: " + damage.getMessage());
+                warn("WARNING market '" + market.name() + "' is rebuilt without a corrupt object: " + damage.getMessage());
             }
         }
     }
@@ -163,7 +164,7 @@ final class RebuildReport
     {
         if (!files.isEmpty())
         {
-            warn("WARNING the cold tier lacks the announced file '" + files.get(0).name() + "'" +
+            warn("WARNING the cold tier lacks the published file '" + files.get(0).name() + "'" +
                 (files.size() > 1 ? " and " + (files.size() - 1) + " more, which 'belay files check' lists" : "") +
                 ". After the recovery, add such a file again from another copy, or remove it with 'belay files rm'");
         }
@@ -171,7 +172,7 @@ final class RebuildReport
 
     void uncheckedFiles(final IOException failure)
     {
-        warn("WARNING it is unknown whether the cold tier has all announced files: " + textOf(failure));
+        warn("WARNING cannot check whether the cold tier has all published files: " + textOf(failure));
     }
 
     void refused(final RebuildPlan plan)
@@ -202,9 +203,9 @@ final class RebuildReport
         for (final PlannedMarket market : plan.markets().values())
         {
             final String to = toByMarket.apply(market.name());
-            warn("market '" + market.name() + "' would " + (acceptsLoss ? "give up" : "lack") +
-                (null == to ? "" : " all behind " + to + ", and") + " what was acknowledged after txid " +
-                market.plan().last().txid() + "; how much that is, the cold tier cannot say");
+            warn("market '" + market.name() + "' would " + (acceptsLoss ? "lose" : "lack") +
+                (null == to ? "" : " all frames after " + to + ", and") + " any frames that were acknowledged after txid " +
+                market.plan().last().txid() + "; the cold tier does not record how many there are");
         }
 
         warn("a dry run does not read every object; 'belay files check --deep' does");
@@ -214,7 +215,7 @@ final class RebuildReport
         }
         catch (final IOException ex)
         {
-            warn("without --dry-run it would be refused (6): " + ex.getMessage());
+            warn("without --dry-run the rebuild would be refused with exit status 6: " + ex.getMessage());
         }
     }
 
@@ -259,18 +260,19 @@ final class RebuildReport
 
             if (null != takeover && !rebuilt.hasStandby() && market.plan().lacksBeginning())
             {
-                warn("market '" + market.name() + "' has no known standby. If it needs one, name it with 'belay assign'");
+                warn("market '" + market.name() + "' has no known standby. If it needs one, set it with 'belay assign'");
             }
         }
 
         warn(null == takeover ?
-            directory + " is for reading. A node takes appends only on what was rebuilt with --accept-loss or --rehearsal" :
+            directory + " is only for reading. A node accepts appends only if its directory was rebuilt with --accept-loss or " +
+            "--rehearsal" :
             "start the node with id " + takeover.nodeId() + " and belay.dir=" + directory +
             ", and its standby on an empty directory");
         if (null != takeover && takeover.isRehearsal())
         {
-            warn("this rehearsal cannot write to " + plan + ". Its configuration must name no address of a production node or " +
-                "coordinator: a node that it reaches steps down");
+            warn("this rehearsal cannot write to " + plan + ". Its configuration must not contain the address of any " +
+                "production node or coordinator, because a production node that it reaches steps down");
         }
     }
 

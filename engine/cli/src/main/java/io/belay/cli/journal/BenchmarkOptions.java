@@ -22,25 +22,27 @@ import picocli.CommandLine.Option;
  */
 final class BenchmarkOptions
 {
-    @Option(names = "--benchmark", description = "Measure, send nothing. With --format json one object a row.")
+    @Option(names = "--benchmark",
+        description = "Measure replay throughput instead of sending frames. With --format json, prints one object per " +
+            "measurement.")
     private boolean isAskedFor;
 
     @Option(
         names = "--rounds",
         paramLabel = "COUNT",
         defaultValue = "5",
-        description = "Of the benchmark. Default: ${DEFAULT-VALUE}.")
+        description = "With --benchmark: number of measured rounds (default: ${DEFAULT-VALUE}).")
     private int rounds = 5;
 
-    @Option(names = "--json", paramLabel = "FILE", description = "Of the benchmark: also write the rows there, as one " +
-        "JSON array.")
+    @Option(names = "--json", paramLabel = "FILE",
+        description = "With --benchmark: also write the measurements to FILE, as a JSON array.")
     private Path jsonFile;
 
     boolean isAskedFor() throws CommandException
     {
         if (!isAskedFor && null != jsonFile)
         {
-            throw new CommandException(ExitCodes.USAGE, "--json goes with --benchmark");
+            throw new CommandException(ExitCodes.USAGE, "--json requires --benchmark");
         }
 
         return isAskedFor;

@@ -28,31 +28,34 @@ import picocli.CommandLine.Parameters;
  */
 @Command(
     name = "diff",
-    header = "Finds where two journals part.",
-    mixinStandardHelpOptions = true,
+    header = "Compares two journals and finds where they diverge.",
     description = {
-        "Compares two journals, as those of an owner and its standby, from their files, without a node and without " +
-            "ever writing there, and prints for each market the first position at which they part.",
-        "A market's entries are compared by position, whole, byte by byte: sequences are of one journal, and two " +
-            "journals mix their markets differently. What was superseded is left out, and so is the entry that says " +
-            "so: it is of one journal only.",
-        "A journal that ends earlier differs there, and so does a market that only one of them holds; --common lets " +
-            "both pass, as for a standby that is still taking in. A journal that begins later, where retention has " +
-            "deleted, does not differ: it is compared from there on, and told.",
-        "The journal of a running node is compared up to its present end; nodes that run are never quite at the same " +
-            "place."},
-    exitCodeListHeading = "%nExit codes:%n",
+        "Compares two journals, typically those of an owner and its standby, and prints the first position at which each " +
+            "market differs. In the output, A is DIR and B is OTHER. The command only reads the files, and needs no running " +
+            "node.",
+        "",
+        "Entries are matched by market and position, and compared byte for byte, because sequence numbers and the interleaving " +
+            "of markets differ between journals. Superseded entries, and the entries that mark them as superseded, are ignored.",
+        "",
+        "A market that ends earlier in one journal, or exists in only one, counts as a difference unless --common is given. A " +
+            "market that starts later in one journal, because of retention, is not a difference: it is reported, and compared " +
+            "from the first common position.",
+        "",
+        "The journal of a running node is compared up to its current end. Running nodes are rarely at exactly the same " +
+            "position, so use --common for them."},
+    exitCodeListHeading = "%nExit status:%n",
     exitCodeList = {
-        "0:they are the same",
-        "1:they differ",
-        "2:the command line is wrong",
-        "3:one of them is damaged: what comes before the place was compared",
-        "6:no such directory, not a journal, of a newer format, or neither has an entry of a market asked for",
-        "74:standard output cannot be written, as on a full disk",
-        "141:standard output was closed"})
+        "0:the journals are the same",
+        "1:the journals differ",
+        "2:invalid command line",
+        "3:a journal is corrupt; the entries before the corruption were compared",
+        "6:a directory does not exist, is not a journal or has a newer format, or a requested market is in neither journal",
+        "74:standard output cannot be written, for example because the disk is full",
+        "141:standard output was closed"},
+    mixinStandardHelpOptions = true)
 public final class DiffCommand extends JournalCommand
 {
-    @Parameters(index = "1", paramLabel = "OTHER", description = "Directory of the other journal, B, or of its node.")
+    @Parameters(index = "1", paramLabel = "OTHER", description = "Directory of the second journal, or of its node.")
     private Path otherDirectory;
 
     @Mixin
@@ -63,8 +66,8 @@ public final class DiffCommand extends JournalCommand
 
     @Option(
         names = "--common",
-        description = "Compare only what both hold: a market that ends earlier in one journal, or is only in one, " +
-            "does not differ.")
+        description = "Compare only the positions that both journals have. Use it for running nodes, or for a standby that is " +
+            "catching up.")
     private boolean onlyCommon;
 
     @Option(
@@ -72,7 +75,7 @@ public final class DiffCommand extends JournalCommand
         paramLabel = "text|json",
         defaultValue = "text",
         converter = OutputOptions.FormatOption.class,
-        description = "text: a line for people; json: one JSON object a line. Default: ${DEFAULT-VALUE}.")
+        description = "Output format: text, or json for one object per line (default: ${DEFAULT-VALUE}).")
     private Format format = Format.TEXT;
 
     private final MarketNames names = new MarketNames();
@@ -85,8 +88,8 @@ public final class DiffCommand extends JournalCommand
         final EntryFilter filter = rangeOptions.filter(marketOptions.resolve(names, files, others));
         if (filter.hasSequence())
         {
-            throw new CommandException(ExitCodes.USAGE, "two journals count their sequences differently: --from and " +
-                "--to take a position, a txid or a time here");
+            throw new CommandException(ExitCodes.USAGE, "sequence numbers differ between journals: --from and --to must be a " +
+                "position, a txid or a time");
         }
 
         final DiffSide a = DiffSide.open("A", files, filter);
@@ -127,7 +130,8 @@ public final class DiffCommand extends JournalCommand
         output.line(line.take());
         if (diff.laterBegun() > 0)
         {
-            note(notes, diff.laterBegun() + " markets begin later in one journal: they were compared from there on");
+            note(notes, diff.laterBegun() + " markets start later in one journal, and were compared from their first common " +
+                "position");
         }
     }
 
@@ -156,6 +160,6 @@ public final class DiffCommand extends JournalCommand
         }
 
         return ExitCodes.OK == exitCode ?
-            tellAbsent(notes, "each of the two", diff.absent(), names, "") : exitCode;
+            tellAbsent(notes, "each of the two journals", diff.absent(), names, "") : exitCode;
     }
 }

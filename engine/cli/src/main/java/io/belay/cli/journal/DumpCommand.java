@@ -25,19 +25,21 @@ import picocli.CommandLine.Option;
 @Command(
     name = "dump",
     header = "Prints the entries of a journal.",
-    mixinStandardHelpOptions = true,
     description = {
-        "Prints the entries of a journal, from its files, without a node and without ever writing there.",
-        "Each entry is decoded by the layouts that its own file carries, also when a newer version wrote it.",
-        "Entries of the node itself show '-' for their time when their timestamp may repeat that of an earlier entry."},
-    exitCodeListHeading = "%nExit codes:%n",
+        "Prints the entries of a journal, both frames and Belay's control entries, one per line. Use it to inspect what a node " +
+            "has stored. The command only reads the files, and needs no running node.",
+        "",
+        "Each entry is decoded with the SBE schema in its own journal file, so entries that a newer version wrote are decoded " +
+            "too. A control entry shows '-' as its time if its timestamp may repeat that of an earlier entry."},
+    exitCodeListHeading = "%nExit status:%n",
     exitCodeList = {
-        "0:all entries asked for were printed",
-        "2:the command line is wrong",
-        "3:the journal is damaged: what comes before the place was printed",
-        "6:no such directory, not a journal, of a newer format, or without an entry of a market asked for",
-        "74:standard output cannot be written, as on a full disk",
-        "141:standard output was closed"})
+        "0:all requested entries were printed",
+        "2:invalid command line",
+        "3:the journal is corrupt; the entries before the corruption were printed",
+        "6:the directory does not exist, is not a journal or has a newer format, or a requested market has no entry",
+        "74:standard output cannot be written, for example because the disk is full",
+        "141:standard output was closed"},
+    mixinStandardHelpOptions = true)
 public final class DumpCommand extends JournalCommand
 {
     @Mixin
@@ -49,12 +51,12 @@ public final class DumpCommand extends JournalCommand
     @Mixin
     private RangeOptions rangeOptions = new RangeOptions();
 
-    @Option(names = "--limit", paramLabel = "COUNT", description = "Print so many entries at the most.")
+    @Option(names = "--limit", paramLabel = "COUNT", description = "Print at most COUNT entries (default: no limit).")
     private long limit = Long.MAX_VALUE;
 
     @Option(
         names = "--include-superseded",
-        description = "Also print entries whose life a later entry ended, marked as dead.")
+        description = "Also print entries that a later entry has superseded, marked dead=true.")
     private boolean includeSuperseded;
 
     private final MarketNames names = new MarketNames();
@@ -84,7 +86,7 @@ public final class DumpCommand extends JournalCommand
             final boolean isAtEnd = print(walk, output);
             if (left > 0)
             {
-                note(notes, left + " superseded entries were left out; --include-superseded prints them");
+                note(notes, left + " superseded entries were omitted; --include-superseded prints them");
             }
 
             if (!isAtEnd)

@@ -35,29 +35,32 @@ import picocli.CommandLine.TypeConversionException;
  */
 @Command(
     name = "export",
-    header = "Writes the frames of a journal as CSV or JSON.",
-    mixinStandardHelpOptions = true,
+    header = "Exports the frames of a journal as CSV or JSON.",
     description = {
-        "Writes the frames of a journal as a table to standard output, a row each, from its files, without a node " +
-            "and without ever writing there.",
-        "Superseded frames are left out unless asked for, and control entries. The journal of a running node is exported " +
-            "up to its present end; what is written there may be ahead of what is durable.",
-        "Columns: sequence (in this journal), time (UTC, of the owner), hlc (the same to the last bit), market (where " +
-            "its name is known), marketId, epoch (its number * 65536 + the owner's id: 65537 is what other commands " +
-            "write as 1.1), position, txid, clientId, clientSequence, payloadLength, payloadEncoding, payload. " +
-            "Numbers are unsigned and have up to 64 bits, more than a spreadsheet or a " +
-            "parser that keeps numbers as doubles can hold: in json such a number has its text beside it, as hlcText. " +
-            "A spreadsheet makes numbers and dates of texts such as 007 " +
-            "or 1-2, too: have it import all columns as text."},
-    exitCodeListHeading = "%nExit codes:%n",
+        "Writes the frames of a journal to standard output, one row per frame, for import into a database or spreadsheet. The " +
+            "command only reads the files, and needs no running node.",
+        "",
+        "Control entries are omitted, and so are superseded frames unless requested. The journal of a running node is exported " +
+            "up to its current end, which may include frames that are not durable yet.",
+        "",
+        "Columns: sequence (specific to this journal), time (the owner's timestamp in UTC), hlc (the same timestamp at full " +
+            "precision), market (if its name is known), marketId, epoch (the epoch number * 65536 + the owner's id, so 65537 " +
+            "is what other commands print as 1.1), position, txid, clientId, clientSequence, payloadLength, payloadEncoding, " +
+            "payload.",
+        "",
+        "Numbers are unsigned 64-bit integers, which spreadsheets and parsers that use doubles cannot represent exactly. In " +
+            "JSON, such a large number also appears as a string, for example hlcText. Spreadsheets also convert text such as " +
+            "007 or 1-2 to numbers and dates, so import all columns as text."},
+    exitCodeListHeading = "%nExit status:%n",
     exitCodeList = {
-        "0:all frames asked for were written",
-        "2:the command line is wrong",
-        "3:the journal is damaged: what comes before the place was written",
-        "6:no such directory, not a journal, of a newer format, or without an entry of a market asked for",
-        "74:standard output cannot be written, as on a full disk",
-        "130:ended with Ctrl-C",
-        "141:standard output was closed"})
+        "0:all requested frames were written",
+        "2:invalid command line",
+        "3:the journal is corrupt; the frames before the corruption were written",
+        "6:the directory does not exist, is not a journal or has a newer format, or a requested market has no entry",
+        "74:standard output cannot be written, for example because the disk is full",
+        "130:interrupted (Ctrl-C)",
+        "141:standard output was closed"},
+    mixinStandardHelpOptions = true)
 public final class ExportCommand extends JournalCommand
 {
     @Mixin
@@ -71,8 +74,8 @@ public final class ExportCommand extends JournalCommand
         paramLabel = "csv|json",
         defaultValue = "csv",
         converter = RowsOption.class,
-        description = "csv: as RFC 4180 says, with a header line; json: one JSON object a line. Default: " +
-            "${DEFAULT-VALUE}.")
+        description = "Output format: csv (RFC 4180, with a header line), or json for one object per line (default: " +
+            "${DEFAULT-VALUE}).")
     private RowFormat format = new CsvRows();
 
     @Option(
@@ -80,18 +83,18 @@ public final class ExportCommand extends JournalCommand
         paramLabel = "text|hex|base64|none",
         defaultValue = "text",
         converter = OutputOptions.PayloadOption.class,
-        description = "How the bytes of a frame are written; text: in hexadecimal where they are not printable " +
-            "UTF-8, and in csv also where a spreadsheet could run them as a formula (they, or a part behind a semicolon, " +
-            "tab or line break, begin with = + - or @), and payloadEncoding says which; none: without these two " +
-            "columns. Default: ${DEFAULT-VALUE}.")
+        description = "Encoding of the payload (default: ${DEFAULT-VALUE}). 'text' falls back to hexadecimal if the payload is " +
+            "not printable UTF-8. In CSV it also does so if a spreadsheet could run the payload as a formula: if it, or a part " +
+            "after a semicolon, tab or line break, begins with = + - or @. The payloadEncoding column names the encoding used. " +
+            "'none' omits both payload columns.")
     private Payload payload = Payload.TEXT;
 
-    @Option(names = "--limit", paramLabel = "COUNT", description = "Write so many frames at the most.")
+    @Option(names = "--limit", paramLabel = "COUNT", description = "Export at most COUNT frames (default: no limit).")
     private long limit = Long.MAX_VALUE;
 
     @Option(
         names = "--include-superseded",
-        description = "Also write frames that a later entry ended; a column superseded, true or false, says which.")
+        description = "Also export frames that a later entry has superseded, and add the column 'superseded' (true or false).")
     private boolean includeSuperseded;
 
     private final MarketNames names = new MarketNames();
@@ -187,7 +190,7 @@ public final class ExportCommand extends JournalCommand
 
         if (replay.framesLeft() > 0)
         {
-            note(notes, replay.framesLeft() + " superseded frames were left out; --include-superseded writes them");
+            note(notes, replay.framesLeft() + " superseded frames were omitted; --include-superseded writes them");
         }
 
         if (replay.isStopped())

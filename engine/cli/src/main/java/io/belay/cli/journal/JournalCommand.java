@@ -38,8 +38,8 @@ abstract class JournalCommand implements Callable<Integer>
     @Parameters(
         index = "0",
         paramLabel = "DIR",
-        description = "Directory of a journal, or of a node: one that runs, one that has died, or a copy. It is only " +
-            "read.")
+        description = "Directory of a journal or of its node. The node may be running or stopped, and the directory may be a " +
+            "copy. It is never modified.")
     private Path directory;
 
     @Override
@@ -95,9 +95,9 @@ abstract class JournalCommand implements Callable<Integer>
      */
     private String pageWords()
     {
-        return "a page of one of its files cannot be brought into memory" +
-            (directory.toFile().getUsableSpace() < FULL_BYTES ? ", and the file system is full: make room" :
-                ": it was cut short in this moment, or its disk is bad; the kernel's log says more");
+        return "a page of a memory-mapped journal file cannot be loaded" +
+            (directory.toFile().getUsableSpace() < FULL_BYTES ? ", and the file system is full: free some space" :
+                ": the file was truncated while it was read, or the disk is faulty; check the kernel log");
     }
 
     /**

@@ -24,15 +24,15 @@ final class MarketOptions
     @Option(
         names = "--market",
         paramLabel = "NAME",
-        description = "Only this market. May be given more than once.")
+        description = "Select only this market. May be repeated (default: all markets).")
     private List<String> markets = new ArrayList<>();
 
     @Option(
         names = "--names",
         paramLabel = "FILE",
-        description = "Names of markets to show in place of ids, one a line; a journal holds ids only, and its node " +
-            "keeps the names beside it. Empty lines and lines with a # in front are passed over. May be given more " +
-            "than once.")
+        description = "File of market names, one per line, to print instead of market ids. A journal contains only ids, so " +
+            "this is needed if the names that the node saves next to it are missing. Empty lines and lines that begin with # " +
+            "are ignored. May be repeated.")
     private List<Path> nameFiles = new ArrayList<>();
 
     /**

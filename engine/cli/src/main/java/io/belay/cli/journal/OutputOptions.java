@@ -19,8 +19,8 @@ final class OutputOptions
         paramLabel = "text|json",
         defaultValue = "text",
         converter = FormatOption.class,
-        description = "text: a line for people; json: one JSON object per line, ids in hexadecimal, and beside a " +
-            "number that has more than 53 bits its text, as hlcText. Default: ${DEFAULT-VALUE}.")
+        description = "Output format: text, or json for one object per line (default: ${DEFAULT-VALUE}). In JSON, ids are " +
+            "hexadecimal, and a number of more than 53 bits also appears as a string, for example hlcText.")
     private Format format = Format.TEXT;
 
     @Option(
@@ -28,8 +28,8 @@ final class OutputOptions
         paramLabel = "text|hex|base64|none",
         defaultValue = "text",
         converter = PayloadOption.class,
-        description = "How the bytes of a frame are shown; text: in hexadecimal where they are not printable UTF-8. " +
-            "Default: ${DEFAULT-VALUE}.")
+        description = "Encoding of a frame's payload (default: ${DEFAULT-VALUE}). 'text' falls back to hexadecimal if the " +
+            "payload is not printable UTF-8.")
     private Payload payload = Payload.TEXT;
 
     EntryPrinter newPrinter(final MarketNames names)
@@ -64,7 +64,7 @@ final class OutputOptions
                 case "hex" -> Payload.HEX;
                 case "base64" -> Payload.BASE64;
                 case "none" -> Payload.NONE;
-                default -> throw new TypeConversionException("'" + value + "' is none of text, hex, base64, none");
+                default -> throw new TypeConversionException("'" + value + "' is not one of text, hex, base64, none");
             };
         }
     }

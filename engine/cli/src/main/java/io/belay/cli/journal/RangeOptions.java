@@ -20,18 +20,17 @@ final class RangeOptions
         names = "--from",
         paramLabel = "BOUND",
         converter = OutputOptions.BoundOption.class,
-        description = {
-            "First entry: " + Bound.FORMS + ".",
-            "A sequence counts the entries of the whole journal, and another node's differ; a position counts the " +
-                "entries of one market and a txid its frames, the same on all nodes, so each needs exactly one " +
-                "--market; a time is the one stamped by the owner."})
+        description = "First entry: " + Bound.FORMS + ".%nA sequence numbers all entries of one journal, and differs between " +
+            "nodes. A position numbers the entries of one market, and a txid its frames; both are the same on all nodes, and " +
+            "require exactly one --market. A time is compared with the owner's timestamp.")
     private Bound from;
 
     @Option(
         names = "--to",
         paramLabel = "BOUND",
         converter = OutputOptions.BoundOption.class,
-        description = "Last entry, in the same forms; a time includes its whole millisecond, a date its whole day.")
+        description = "Last entry, inclusive, in the same forms as --from. A time includes its whole millisecond, and a date " +
+            "its whole day.")
     private Bound to;
 
     @Spec(Spec.Target.MIXEE)
@@ -54,8 +53,7 @@ final class RangeOptions
         if (1 != marketIds.size() && (isOfOneMarket(from) || isOfOneMarket(to)))
         {
             throw new CommandException(
-                ExitCodes.USAGE, "each market counts its own positions and txids: such a bound needs exactly one " +
-                    "--market");
+                ExitCodes.USAGE, "positions and txids are per market, so this bound needs exactly one --market");
         }
 
         tellReading("--from", from, false);

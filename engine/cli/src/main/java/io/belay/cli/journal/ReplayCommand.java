@@ -35,27 +35,32 @@ import picocli.CommandLine.Option;
  */
 @Command(
     name = "replay",
-    header = "Sends the frames of a journal once more.",
-    mixinStandardHelpOptions = true,
+    header = "Replays a journal's frames to standard output or Aeron.",
     description = {
-        "Sends the frames of a journal once more, in its order, from its files, without a node and without ever " +
-            "writing there: to standard output, to an Aeron channel, or into the sample order books.",
-        "Superseded frames are left out, and control entries. The journal of a running node is replayed up to its " +
-            "present end; what is written there may be ahead of what is durable.",
-        "No frame is ever dropped: a target without room is waited for. Ctrl-C ends it in order and says how to go on.",
-        "With --benchmark nothing is sent: it is measured how fast frames are read, checked and handed over, against " +
-            "a plain sequential read of the same bytes."},
-    exitCodeListHeading = "%nExit codes:%n",
+        "Sends the frames of a journal, in journal order, to standard output, an Aeron channel or the sample order books. Use " +
+            "it to rebuild an application's state, or to feed a test. The command only reads the files, and needs no running " +
+            "node.",
+        "",
+        "Control entries and superseded frames are omitted. The journal of a running node is replayed up to its current end, " +
+            "which may include frames that are not durable yet.",
+        "",
+        "No frame is dropped: the replay waits while the target applies back pressure. Ctrl-C stops it cleanly, and prints how " +
+            "to resume.",
+        "",
+        "With --benchmark nothing is sent. The command measures how fast frames are read, verified and delivered, compared " +
+            "with a plain sequential read of the same bytes."},
+    exitCodeListHeading = "%nExit status:%n",
     exitCodeList = {
-        "0:all frames asked for were sent",
-        "2:the command line is wrong",
-        "3:the journal is damaged: what comes before the place was sent",
-        "4:no media driver there, or it was lost",
-        "6:no such directory, not a journal, of a newer format, without an entry of a market asked for, or a frame " +
-            "that the target cannot take",
-        "74:standard output cannot be written, as on a full disk",
-        "130:ended with Ctrl-C",
-        "141:standard output was closed"})
+        "0:all requested frames were sent",
+        "2:invalid command line",
+        "3:the journal is corrupt; the frames before the corruption were sent",
+        "4:the media driver is not running, or was lost",
+        "6:the directory does not exist, is not a journal or has a newer format, a requested market has no entry, or the " +
+            "target cannot accept a frame",
+        "74:standard output cannot be written, for example because the disk is full",
+        "130:interrupted (Ctrl-C)",
+        "141:standard output was closed"},
+    mixinStandardHelpOptions = true)
 public final class ReplayCommand extends JournalCommand
 {
     private static final String DONE = "done";
@@ -74,8 +79,9 @@ public final class ReplayCommand extends JournalCommand
         names = "--target",
         paramLabel = "TARGET",
         defaultValue = ReplayTargets.STDOUT,
-        description = "stdout; an Aeron channel as aeron:udp?endpoint=HOST:PORT or aeron:ipc; book: the sample order " +
-            "books, which tell their state at the end; none: read, check and count only. Default: ${DEFAULT-VALUE}.")
+        description = "Where to send the frames: stdout; an Aeron channel such as aeron:udp?endpoint=HOST:PORT or aeron:ipc; " +
+            "book, for the sample order books, which print their final state; or none, to only read, verify and count " +
+            "(default: ${DEFAULT-VALUE}).")
     private String targetName = ReplayTargets.STDOUT;
 
     @Option(
@@ -83,14 +89,15 @@ public final class ReplayCommand extends JournalCommand
         paramLabel = "1x|10x|max",
         defaultValue = "max",
         converter = ReplayOptions.SpeedOption.class,
-        description = "max: each frame as soon as the target has room; 1x: with the time between frames that their " +
-            "timestamps tell, which count milliseconds; 10x: ten times faster. A frame that is late makes no other " +
-            "one late. Default: ${DEFAULT-VALUE}.")
+        description = "max sends each frame as soon as the target accepts it. 1x reproduces the intervals between the frames' " +
+            "timestamps, to the millisecond, and 10x is ten times as fast. A late frame does not delay later ones (default: " +
+            "${DEFAULT-VALUE}).")
     private Speed speed = Speed.MAX;
 
     @Option(
         names = "--whole",
-        description = "Send whole SBE frames, header and all, and not only the bytes that a client appended.")
+        description = "Send each frame's complete SBE message, including its header, instead of only the payload that the " +
+            "client appended.")
     private boolean isWhole;
 
     @Option(
@@ -98,24 +105,24 @@ public final class ReplayCommand extends JournalCommand
         paramLabel = "newline|length|none",
         defaultValue = "newline",
         converter = ReplayOptions.DelimiterOption.class,
-        description = "To stdout: a line feed behind each frame; its length before it, in 4 bytes, little-endian; or " +
-            "nothing. Default: ${DEFAULT-VALUE}.")
+        description = "For the stdout target: 'newline' writes a line feed after each frame, 'length' writes a 4-byte " +
+            "little-endian length before it, and 'none' writes no separator (default: ${DEFAULT-VALUE}).")
     private Delimiter delimiter = Delimiter.NEWLINE;
 
     @Option(
         names = "--stream",
         paramLabel = "ID",
         defaultValue = "1001",
-        description = "To Aeron: the stream's id. Default: ${DEFAULT-VALUE}.")
+        description = "For an Aeron target: the stream id (default: ${DEFAULT-VALUE}).")
     private int streamId = 1001;
 
     @Option(
         names = "--aeron-dir",
         paramLabel = "DIR",
-        description = "To Aeron: directory of the media driver. Default: Aeron's own default.")
+        description = "For an Aeron target: directory of the media driver (default: Aeron's default directory).")
     private String aeronDirectory;
 
-    @Option(names = "--limit", paramLabel = "COUNT", description = "Send so many frames at the most.")
+    @Option(names = "--limit", paramLabel = "COUNT", description = "Send at most COUNT frames (default: no limit).")
     private long limit = Long.MAX_VALUE;
 
     @Option(
@@ -123,8 +130,8 @@ public final class ReplayCommand extends JournalCommand
         paramLabel = "text|json",
         defaultValue = "text",
         converter = OutputOptions.FormatOption.class,
-        description = "Of what is told at the end, on standard output, or on standard error where frames go there. " +
-            "Default: ${DEFAULT-VALUE}.")
+        description = "Format of the final summary (default: ${DEFAULT-VALUE}). The summary goes to standard output, or to " +
+            "standard error if the target is stdout.")
     private Format format = Format.TEXT;
 
     @Mixin
@@ -215,7 +222,7 @@ public final class ReplayCommand extends JournalCommand
 
         if (replay.framesLeft() > 0)
         {
-            note(notes, replay.framesLeft() + " superseded frames were left out");
+            note(notes, replay.framesLeft() + " superseded frames were omitted");
         }
 
         if (replay.isStopped())

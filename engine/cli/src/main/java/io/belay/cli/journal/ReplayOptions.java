@@ -42,7 +42,7 @@ final class ReplayOptions
                 case "newline" -> Delimiter.NEWLINE;
                 case "length" -> Delimiter.LENGTH;
                 case "none" -> Delimiter.NONE;
-                default -> throw new TypeConversionException("'" + value + "' is none of newline, length, none");
+                default -> throw new TypeConversionException("'" + value + "' is not one of newline, length, none");
             };
         }
     }

@@ -26,21 +26,26 @@ import picocli.CommandLine.Option;
  */
 @Command(
     name = "restore",
-    header = "Writes the newest snapshot of a market into a file.",
-    description = "Writes the newest snapshot of a market into a file, and says from which txid on its frames are to " +
-        "be replayed. No running node is needed.",
-    footerHeading = "%nExit codes:%n",
-    footer = {
-        "  0 written, 1 there is none, 2 wrong command line, 3 it is damaged,",
-        "  6 no such market, or a file cannot be read or written."},
+    header = "Writes the newest snapshot of a market to a file.",
+    description = "Writes the newest snapshot of a market to a file, and prints the txid from which to replay. To restart an " +
+        "application, load the snapshot and then apply the later frames with 'belay replay --from txid:N'. The command needs " +
+        "no running node.",
+    exitCodeListHeading = "%nExit status:%n",
+    exitCodeList = {
+        "0:the snapshot was written",
+        "1:the market has no snapshot",
+        "2:invalid command line",
+        "3:the snapshot is corrupt",
+        "6:the market does not exist, or a file cannot be read or written"},
     mixinStandardHelpOptions = true)
 public final class RestoreCommand extends JournalCommand
 {
-    @Option(names = "--market", required = true, paramLabel = "NAME", description = "Market whose snapshot it is.")
+    @Option(names = "--market", required = true, paramLabel = "NAME", description = "Market whose snapshot to restore.")
     private String market;
 
-    @Option(names = "--out", required = true, paramLabel = "FILE", description = "File that is made, or replaced; '-' is " +
-        "standard output, and the words go to standard error then.")
+    @Option(names = "--out", required = true, paramLabel = "FILE",
+        description = "File to create or replace. With '-' the snapshot goes to standard output, and the summary to standard " +
+            "error.")
     private Path target;
 
     @Override
@@ -110,8 +115,8 @@ public final class RestoreCommand extends JournalCommand
         final long first = journal.firstSequence();
         note(notes, "there is no snapshot of market " + market + " in " + folder() + ": " + (first <= 1 ?
             "replay all its frames" :
-            "and retention has deleted all frames before sequence " + first + ": unless the market began " +
-                "later, its state cannot be had from here. Look at the other node, or in a backup"));
+            "retention has deleted all frames before sequence " + first + ", so unless the market started later, its state " +
+            "cannot be restored from this journal. Try the other node or a backup"));
 
         return ExitCodes.NEGATIVE;
     }

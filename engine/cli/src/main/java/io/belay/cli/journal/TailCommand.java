@@ -26,26 +26,30 @@ import picocli.CommandLine.Option;
  */
 @Command(
     name = "tail",
-    hidden = true, // The list of commands fills a screen: its last line names this one.
-    header = "Prints the last entries of a journal, and with -f those to come.",
-    mixinStandardHelpOptions = true,
+    header = "Prints the last entries of a journal, or follows it.",
+    hidden = true,
     description = {
-        "Prints the last entries of a journal, from its files, without a node and without ever writing there.",
-        "It shows what is written, which may be ahead of what is durable: another process cannot know what was " +
-            "synced. Entries that are superseded later are shown; the entry that ends them follows.",
-        "A reader that has stopped resumes with --from, at the sequence, position or txid behind the last one it " +
-            "took; from there on nothing is left out. With -f and --to it ends with the first entry that reaches the " +
-            "bound; a time needs one --market for that, and only hides later entries otherwise."},
-    exitCodeListHeading = "%nExit codes:%n",
+        "Prints the last entries of a journal and, with -f, new entries as they are written. The command only reads the files, " +
+            "and needs no running node.",
+        "",
+        "The output may include entries that are not durable yet, because another process cannot know what has been fsynced. " +
+            "An entry that is superseded later is printed too, and the entry that supersedes it follows. To see only committed " +
+            "frames, use 'belay read'.",
+        "",
+        "To resume without a gap, pass --from with the sequence, position or txid after the last one that you processed. With " +
+            "-f and --to, the command exits at the first entry that reaches the bound. For a time this requires exactly one " +
+            "--market; otherwise later entries are only hidden."},
+    exitCodeListHeading = "%nExit status:%n",
     exitCodeList = {
-        "0:done",
-        "2:the command line is wrong",
-        "3:the journal is damaged",
-        "6:no such directory, not a journal, of a newer format, another journal than the one begun with, or (without " +
-            "-f) no entry of a market asked for",
-        "74:standard output cannot be written, as on a full disk",
-        "130:ended with Ctrl-C",
-        "141:standard output was closed"})
+        "0:the entries were printed",
+        "2:invalid command line",
+        "3:the journal is corrupt",
+        "6:the directory does not exist, is not a journal or has a newer format, the journal was replaced while it was " +
+            "followed, or (without -f) a requested market has no entry",
+        "74:standard output cannot be written, for example because the disk is full",
+        "130:interrupted (Ctrl-C)",
+        "141:standard output was closed"},
+    mixinStandardHelpOptions = true)
 public final class TailCommand extends JournalCommand
 {
     private static final int LAST_DEFAULT = 10;
@@ -62,23 +66,23 @@ public final class TailCommand extends JournalCommand
     @Option(
         names = {"-n", "--last"},
         paramLabel = "COUNT",
-        description = "How many of the last entries to begin with, up to --to if that is given. Default: 10. With " +
-            "--from reading begins there instead.")
+        description = "Start with the last COUNT entries, counted back from --to if it is given (default: 10). Cannot be " +
+            "combined with --from.")
     private Integer last;
 
     @Option(
         names = {"-f", "--follow"},
-        description = "Go on with what is appended, across files, until Ctrl-C.")
+        description = "Keep printing new entries, across journal files, until Ctrl-C.")
     private boolean follow;
 
     @Option(
         names = "--interval",
         paramLabel = "DURATION",
         defaultValue = "100ms",
-        description = "How often to look for more with -f, for example 5ms or 1s. Default: ${DEFAULT-VALUE}.")
+        description = "With -f: how often to poll for new entries, such as 5ms or 1s (default: ${DEFAULT-VALUE}).")
     private String interval = "100ms";
 
-    @Option(names = "--limit", paramLabel = "COUNT", description = "End after so many entries.")
+    @Option(names = "--limit", paramLabel = "COUNT", description = "Exit after COUNT entries (default: no limit).")
     private long limit = Long.MAX_VALUE;
 
     private final MarketNames names = new MarketNames();
@@ -129,8 +133,8 @@ public final class TailCommand extends JournalCommand
     {
         if (follow && !isDone(output) && walk.isReplaced())
         {
-            note(notes, "another journal stands here now: begin again with --from txid:" + (nextTxid > 0 ? nextTxid :
-                "N, one --market at a time, N being the txid behind the last one taken"));
+            note(notes, "the journal in this directory was replaced: restart with --from txid:" + (nextTxid > 0 ? nextTxid :
+                "N, for one --market at a time, where N is the txid after the last one that was read"));
 
             return ExitCodes.PRECONDITION;
         }
@@ -158,7 +162,7 @@ public final class TailCommand extends JournalCommand
     {
         if (null != last && rangeOptions.hasFrom())
         {
-            throw new CommandException(ExitCodes.USAGE, "reading begins either with the last entries (-n) or at --from");
+            throw new CommandException(ExitCodes.USAGE, "-n and --from cannot be used together");
         }
 
         if ((null != last && last < 0) || limit < 1)
@@ -239,7 +243,7 @@ public final class TailCommand extends JournalCommand
         if (walk.retiredEntries() > retired)
         {
             note(notes, (walk.retiredEntries() - retired) + " entries were deleted by retention before they could be " +
-                "read; going on with sequence " + Long.toUnsignedString(walk.nextSequence()));
+                "read; continuing at sequence " + Long.toUnsignedString(walk.nextSequence()));
             notes.flush();
             retired = walk.retiredEntries();
         }

@@ -30,26 +30,30 @@ import picocli.CommandLine.Option;
  */
 @Command(
     name = "verify",
-    header = "Checks a whole journal.",
-    mixinStandardHelpOptions = true,
+    header = "Checks a journal for corruption.",
     description = {
-        "Reads a whole journal, without a node and without ever writing there, and checks the checksum of every " +
-            "entry and of every envelope, that sequences have no gap, that positions, txids, epochs and timestamps " +
-            "of each market follow each other, that no timestamp lies above the clock's ceiling, what the summaries " +
-            "of finished files say, their SHA-256 included, and what the markets remember of their clients.",
-        "What was written after the last sync of a node that runs or has died was promised to nobody; it is told, " +
-            "and is no damage.",
-        "With --market only the histories of these markets are checked, and the figures for entries, frames, markets " +
-            "and unknown entries are theirs; all else is read and checked as ever, since an entry anywhere may prove " +
-            "a loss. For the same reason there is no range."},
-    exitCodeListHeading = "%nExit codes:%n",
+        "Reads a whole journal and checks its integrity. Run it regularly, because corruption in old files is otherwise found " +
+            "only when they are needed. The command only reads the files, and needs no running node.",
+        "",
+        "It verifies the checksum of every entry and envelope; that sequences have no gaps; that each market's positions, " +
+            "txids, epochs and timestamps are in order; that no timestamp exceeds the committed upper bound (the clock " +
+            "ceiling); the summary and SHA-256 of each sealed file; and the deduplication tables.",
+        "",
+        "Incomplete data after the last fsync of a running or crashed node was never acknowledged. It is reported, but is not " +
+            "corruption.",
+        "",
+        "With --market, the per-market checks and the counts of entries, frames, markets and unknown entries cover only the " +
+            "selected markets. The whole journal is still read and its other checks still run, because any entry may reveal a " +
+            "loss. For the same reason there is no option to verify a range."},
+    exitCodeListHeading = "%nExit status:%n",
     exitCodeList = {
-        "0:the journal is whole",
-        "2:the command line is wrong",
-        "3:the journal is damaged; the first bad place is told",
-        "6:no such directory, not a journal, of a newer format, or without an entry of a market asked for",
-        "74:standard output cannot be written, as on a full disk",
-        "141:standard output was closed"})
+        "0:the journal is intact",
+        "2:invalid command line",
+        "3:the journal is corrupt; the first corrupt location is printed",
+        "6:the directory does not exist, is not a journal or has a newer format, or a requested market has no entry",
+        "74:standard output cannot be written, for example because the disk is full",
+        "141:standard output was closed"},
+    mixinStandardHelpOptions = true)
 public final class VerifyCommand extends JournalCommand
 {
     @Mixin
@@ -60,12 +64,12 @@ public final class VerifyCommand extends JournalCommand
         paramLabel = "text|json",
         defaultValue = "text",
         converter = OutputOptions.FormatOption.class,
-        description = "text: a line for people; json: one JSON object. Default: ${DEFAULT-VALUE}.")
+        description = "Output format: text, or json for one object (default: ${DEFAULT-VALUE}).")
     private Format format = Format.TEXT;
 
     @Option(
         names = "--include-superseded",
-        description = "Also print each entry that ended others. Those were checked as what they were, and are counted.")
+        description = "Also print each entry that supersedes others. Superseded entries are always verified and counted.")
     private boolean includeSuperseded;
 
     @Override
@@ -94,7 +98,7 @@ public final class VerifyCommand extends JournalCommand
         final long ms = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beginNs);
         output.line(report(check, finding, ms));
 
-        return null == finding ? tellAbsent(notes, "the journal is whole, but", check.absentMarkets(), names, "") :
+        return null == finding ? tellAbsent(notes, "the journal is intact, but", check.absentMarkets(), names, "") :
             corrupt(notes, finding);
     }
 

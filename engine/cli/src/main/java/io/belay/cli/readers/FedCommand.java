@@ -67,7 +67,7 @@ final class FedCommand implements AutoCloseable
         final int code = process.onExit().join().exitValue();
         if (0 != code)
         {
-            err.println("belay: the command of --exec ended with " + code);
+            err.println("belay: the --exec command exited with status " + code);
             err.flush();
         }
 

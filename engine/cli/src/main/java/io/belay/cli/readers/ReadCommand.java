@@ -34,20 +34,26 @@ import picocli.CommandLine.Spec;
     name = "read",
     header = "Prints frames as they are committed.",
     description = {
-        "Prints each frame once it is on as many disks as its market wants, in the order of its market, until Ctrl-C. " +
-            "The node does not notice it: this may be slow, be stopped, or end at any time. When the node dies it goes on at " +
-            "another one of this machine, as soon as there is one.",
-        "With --resume the next run goes on behind the last frame printed. After a kill -9, or when whoever read the " +
-            "output has gone, some may be printed twice; none is left out."},
-    footerHeading = "%nExit codes:%n",
-    footer = {
-        "  0 as many as --limit, 2 wrong command line, 3 the journal is damaged,",
-        "  4 no node there, 6 not possible here: no such market, the next frame was",
-        "  deleted by retention, or an operator has given up what was read,",
-        "  74 standard output cannot be written, as on a full disk, 130 interrupted,",
-        "  141 it was closed. With --exec it is the command's own where that is not 0,",
-        "  and standard error says so."
-    },
+        "Prints each frame once it is committed, that is, fsynced at W replicas, in the order of its market. Runs until Ctrl-C " +
+            "or --limit. The node never waits for a reader, so this command may be slow, be suspended or exit at any time. If " +
+            "the node dies, reading continues at another node on this machine as soon as there is one.",
+        "",
+        "With --resume, the next run continues after the last frame that was printed. Delivery is at least once: after kill " +
+            "-9, or after the output was closed, some frames may be printed again, but none is skipped.",
+        "",
+        "With --exec, a non-zero exit status of that command becomes the exit status of 'belay read', and is reported on " +
+            "standard error."},
+    exitCodeListHeading = "%nExit status:%n",
+    exitCodeList = {
+        "0:--limit was reached",
+        "2:invalid command line",
+        "3:the journal is corrupt",
+        "4:no node is running",
+        "6:the market does not exist, retention has deleted the next frame, or an operator has discarded frames that were " +
+            "already read",
+        "74:standard output cannot be written, for example because the disk is full",
+        "130:interrupted (Ctrl-C)",
+        "141:standard output was closed"},
     mixinStandardHelpOptions = true)
 public final class ReadCommand implements Callable<Integer>
 {
@@ -58,69 +64,71 @@ public final class ReadCommand implements Callable<Integer>
     private static final long STORE_NS = 100_000_000;
 
     @Option(names = "--market", split = ",", paramLabel = "NAME",
-        description = "Market to read; may be repeated (default: all of the node).")
+        description = "Market to read. May be repeated (default: all markets of the node).")
     private String[] markets = new String[0];
 
     @Option(names = "--all",
-        description = "Begins with the first frame that is kept (default: with the next one that is committed).")
+        description = "Start at the oldest retained frame (default: start at the next frame to be committed).")
     private boolean isFromFirst;
 
     @Option(names = "--resume", paramLabel = "FILE",
-        description = "Keeps how far it has come in this file, and goes on from there.")
+        description = "Save the reader's position in FILE, and continue from the position saved there.")
     private Path resume;
 
     @Option(names = "--exec", paramLabel = "CMD",
-        description = "Hands the frames to a command that 'sh -c' starts, in place of standard output; what it was given " +
-            "counts as printed. Unlike with a pipe both end together and with one exit code, also as a service of systemd " +
-            "(there with KillMode=mixed).")
+        description = "Run CMD with 'sh -c', and write the frames to its standard input. A frame counts as printed once it is " +
+            "written. Unlike with a pipe, both processes exit together with a single exit status, which suits a systemd " +
+            "service (set KillMode=mixed).")
     private String exec;
 
     @Option(names = "--journal", paramLabel = "DIR",
-        description = "Keeps all that it reads in a journal of its own, each frame before it is printed. The next run goes on " +
-            "from there, without --resume. 'belay verify' and the other tools for journals read it.")
+        description = "Keep a drop copy: store each frame in a journal in DIR before printing it. The next run continues from " +
+            "the end of that journal, without --resume. 'belay verify' and the other journal commands can read it.")
     private Path journal;
 
-    @Option(names = "--archive", paramLabel = "PLACE",
-        description = "Cold tier for what retention has deleted, as belay.files.cold names it. With --all it begins there. " +
-            "Keys and server of S3 are those of the saved configuration, or of the variables AWS_*.")
+    @Option(names = "--archive", paramLabel = "LOCATION",
+        description = "Cold tier from which to read frames that retention has deleted, in the form of belay.files.cold. With " +
+            "--all, reading starts there. S3 credentials and endpoint come from the saved configuration or the AWS_* variables.")
     private String archive;
 
-    @Option(names = "--when-gone", paramLabel = "WHAT", defaultValue = "stop",
-        description = "When retention has deleted the next frame of a market, or what was read is of another history: stop, or " +
-            "go on with the oldest or the newest frame of that market, which standard error tells (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--when-gone", paramLabel = "ACTION", defaultValue = "stop",
+        description = "What to do if retention has deleted a market's next frame, or if the frames already read belong to a " +
+            "diverged log: stop, or continue at the market's oldest or newest frame and report that on standard error " +
+            "(default: ${DEFAULT-VALUE}).")
     private WhenGone whenGone;
 
-    @Option(names = "--limit", paramLabel = "COUNT", description = "Ends after so many frames.")
+    @Option(names = "--limit", paramLabel = "COUNT", description = "Exit after COUNT frames (default: no limit).")
     private long limit = Long.MAX_VALUE;
 
     @Option(names = "--from", paramLabel = "HOST:PORT",
-        description = "Reads from another machine, where 'belay serve' runs beside a node. Of several, as in a:40500,b:40500, " +
-            "it asks the next one when one is silent or has no node.")
+        description = "Read from the 'belay serve' of another machine. With several addresses, such as a:40500,b:40500, fail " +
+            "over to the next if a server is unresponsive or has no node.")
     private String server;
 
     @Option(names = "--name", paramLabel = "NAME", defaultValue = "",
-        description = "Under which 'belay status' shows it, and old files may be kept for it (belay.readers.keep.bytes). Of " +
-            "one name there is one reader; with --from a later one takes its place.")
+        description = "Name under which 'belay status' lists the reader. Nodes can retain journal files for a named reader " +
+            "(belay.readers.keep.bytes). Only one reader can use a name at a time; with --from, a new reader replaces the " +
+            "previous one.")
     private String name;
 
     @Option(names = "--aeron-dir", paramLabel = "DIR",
-        description = "Directory of the media driver that the node uses (default: Aeron's own default). With --from it is one " +
-            "of this machine, and not needed.")
+        description = "Directory of the node's media driver (default: Aeron's default directory). With --from it is a driver " +
+            "on this machine, and is optional.")
     private String aeronDirectory;
 
     @Mixin
     private LinkOptions link;
 
     @Option(names = "--node", paramLabel = "NAME",
-        description = "Node to read from (default: the one that owns most of the markets).")
+        description = "Node to read from (default: the node that owns most of the markets).")
     private String nodeName;
 
-    @Option(names = "--format", defaultValue = "text", description = "text or json (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--format", defaultValue = "text", description = "Output format: text or json (default: ${DEFAULT-VALUE}).")
     private Format format;
 
     @Option(names = "--payload", defaultValue = "text",
-        description = "How the bytes are shown: text, hex, base64 or none; text: in hexadecimal where they are not " +
-            "printable UTF-8 (default: ${DEFAULT-VALUE}).")
+        description = "Encoding of a frame's payload: text, hex, base64 or none (default: ${DEFAULT-VALUE}). 'text' falls back " +
+            "to hexadecimal if the payload is not printable UTF-8.")
     private Payload payload;
 
     @Spec
@@ -141,30 +149,30 @@ public final class ReadCommand implements Callable<Integer>
         if (null != server && !server.matches("[^,]+:\\d{1,5}(,[^,]+:\\d{1,5})*"))
         {
             throw new ParameterException(
-                spec.commandLine(), "--from wants HOST:PORT, as in 10.0.0.7:" + ServeCommand.PORT + ", not '" + server + "'");
+                spec.commandLine(), "--from must be HOST:PORT, such as 10.0.0.7:" + ServeCommand.PORT + ", not '" + server + "'");
         }
 
         if (null != server && null != nodeName)
         {
-            throw new ParameterException(spec.commandLine(), "--node chooses among the nodes of this machine, but --from reads " +
-                "from another one: give --node to 'belay serve' there");
+            throw new ParameterException(spec.commandLine(), "--node selects a node on this machine, but --from reads from " +
+                "another machine: pass --node to 'belay serve' on that machine");
         }
 
         if (name.length() > NAME_LENGTH_MAX || name.chars().anyMatch(Character::isISOControl))
         {
             throw new ParameterException(
-                spec.commandLine(), "--name wants at most " + NAME_LENGTH_MAX + " characters, on one line");
+                spec.commandLine(), "--name must have at most " + NAME_LENGTH_MAX + " characters, and no control characters");
         }
 
         if (null != exec && exec.isBlank())
         {
-            throw new ParameterException(spec.commandLine(), "--exec wants a command, and got an empty one");
+            throw new ParameterException(spec.commandLine(), "--exec requires a command, but its value is empty");
         }
 
         if (null != journal && WhenGone.STOP != whenGone)
         {
-            throw new ParameterException(spec.commandLine(), "--journal keeps a copy without a gap, so it cannot jump: leave " +
-                "out --when-gone, and begin another directory when it stops");
+            throw new ParameterException(spec.commandLine(), "--journal keeps a copy without gaps, so it cannot skip frames: " +
+                "omit --when-gone, and use a new directory if the reader stops");
         }
 
         line = format.newLine();
@@ -224,7 +232,8 @@ public final class ReadCommand implements Callable<Integer>
         if (null != place && !place.equals(node))
         {
             final PrintWriter err = spec.commandLine().getErr();
-            err.println(node.isEmpty() ? "belay: " + lost() + " (Ctrl-C ends)" : "belay: going on at node '" + node + "'");
+            err.println(node.isEmpty() ? "belay: " + lost() + " (press Ctrl-C to stop)" : "belay: continuing at node '" + node +
+                "'");
             err.flush();
         }
 
@@ -234,8 +243,8 @@ public final class ReadCommand implements Callable<Integer>
     private String lost()
     {
         return null == server ?
-            "node '" + place + "' is gone; waiting for it, or for another one beside its media driver" :
-            "no word from server " + server + ", or from its nodes; waiting for them";
+            "node '" + place + "' has stopped; waiting for it, or for another node on the same media driver" :
+            "no response from server " + server + " or its nodes; waiting for them";
     }
 
     private BelayReader.Context context(final Map<String, ReadPosition> known)

@@ -37,8 +37,8 @@ record ReaderMove(String market, long fromTxid, long toTxid, MarketExtent extent
             againCount() > 0 ? "read again: " + frames(toTxid, againCount()) : "nothing is skipped or read again";
 
         return (isDryRun ? "would move " : "moved ") + StatusText.oneLine(market) + ": next txid " + toTxid +
-            (NO_PLACE == fromTxid ? "; it had no place" : ", was " + fromTxid + "; " + what) +
-            (fromTxid > extent.nextTxid() ? "; the old place lay beyond the market's end" : "");
+            (NO_PLACE == fromTxid ? "; there was no previous position" : ", was " + fromTxid + "; " + what) +
+            (fromTxid > extent.nextTxid() ? "; the old position was beyond the end of the market" : "");
     }
 
     private static String frames(final long firstTxid, final long count)

@@ -26,10 +26,10 @@ import picocli.CommandLine.Spec;
 /** {@code belay readers}: the parent of the commands that list readers, reset their positions, and unregister them. */
 @Command(
     name = "readers",
-    header = "Lists, moves and forgets readers.",
-    hidden = true, // The list of commands fills a screen: its last line names this one.
-    description = "Lists the readers of this machine, moves a place that 'belay read --resume' keeps, or forgets a reader " +
-        "that is gone. Without a command it lists.",
+    header = "Lists readers, resets their positions, or forgets them.",
+    hidden = true,
+    description = "Manages the readers of this machine's nodes: lists them with their lag, resets the position in a 'belay " +
+        "read --resume' file, or forgets a stopped reader. The default subcommand is 'list'.",
     subcommands = {ReadersListCommand.class, ReadersMoveCommand.class, ReadersCommand.Forget.class},
     preprocessor = ReadersCommand.ListByDefault.class,
     mixinStandardHelpOptions = true)
@@ -55,7 +55,7 @@ public final class ReadersCommand
     static final class Driver
     {
         @Option(names = "--aeron-dir", paramLabel = "DIR",
-            description = "Directory of the media driver that the nodes use (default: Aeron's own default).")
+            description = "Directory of the nodes' media driver (default: Aeron's default directory).")
         private String name;
 
         String directory()
@@ -63,8 +63,8 @@ public final class ReadersCommand
             final String directory = DriverNodes.driverDirectory(name);
             if (Files.notExists(Path.of(directory, "cnc.dat")))
             {
-                throw new UnreachableException("there is no media driver in " + directory + "; run this on the machine of a " +
-                    "node, and name the directory of its driver with --aeron-dir");
+                throw new UnreachableException("there is no media driver in " + directory + "; run this command on a node's " +
+                    "machine, and pass the directory of its driver with --aeron-dir");
             }
 
             return directory;
@@ -74,17 +74,21 @@ public final class ReadersCommand
     /** {@code belay readers forget}: deletes the status file of a stopped reader. */
     @Command(
         name = "forget",
-        header = "Forgets a reader that is gone.",
-        description = "Forgets a reader that is gone: it is listed no more, and within a second or two retention deletes the " +
-            "old files that this machine's nodes kept for it. Its --resume file stays as it is.",
-        footerHeading = "%nExit codes:%n",
-        footer = {
-            "  0 forgotten, 1 the reader lives, 2 wrong command line, 4 no media driver",
-            "  there, 6 no reader has that name, or this user may not remove it."},
+        header = "Stops retaining journal files for a stopped reader.",
+        description = "Removes a stopped reader from the list. Within a second or two, retention deletes the journal files " +
+            "that this machine's nodes retained for it. Use it for a named reader that will not run again. The reader's " +
+            "--resume file is not changed.",
+        exitCodeListHeading = "%nExit status:%n",
+        exitCodeList = {
+            "0:the reader was forgotten",
+            "1:the reader is still running",
+            "2:invalid command line",
+            "4:the media driver does not exist",
+            "6:no reader has that name, or this user has no permission to remove it"},
         mixinStandardHelpOptions = true)
     static final class Forget implements Callable<Integer>
     {
-        @Parameters(paramLabel = "NAME", description = "As 'belay readers' lists it.")
+        @Parameters(paramLabel = "NAME", description = "Name of the reader, as 'belay readers' lists it.")
         private String name;
 
         @Mixin
@@ -102,18 +106,20 @@ public final class ReadersCommand
             if (null == reader)
             {
                 throw new IOException("no reader in " + directory + " has the name '" + name + "': 'belay readers' lists them. " +
-                    "One that is listed by its pid has no name, and nothing is kept for it");
+                    "A reader that is listed by its pid has no name, and no files are retained for it");
             }
 
             if (!SeenReader.forget(directory, name))
             {
-                FilesAction.warn(spec.commandLine().getErr(), "reader '" + name + "' lives, in process " + reader.pid() +
-                    " (for one on another machine that is its server): end the reader first");
+                FilesAction.warn(spec.commandLine().getErr(), "reader '" + name + "' is still running, in process " +
+                    reader.pid() +
+                    " (for a remote reader, that is the process of its server): stop the reader first");
 
                 return ExitCodes.NEGATIVE;
             }
 
-            spec.commandLine().getOut().println("forgot reader '" + StatusText.oneLine(name) + "': no files are kept for it");
+            spec.commandLine().getOut().println("forgot reader '" + StatusText.oneLine(name) + "': journal files are no longer " +
+                "retained for it");
             spec.commandLine().getOut().flush();
 
             return ExitCodes.OK;

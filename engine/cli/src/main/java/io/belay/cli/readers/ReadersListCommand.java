@@ -26,10 +26,18 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "list",
     header = "Lists the readers of this machine's nodes.",
-    description = "Lists the readers of all nodes that use this machine's media driver, also those that 'belay serve' feeds, " +
-        "and those with a name that are gone. LAG is how many committed frames a reader lacks, TIME for how long at most, " +
-        "KEPT the bytes of old files that are kept for it. A ? says that its node shows nothing.",
-    footer = "%nExit codes: 0 listed, 2 wrong command line, 4 no media driver there.",
+    description = {
+        "Lists the readers of all nodes that use this machine's media driver, including remote readers of 'belay serve' and " +
+            "named readers that have stopped.",
+        "",
+        "LAG is the number of committed frames that the reader has not read yet, and TIME is an upper bound on how long they " +
+            "have been waiting. KEPT is the size in bytes of the journal files that are retained for the reader. A '?' means " +
+            "that the lag is unknown because the reader's node publishes no status."},
+    exitCodeListHeading = "%nExit status:%n",
+    exitCodeList = {
+        "0:the readers were listed",
+        "2:invalid command line",
+        "4:the media driver does not exist"},
     mixinStandardHelpOptions = true)
 final class ReadersListCommand implements Callable<Integer>
 {
@@ -37,11 +45,12 @@ final class ReadersListCommand implements Callable<Integer>
     private static final int NODE_COLUMNS = 16;
     private static final String CUT = "...";
 
-    @Option(names = "--places", description = "Also where each one stands in each market; JSON always has that.")
+    @Option(names = "--places",
+        description = "Also print each reader's position in each market. JSON output always includes the positions.")
     private boolean withPlaces;
 
     @Option(names = "--format", defaultValue = "text",
-        description = "text, or json with a line for each reader (default: ${DEFAULT-VALUE}).")
+        description = "Output format: text, or json for one line per reader (default: ${DEFAULT-VALUE}).")
     private Format format;
 
     @Mixin

@@ -32,39 +32,47 @@ import picocli.CommandLine.Spec;
 /** {@code belay readers move}: resets the positions in a reader's resume file. */
 @Command(
     name = "move",
-    header = "Sets where a reader goes on.",
-    description = "Sets where 'belay read --resume FILE' goes on, and says which frames are skipped or come again. End that " +
-        "reader first. It asks a node of this machine what there is. Places mean the same everywhere: for a reader on " +
-        "another machine, move a copy of its file here, and take that back.",
-    footerHeading = "%nExit codes:%n",
-    footer = {
-        "  0 moved, 2 wrong command line, 3 the journal is damaged, 4 no node there,",
-        "  6 not possible: the file is in use or none, no such market or txid."},
+    header = "Resets the position at which a reader resumes.",
+    description = {
+        "Sets the position at which 'belay read --resume FILE' continues, and prints which frames will be skipped or read " +
+            "again. Stop the reader first.",
+        "",
+        "The command gets the range of available frames from a node on this machine. Positions are the same on all nodes, so " +
+            "for a remote reader, copy its file to a node's machine, run this command there, and copy the file back."},
+    exitCodeListHeading = "%nExit status:%n",
+    exitCodeList = {
+        "0:the position was changed",
+        "2:invalid command line",
+        "3:the journal is corrupt",
+        "4:no node is running",
+        "6:the file is in use, missing or not a resume file, or the market or txid does not exist"},
     mixinStandardHelpOptions = true)
 final class ReadersMoveCommand implements Callable<Integer>
 {
     private static final String OLDEST = "oldest";
     private static final String NEWEST = "newest";
 
-    @Option(names = "--resume", required = true, paramLabel = "FILE", description = "As 'belay read' has it.")
+    @Option(names = "--resume", required = true, paramLabel = "FILE",
+        description = "The file that the reader uses with 'belay read --resume'.")
     private Path resume;
 
-    @Option(names = "--to", required = true, paramLabel = "PLACE",
-        description = "The frame that comes next: txid:N; the first one from a time on, as 2026-11-21T09:30:00Z, " +
-            "'2026-11-21 09:30' (UTC) or -1h; the oldest that is kept; or newest, for what is committed from now on.")
+    @Option(names = "--to", required = true, paramLabel = "POSITION",
+        description = "Next frame to read: txid:N; the first frame at or after a time, such as 2026-11-21T09:30:00Z, " +
+            "'2026-11-21 09:30' (UTC) or -1h; 'oldest', the oldest retained frame; or 'newest', the next frame to be committed.")
     private String to;
 
     @Option(names = "--market", split = ",", paramLabel = "NAME",
-        description = "May be repeated (default: all that the file has).")
+        description = "Market whose position to change. May be repeated (default: all markets in the file).")
     private List<String> markets = new ArrayList<>();
 
-    @Option(names = "--dry-run", description = "Says what it would do, and changes nothing.")
+    @Option(names = "--dry-run", description = "Print the new positions without changing the file.")
     private boolean isDryRun;
 
-    @Option(names = "--node", paramLabel = "NAME", description = "Node to ask (default: the one that owns most of the markets).")
+    @Option(names = "--node", paramLabel = "NAME",
+        description = "Node to query (default: the node that owns most of the markets).")
     private String nodeName;
 
-    @Option(names = "--format", defaultValue = "text", description = "text or json (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--format", defaultValue = "text", description = "Output format: text or json (default: ${DEFAULT-VALUE}).")
     private Format format;
 
     @Mixin
@@ -82,8 +90,8 @@ final class ReadersMoveCommand implements Callable<Integer>
         bound = OLDEST.equalsIgnoreCase(to) || NEWEST.equalsIgnoreCase(to) ? null : readBound();
         if (Files.notExists(resume))
         {
-            throw new IOException("there is no " + resume + ": name the file that 'belay read --resume' keeps. For a reader " +
-                "that has never run, make an empty one and say --market");
+            throw new IOException(resume + " does not exist: pass the file that 'belay read --resume' uses. For a reader that " +
+                "has never run, create an empty file and use --market");
         }
 
         try (ResumeFile file = ResumeFile.open(resume))
@@ -130,8 +138,8 @@ final class ReadersMoveCommand implements Callable<Integer>
             // The parser's message lists forms that this option does not accept.
         }
 
-        throw new ParameterException(spec.commandLine(), "--to wants oldest, newest, txid:N from 1 on, or a time as " +
-            "2026-11-21T09:30:00Z, '2026-11-21 09:30' (UTC) or -1h, not '" + to + "'");
+        throw new ParameterException(spec.commandLine(), "--to must be oldest, newest, txid:N with N of at least 1, or a time " +
+            "such as 2026-11-21T09:30:00Z, '2026-11-21 09:30' (UTC) or -1h, not '" + to + "'");
     }
 
     private boolean isTo(final Bound.Unit unit)
@@ -144,13 +152,13 @@ final class ReadersMoveCommand implements Callable<Integer>
         final List<String> names = markets.isEmpty() ? List.copyOf(places.keySet()) : markets;
         if (names.isEmpty())
         {
-            throw new ParameterException(spec.commandLine(), resume + " has no market yet: name one with --market");
+            throw new ParameterException(spec.commandLine(), resume + " contains no market yet: select one with --market");
         }
 
         if (names.size() > 1 && isTo(Bound.Unit.TXID))
         {
             throw new ParameterException(spec.commandLine(),
-                "each market counts its own txids: name one, as in --market " + names.get(0));
+                "txids are per market: select one, for example with --market " + names.get(0));
         }
 
         return BelayReader.extents(
@@ -167,8 +175,8 @@ final class ReadersMoveCommand implements Callable<Integer>
 
         if (isTo(Bound.Unit.TXID) && bound.low() > extent.nextTxid())
         {
-            throw new IOException("market '" + market + "' has no txid " + bound.low() + " yet, and the file was left as it " +
-                "is: the next one is " + extent.nextTxid() + ", where --to newest leads");
+            throw new IOException("market '" + market + "' has no txid " + bound.low() + " yet, so the file was not changed: " +
+                "the next txid is " + extent.nextTxid() + ", which --to newest selects");
         }
 
         return isTo(Bound.Unit.TXID) ? bound.low() : extent.txidAtTime();
@@ -184,9 +192,9 @@ final class ReadersMoveCommand implements Callable<Integer>
             final long oldestTxid = move.extent().oldestTxid();
             if (null != bound && oldestTxid > 1 && move.toTxid() < oldestTxid + (isTo(Bound.Unit.HLC) ? 1 : 0))
             {
-                FilesAction.warn(spec.commandLine().getErr(), "WARNING the node keeps '" + move.market() + "' from txid " +
-                    oldestTxid + " on only: " + (isTo(Bound.Unit.HLC) ? "earlier frames of that time may be missing" :
-                    "the reader needs --archive for those before"));
+                FilesAction.warn(spec.commandLine().getErr(), "WARNING the node retains '" + move.market() + "' only from txid " +
+                    oldestTxid + ": " + (isTo(Bound.Unit.HLC) ? "earlier frames of that time may be missing" :
+                    "the reader needs --archive for earlier frames"));
             }
         }
     }

@@ -17,33 +17,36 @@ import picocli.CommandLine.Spec;
 /** {@code belay serve}: streams committed frames to readers on other machines. */
 @Command(
     name = "serve",
-    header = "Sends committed frames to readers on other machines.",
+    header = "Streams committed frames to readers on other machines.",
     description = {
-        "Reads the nodes of this machine as 'belay read' does, and sends what readers elsewhere ask for with " +
-            "'belay read --from HOST:PORT'. It is a process of its own, so that no node notices it or its end; readers go on " +
-            "where they were when it is back.",
-        "Where the media driver seals, only who has its secret is heard: see 'belay link'. Else whoever can reach the port " +
-            "can read all markets."},
-    footerHeading = "%nExit codes:%n",
-    footer = {
-        "  2 wrong command line, 4 no media driver there, 6 cannot listen there,",
-        "  130 interrupted, 143 terminated (SIGTERM)."
-    },
+        "Serves committed frames from this machine's nodes to remote readers, which connect with 'belay read --from " +
+            "HOST:PORT'. Run it on each node's machine. It is a separate process that reads like 'belay read', so its failure " +
+            "does not affect a node. After a restart, readers continue from their positions.",
+        "",
+        "If the media driver encrypts its links, only readers that have a secret can connect; see 'belay link'. Otherwise " +
+            "anyone who can reach the port can read all markets."},
+    exitCodeListHeading = "%nExit status:%n",
+    exitCodeList = {
+        "2:invalid command line",
+        "4:the media driver is not running",
+        "6:cannot listen on the address",
+        "130:interrupted (Ctrl-C)",
+        "143:terminated (SIGTERM)"},
     mixinStandardHelpOptions = true)
 public final class ServeCommand implements Callable<Integer>
 {
     static final String PORT = "40500";
 
     @Option(names = "--listen", paramLabel = "HOST:PORT", defaultValue = "0.0.0.0:" + PORT,
-        description = "Address of this machine for the requests of readers, UDP (default: ${DEFAULT-VALUE}).")
+        description = "Local UDP address on which to accept readers (default: ${DEFAULT-VALUE}).")
     private String listen;
 
     @Option(names = "--aeron-dir", paramLabel = "DIR",
-        description = "Directory of the media driver that the nodes use (default: Aeron's own default).")
+        description = "Directory of the nodes' media driver (default: Aeron's default directory).")
     private String aeronDirectory;
 
     @Option(names = "--node", paramLabel = "NAME",
-        description = "Node to read from (default: the one that owns most of the markets that are asked for).")
+        description = "Node to read from (default: the node that owns most of the requested markets).")
     private String nodeName;
 
     @Spec
@@ -55,7 +58,7 @@ public final class ServeCommand implements Callable<Integer>
         if (!listen.matches(".+:\\d{1,5}"))
         {
             throw new ParameterException(
-                spec.commandLine(), "--listen wants HOST:PORT, as in 10.0.0.7:" + PORT + ", not '" + listen + "'");
+                spec.commandLine(), "--listen must be HOST:PORT, such as 10.0.0.7:" + PORT + ", not '" + listen + "'");
         }
 
         final PrintWriter out = spec.commandLine().getOut();

@@ -35,31 +35,40 @@ import picocli.CommandLine.Spec;
 /** {@code belay coordinator}: runs one member of the coordinator cluster until the process is stopped. */
 @Command(
     name = "coordinator",
-    header = "Runs a member of the group that decides which node goes on alone.",
-    hidden = true, // The list of commands fills a screen: its last line names this one.
+    header = "Runs a coordinator, which arbitrates automatic failover.",
+    hidden = true,
     description = {
-        "Runs one of 1, 3 or 5 members that decide which of a market's two nodes goes on alone, when each has lost the other " +
-            "(belay.market.standby.lost=ARBITER). They decide as long as more than half of them run.",
-        "Keys: belay.coordination.members=c1@HOST:PORT,c2@HOST:PORT,c3@HOST:PORT, the same for all coordinators and nodes; " +
-            "belay.coordination.member=c1; belay.coordination.directory=DIR. Each member uses " + GroupMembers.PORT_COUNT +
-            " UDP ports, from PORT on: open them between coordinators and nodes, and to nobody else. They answer nodes at " +
-            "their endpoints. With belay.link.secret.file all that is sealed: see 'belay link'.",
-        "A node that has belay.coordination.member runs that member itself."},
-    footerHeading = "%nExit codes:%n",
-    footer = {
-        "  2 wrong command line or configuration, 6 directory or port in use, or a bad",
-        "  secret file, 70 it has ended by itself: start it again, 130 interrupted",
-        "  (Ctrl-C), 143 terminated (SIGTERM)."
-    },
+        "Runs one member of the coordinator cluster, a Raft group of 1, 3 or 5 members. When a market's owner and standby lose " +
+            "contact, the coordinators decide which of the two may run degraded, at W=1 (belay.market.standby.lost=ARBITER). " +
+            "They can decide as long as a majority is running.",
+        "",
+        "A node with belay.coordination.member set runs that coordinator in its own process, so use this command on machines " +
+            "without a node.",
+        "",
+        "Required settings:",
+        "  belay.coordination.members=c1@HOST:PORT,c2@HOST:PORT,c3@HOST:PORT",
+        "  belay.coordination.member=c1",
+        "  belay.coordination.directory=DIR",
+        "",
+        "The member list must be the same for all coordinators and nodes. Each coordinator uses " + GroupMembers.PORT_COUNT +
+            " consecutive UDP ports, starting at PORT; open them only to coordinators and nodes. Responses to a node go to its " +
+            "endpoint. With belay.link.secret.file all this traffic is encrypted; see 'belay link'."},
+    exitCodeListHeading = "%nExit status:%n",
+    exitCodeList = {
+        "2:invalid command line or configuration",
+        "6:the directory or a port is in use, or the secret file is invalid",
+        "70:the coordinator failed; restart it",
+        "130:interrupted (Ctrl-C)",
+        "143:terminated (SIGTERM)"},
     mixinStandardHelpOptions = true)
 public final class CoordinatorCommand implements Callable<Integer>
 {
     @Parameters(arity = "0..*", paramLabel = "FILE", converter = InputPath.class,
-        description = "Property files with belay.coordination.* keys; those of a node may stand there, too. " +
-            "The later wins, environment variables win over files, -D over all.")
+        description = "Properties files with belay.coordination.* settings. They may also contain node settings. A later file " +
+            "overrides an earlier one, environment variables override files, and -D overrides everything.")
     private final List<Path> files = new ArrayList<>();
 
-    @Option(names = "--print-config", description = "Prints every key with its value and where that came from, and ends.")
+    @Option(names = "--print-config", description = "Print every setting with its value and source, and exit.")
     private boolean printConfig;
 
     @Mixin
@@ -113,13 +122,14 @@ public final class CoordinatorCommand implements Callable<Integer>
         @Override
         public void onLost(final NoCoordinatorException loss)
         {
-            print("this member waits for others: they decide nothing until more than half of them run");
+            print("this coordinator is waiting for a quorum: no decisions are made until a majority of the coordinators is " +
+                "running");
         }
 
         @Override
         public void onFound(final NoCoordinatorException loss)
         {
-            print("this member takes part now: the coordinators decide");
+            print("this coordinator has joined a quorum: the coordinators can make decisions");
         }
     }
 

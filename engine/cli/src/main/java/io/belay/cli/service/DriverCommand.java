@@ -35,28 +35,30 @@ import picocli.CommandLine.Spec;
 /** {@code belay driver}: runs a media driver until the process is stopped. */
 @Command(
     name = "driver",
-    header = "Runs the media driver that nodes and trading processes share.",
+    header = "Runs the Aeron media driver that nodes and clients share.",
+    description = {
+        "Runs the Aeron media driver that the nodes, clients and readers of this machine share. Start it before them, unless " +
+            "the node runs its own (belay.driver.embedded). Once it is running, it prints:",
+        "  READY driver dir=... pid=... profile=... cores=...",
+        "SIGTERM and SIGINT stop the driver and delete its directory.",
+        "",
+        "Settings are applied in this order, each overriding the previous ones: Aeron's defaults, the profile, the files in " +
+            "order, BELAY_AERON_DIR, -D, --dir. This differs from Aeron's own launcher, where files override -D.",
+        "",
+        "If belay.link.secret.file is set in a file, by BELAY_LINK_SECRET_FILE or with -D, the driver encrypts all datagrams; " +
+            "see 'belay link'.",
+        "",
+        "belay.cpu.driver.sender, .receiver and .conductor pin the driver's threads to CPUs. belay.compiler.priority (AUTO, " +
+            "IDLE or NORMAL) sets the scheduling priority of the JIT compiler."},
+    exitCodeListHeading = "%nExit status:%n",
+    exitCodeList = {
+        "0:normal exit",
+        "2:invalid command line",
+        "6:the driver cannot start on this machine, or its directory was deleted; the reason is printed",
+        "130:interrupted (Ctrl-C)",
+        "143:terminated (SIGTERM)"},
     mixinStandardHelpOptions = true,
-    sortOptions = false,
-    description = "Runs a media driver that trading processes and nodes on this machine share.",
-    footerHeading = "%nWhat wins:%n",
-    footer = {
-        "  Aeron's default, then the profile, then each file in its order, then",
-        "  BELAY_AERON_DIR, then -D, then --dir. (With Aeron's own launcher files win",
-        "  over -D.)",
-        "",
-        "With belay.link.secret.file, by a file, BELAY_LINK_SECRET_FILE or -D, it seals",
-        "all datagrams: see 'belay link'.",
-        "",
-        "belay.cpu.driver.sender, .receiver and .conductor pin its threads to CPUs.",
-        "belay.compiler.priority (AUTO, IDLE, NORMAL) is that of the JIT compiler.",
-        "",
-        "When it is up it prints: READY driver dir=... pid=... profile=... cores=...",
-        "SIGTERM and SIGINT end it and remove its directory.",
-        "",
-        "Exit codes: 0 ended, 2 usage, 6 cannot start here, or its directory was",
-        "deleted (the reason is said), 143 SIGTERM, 130 SIGINT."
-    })
+    sortOptions = false)
 public final class DriverCommand implements Callable<Integer>
 {
     private static final String PROFILE_KEY = "belay.driver.profile";
@@ -64,25 +66,27 @@ public final class DriverCommand implements Callable<Integer>
     @Parameters(
         arity = "0..*",
         paramLabel = "FILE",
-        description = "Properties files with aeron.* keys, or names of bundled ones (dev.properties, " +
-            "low-latency.properties, throughput.properties, and Aeron's own). A later one wins.")
+        description = "Properties files with aeron.* settings, or names of bundled files (dev.properties, " +
+            "low-latency.properties, throughput.properties, and Aeron's own). A later file overrides an earlier one.")
     private List<String> files = new ArrayList<>();
 
     @Option(
         names = "--profile",
         paramLabel = "NAME",
-        description = "frugal for few cores or capped processor time, dev for a core for each process, low-latency for " +
-            "cores to spare, throughput for bulk. Default: " + PROFILE_KEY + ", by -D, the variable " +
-            "BELAY_DRIVER_PROFILE or a file, else frugal on less than 4 cores, and dev")
+        description = "Tuning profile: frugal for few cores or a CPU quota, dev for one core per process, low-latency for " +
+            "spare cores, or throughput for bulk traffic (default: " + PROFILE_KEY + " from -D, BELAY_DRIVER_PROFILE or a " +
+            "file; otherwise frugal with fewer than 4 cores, and dev with 4 or more).")
     private String profile;
 
-    @Option(names = "-D", paramLabel = "KEY=VALUE", mapFallbackValue = "", description = "Set one key of the driver.")
+    @Option(names = "-D", paramLabel = "KEY=VALUE", mapFallbackValue = "",
+        description = "Set one driver setting. May be repeated.")
     private Map<String, String> defines = new LinkedHashMap<>();
 
     @Option(
         names = "--dir",
         paramLabel = "DIR",
-        description = "Where the driver and its clients meet (aeron.dir). Default: Aeron's, /dev/shm/aeron-USER")
+        description = "Shared-memory directory through which clients connect to the driver; sets aeron.dir (default: the saved " +
+            "aeron.dir, otherwise /dev/shm/aeron-USER).")
     private Path directory;
 
     /**
@@ -92,17 +96,19 @@ public final class DriverCommand implements Callable<Integer>
     @Option(names = "--default-dir", hidden = true)
     private String defaultDirectory;
 
-    @Option(names = "--force", description = "Start although the checks of this machine advise against it.")
+    @Option(names = "--force", description = "Start even if the preflight checks of this machine fail.")
     private boolean isForced;
 
     @Option(
         names = "--print-config",
-        description = "Print every aeron.* key with its value and where that came from, and end.")
+        description = "Print every aeron.* setting with its value and source, and exit.")
     private boolean isPrintConfig;
 
     @Option(
-        names = "--format", defaultValue = "text", paramLabel = "FORMAT",
-        description = "text or json, for --print-config. Default: ${DEFAULT-VALUE}")
+        names = "--format",
+        defaultValue = "text",
+        paramLabel = "FORMAT",
+        description = "Output format of --print-config: text or json (default: ${DEFAULT-VALUE}).")
     private ConfigListing.Format format;
 
     @Spec
@@ -183,7 +189,7 @@ public final class DriverCommand implements Callable<Integer>
         return directory == null ? config : config.withDirectory(directory.toString());
     }
 
-    /** Returns the profile to use. A node's properties file can set it too, so that one file configures both processes. */
+    /** Returns the profile to use. A node's properties file can set it too, so a single file configures both processes. */
     private DriverProfile chosenProfile()
     {
         String name = DriverProfile.ofMachine().profileName();
@@ -248,7 +254,7 @@ public final class DriverCommand implements Callable<Integer>
             if (null != driver.failure())
             {
                 throw new IllegalStateException(
-                    "a thread of the media driver has died; start it again: " + driver.failure(), driver.failure());
+                    "a thread of the media driver has died; restart the driver: " + driver.failure(), driver.failure());
             }
         }
 

@@ -28,16 +28,21 @@ import picocli.CommandLine.Spec;
 /** {@code belay link}: the parent of the commands that generate and check the secrets for link encryption. */
 @Command(
     name = "link",
-    header = "Makes and checks the secrets that links are sealed with.",
-    hidden = true, // The list of commands fills a screen: its last line names this one.
+    header = "Generates and checks the secrets that encrypt network links.",
+    hidden = true,
     description = {
-        "With belay.link.secret.file=FILE a media driver seals each datagram, and takes only what a line of " +
-            "that file opens. All nodes and coordinators need the same file.",
-        "A line is [ROLE [NAME]] SECRET. The role 'read' may read markets, files and stores; 'append' may also append; 'node', " +
-            "or no role, may do everything. Give a client only its own line. To revoke it, remove that line on all servers.",
-        "The first line seals, each line opens, and 'plain' may be a line. Drivers read the file again within two seconds " +
-            "of a change. To replace a secret without a pause, make each change on all machines before the next: the new " +
-            "one behind the old one, then before it, then alone."},
+        "Manages the shared secrets for link encryption. With belay.link.secret.file=FILE, a media driver encrypts every " +
+            "datagram, and drops those that no secret in FILE authenticates. All nodes and coordinators need the same file.",
+        "",
+        "Each line has the form [ROLE [NAME]] SECRET. The role 'read' may read markets, files and stores; 'append' may also " +
+            "append; 'node', or no role, may do everything. Give a client only its own line. To revoke its access, remove that " +
+            "line on all servers.",
+        "",
+        "The first line is used to encrypt, and every line is accepted for decryption. The line 'plain' stands for unencrypted " +
+            "traffic. Drivers reload the file within two seconds of a change.",
+        "",
+        "To rotate a secret without downtime, complete each step on all machines before you start the next: add the new secret " +
+            "after the old one, move it to the first line, then remove the old one."},
     subcommands = {LinkCommand.New.class, LinkCommand.Check.class},
     mixinStandardHelpOptions = true)
 public final class LinkCommand implements Callable<Integer>
@@ -48,25 +53,32 @@ public final class LinkCommand implements Callable<Integer>
     @Override
     public Integer call()
     {
-        throw new ParameterException(spec.commandLine(), "say what to do: new, or check");
+        throw new ParameterException(spec.commandLine(), "missing subcommand; use new or check");
     }
 
     /** {@code belay link new}: generates a secret. */
     @Command(
         name = "new",
-        description = "Prints a new secret: 'belay link new > FILE', or '>> FILE' for one more. A file that gets it is closed " +
-            "to other users first.",
-        footer = {"Exit codes: 0 printed, 2 wrong command line, 6 the file stays open to others,",
-            "74 it cannot be written."},
+        header = "Generates a secret.",
+        description = "Prints a new random secret. Use 'belay link new > FILE' to create a secret file, or '>> FILE' to add a " +
+            "secret to one. If the output is a file, its permissions for other users are removed first.",
+        exitCodeListHeading = "%nExit status:%n",
+        exitCodeList = {
+            "0:the secret was printed",
+            "2:invalid command line",
+            "6:the file is accessible to other users, and that cannot be changed",
+            "74:the output cannot be written"},
         mixinStandardHelpOptions = true)
     static final class New implements Callable<Integer>
     {
         private static final Path STANDARD_OUTPUT = Path.of("/dev/stdout");
 
-        @Option(names = "--role", paramLabel = "ROLE", description = "node, append or read (default: none, which is like node).")
+        @Option(names = "--role", paramLabel = "ROLE",
+            description = "Role that the secret grants: node, append or read (default: no role, which is equivalent to node).")
         private String role;
 
-        @Option(names = "--name", paramLabel = "NAME", description = "The holder of the secret, for logs. Requires --role.")
+        @Option(names = "--name", paramLabel = "NAME",
+            description = "Name of the secret's holder, which appears in logs. Requires --role.")
         private String name;
 
         @Spec
@@ -86,8 +98,8 @@ public final class LinkCommand implements Callable<Integer>
             }
             catch (final IOException ex)
             {
-                throw new UncheckedIOException("the file that would get the secret is open to other users, and this one cannot " +
-                    "change that: run 'chmod o=' on it first", ex);
+                throw new UncheckedIOException("the output file is accessible to other users, and this user cannot change its " +
+                    "permissions: run 'chmod o=' on it first", ex);
             }
 
             spec.commandLine().getOut().println(line);
@@ -154,13 +166,20 @@ public final class LinkCommand implements Callable<Integer>
     /** {@code belay link check}: validates a secret file, and prints which secrets a media driver would use. */
     @Command(
         name = "check",
-        description = "Says what a driver would seal with and take, by ids that give no secret away. Equal ids on two " +
-            "machines are equal secrets of the same cluster; 'belay status' shows the one in use.",
-        footer = "Exit codes: 0 the file is good, 2 wrong command line, 6 a driver refuses it.",
+        header = "Validates a secret file and prints the ids of its secrets.",
+        description = "Validates a secret file, and prints which secret a media driver would encrypt with and which it would " +
+            "accept. Secrets are identified by ids that do not reveal them. Equal ids on two machines mean the same secret and " +
+            "the same cluster name. 'belay status' shows the id that is in use.",
+        exitCodeListHeading = "%nExit status:%n",
+        exitCodeList = {
+            "0:the file is valid",
+            "2:invalid command line",
+            "6:a media driver would reject the file"},
         mixinStandardHelpOptions = true)
     static final class Check implements Callable<Integer>
     {
-        @Parameters(arity = "0..1", paramLabel = "FILE", description = "As " + LinkOptions.FILE_OPTION + ".")
+        @Parameters(arity = "0..1", paramLabel = "FILE",
+            description = "Secret file to check (default: the value of " + LinkOptions.FILE_OPTION + ").")
         private Path file;
 
         @Mixin
@@ -176,7 +195,8 @@ public final class LinkCommand implements Callable<Integer>
             final LinkConfig config = null == file ? told : new LinkConfig(told.mode(), file, told.cluster());
             if (null == config.secretFile())
             {
-                throw new ParameterException(spec.commandLine(), "which file? Say 'belay link check FILE'");
+                throw new ParameterException(spec.commandLine(), "no secret file is given or configured; use 'belay link check " +
+                    "FILE'");
             }
 
             final SecretFile secrets = new SecretFile(config);

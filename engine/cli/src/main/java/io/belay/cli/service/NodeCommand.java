@@ -35,26 +35,33 @@ import picocli.CommandLine.Spec;
  */
 @Command(
     name = "node",
-    header = "Runs a node: it owns markets and stands by for others.",
-    description = "Runs a node: it owns markets, stands by for others, and keeps one journal.",
-    footerHeading = "%nExit codes:%n",
-    footer = {
-        "  0 told to stop, 2 wrong command line or configuration, 3 the journal is",
-        "  damaged, 4 no media driver is there at the start (one that is lost later is",
-        "  waited for), 6 directory, port or name in use, a bad secret file, or links",
-        "  that must be sealed and are not, 70 a defect or a disk that refused: start it",
-        "  again, 130 interrupted (Ctrl-C), 143 terminated (SIGTERM)."
-    },
+    header = "Runs a node, which stores and replicates markets.",
+    description = {
+        "Runs a node, the server process of Belay. A node is the owner of some markets and the standby of others, and stores " +
+            "all of them in one journal in belay.dir. It needs a running media driver ('belay driver'), unless " +
+            "belay.driver.embedded is set.",
+        "",
+        "The node prints a READY line once it has started, and runs until it is stopped. On SIGTERM it first hands its markets " +
+            "over to their standbys where possible. 'belay config docs' lists all settings."},
+    exitCodeListHeading = "%nExit status:%n",
+    exitCodeList = {
+        "0:normal exit",
+        "2:invalid command line or configuration",
+        "3:the journal is corrupt",
+        "4:no media driver is running at start-up (the node waits for a driver that is lost later)",
+        "6:the directory, port or node name is in use, the secret file is invalid, or encryption is required but not enabled",
+        "70:internal error or disk failure; restart the node",
+        "130:interrupted (Ctrl-C)",
+        "143:terminated (SIGTERM)"},
     mixinStandardHelpOptions = true)
 public final class NodeCommand implements Callable<Integer>
 {
     @Parameters(arity = "1..*", paramLabel = "FILE", converter = InputPath.class,
-        description = "Property files with belay.* and aeron.* keys; the later wins, environment " +
-            "variables (BELAY_DIR for belay.dir) win over files, -D over all.")
+        description = "Properties files with belay.* and aeron.* settings. A later file overrides an earlier one, environment " +
+            "variables (such as BELAY_DIR for belay.dir) override files, and -D overrides everything.")
     private List<Path> files;
 
-    @Option(names = "--print-config", description = "Prints every key with its value and " +
-        "where that came from, and ends.")
+    @Option(names = "--print-config", description = "Print every setting with its value and source, and exit.")
     private boolean printConfig;
 
     @Mixin
@@ -179,7 +186,7 @@ public final class NodeCommand implements Callable<Integer>
         if (null != failure)
         {
             spec.commandLine().getErr().println("belay: " + failure.withoutRestart() +
-                (failure.isPassing() ? "; the node begins again by itself as soon as a driver runs there" : ""));
+                (failure.isPassing() ? "; the node restarts automatically as soon as a media driver is running" : ""));
         }
     }
 

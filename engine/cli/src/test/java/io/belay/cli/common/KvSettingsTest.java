@@ -74,7 +74,7 @@ class KvSettingsTest
     @Test
     void shouldRefuseToServeNothing()
     {
-        assertRefused(ConfigException.class, "there is nothing to serve", () -> new KvSettings(settings("kv.dir=kv")).process());
+        assertRefused(ConfigException.class, "no store is configured", () -> new KvSettings(settings("kv.dir=kv")).process());
     }
 
     @Test

@@ -78,7 +78,7 @@ class SavedDefaultsTest
     void shouldAskForWhatIsSavedNowhere()
     {
         assertTrue(run(ExitCodes.USAGE, "status").contains("DIR|FILE"));
-        assertTrue(run(ExitCodes.OK, "promote", "--help").contains("nothing yet: belay.node, or the variable BELAY_NODE"));
+        assertTrue(run(ExitCodes.OK, "promote", "--help").contains("not set; use belay.node, or the variable BELAY_NODE"));
         assertTrue(run(ExitCodes.OK, "promote", "--help").contains("aeron.dir, or the variable BELAY_AERON_DIR"));
     }
 

@@ -147,15 +147,15 @@ class ConfigCommandTest
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"', value = {
-        "belay.disk.timeout|takes a duration in ns, us, ms, s, m, h or d: 100ms to 1h default 2s machines may differ in it " +
+        "belay.disk.timeout|takes a duration in ns, us, ms, s, m, h or d: 100ms to 1h default 2s machines may use different values " +
             "in effect 3s (-D)",
         "belay.threading|in effect SHARED (profile frugal)",
-        "belay.node.alpha.endpoint|must agree on it in effect localhost:9001 (FILE)",
+        "belay.node.alpha.endpoint|must all use the same value in effect localhost:9001 (FILE)",
         "belay.dir|/var/lib/belay/alpha (as set by the systemd unit) for alpha in effect /var/lib/belay/beta",
         "belay.market.A.owner|in effect alpha (FILE)",
         "belay.market.failover.after|in effect 0s (default) for A in effect 1s (FILE) for B",
         "belay.market.C.owner|in effect nothing: 'C' is not in the configuration",
-        "belay.kv.risk.size|default 1g machines must agree on it in effect 1g (default)",
+        "belay.kv.risk.size|default 1g machines must all use the same value in effect 1g (default)",
         "aeron.mtu.length|default 1408 in Aeron in effect 8192 (profile frugal)",
         "aeron.timer.interval|in effect the default"})
     void shouldExplainAKeyWithItsValueAndOrigin(final String key, final String words) throws IOException
@@ -173,7 +173,7 @@ class ConfigCommandTest
         final CommandRun run = assertEnds(0, "config", "explain", "belay.wal.mtu", "--config", file("bad", "belay.wal.mtu=9k"));
 
         assertHas("WARNING no node would start: 'belay.wal.mtu=9k'", run.err());
-        assertHas("a multiple of 32 default 8192 machines may differ in it in effect 9k (", run.out());
+        assertHas("a multiple of 32 default 8192 machines may use different values in effect 9k (", run.out());
     }
 
     @Test

@@ -111,14 +111,14 @@ class RebuildCommandTest
     {
         cold.segment(btc, 1, 60);
 
-        expect(2, "--history wants", rebuild("--history", "3.1"));
-        expect(2, "--history wants", rebuild("--history", BTC + "=newest"));
+        expect(2, "--history must be", rebuild("--history", "3.1"));
+        expect(2, "--history must be", rebuild("--history", BTC + "=newest"));
         expect(2, "--history names 'X'", rebuild("--history", "X=highest"));
         expect(2, "is not a number with a unit", rebuild("--retry-timeout", "5"));
         expect(2, "belay.markets", rebuild("-Dbelay.markets=" + "x".repeat(65)));
         expect(6, "they end in [1.1]", rebuild("--history", BTC + "=9.1"));
         expect(6, "none of these markets has an outranked history", rebuild("--history", "outranked"));
-        expect(6, "that is not left out", rebuild("--exclude-market", BTC));
+        expect(6, "that is not excluded", rebuild("--exclude-market", BTC));
         assertFalse(Files.exists(target));
     }
 
@@ -133,7 +133,8 @@ class RebuildCommandTest
             "market 'ETH-USD' cannot be rebuilt: the market has no entries", "add --exclude-market ETH-USD");
         cold.origin(ETH);
         expect(6, "market 'ETH-USD' cannot be rebuilt", rebuild());
-        expectAll(0, rebuild("--exclude-market", ETH, "--accept-loss"), "WARNING ETH-USD of", "rebuilt BTC-USD lastTxid=58 ");
+        expectAll(0, rebuild("--exclude-market", ETH, "--accept-loss"), "WARNING ETH-USD in this cold tier", "rebuilt BTC-USD " +
+            "lastTxid=58 ");
     }
 
     @Test
@@ -144,7 +145,7 @@ class RebuildCommandTest
         Files.createSymbolicLink(folder, Files.move(folder, directory.resolve("elsewhere")));
 
         expectAll(6, rebuild(), folder + " is a symbolic link", "name them with --market");
-        expect(6, "may have further markets", rebuild("-Dbelay.markets=BTC-USD"));
+        expect(6, "may contain more markets", rebuild("-Dbelay.markets=BTC-USD"));
         expect(6, "market 'ETH-USD' cannot be rebuilt: " + folder, rebuild("-Dbelay.markets=BTC-USD,ETH-USD"));
         expect(0, "plan BTC-USD", rebuild("--market", BTC, "--accept-loss", "--dry-run"));
         expect(0, "rebuilt BTC-USD", rebuild("-Dbelay.markets=BTC-USD,ETH-USD", "--exclude-market", ETH));
@@ -193,7 +194,7 @@ class RebuildCommandTest
             s3.stop(0);
         }
 
-        assertTrue(err.toString().contains("SlowDown") && err.toString().contains("has no market"), err::toString);
+        assertTrue(err.toString().contains("SlowDown") && err.toString().contains("contains no market"), err::toString);
     }
 
     @Test
@@ -233,7 +234,8 @@ class RebuildCommandTest
 
         final CommandRun run = expect(0, "rebuilt BTC-USD lastTxid=58 ", rebuild());
 
-        assertEquals(2, run.err().lines().filter((line) -> line.contains("does without a corrupt object")).count(), run::err);
+        assertEquals(2, run.err().lines().filter((line) -> line.contains("is rebuilt without a corrupt object")).count(),
+            run::err);
         assertFrames(1, 58);
     }
 
@@ -260,7 +262,7 @@ class RebuildCommandTest
 
         cold.snapshot(btc, 30);
         ColdFolder.corrupt(cold.snapshot(btc, 40));
-        expectAll(0, rebuild(), "firstTxid=19 ", "snapshotTxid=28", "does without a corrupt object");
+        expectAll(0, rebuild(), "firstTxid=19 ", "snapshotTxid=28", "is rebuilt without a corrupt object");
         assertFrames(19, 58);
         assertEquals("state 30", restored());
     }

@@ -101,7 +101,7 @@ class DiffCommandTest
 
         final CommandRun market = diff("--market", "ETH-USD");
         assertEquals(6, market.exitCode());
-        assertTrue(market.err().startsWith("diff: each of the two has no entry of market ETH-USD ("), market.err());
+        assertTrue(market.err().startsWith("diff: each of the two journals has no entry of market ETH-USD ("), market.err());
     }
 
     @Test
@@ -122,7 +122,7 @@ class DiffCommandTest
         final CommandRun run = diff();
         assertEquals(3, run.exitCode(), run.err());
         assertTrue(run.err().contains("diff: corrupt: " + file + ": offset "), run.err());
-        assertTrue(run.lines().get(0).contains(" missing position=2 what=\"only A holds this position\" "), run.out());
+        assertTrue(run.lines().get(0).contains(" missing position=2 what=\"only A has this position\" "), run.out());
     }
 
     @Test
@@ -178,7 +178,7 @@ class DiffCommandTest
         append(journalB, b, 662, 700);
 
         final CommandRun run = diff("--market", "BTC-USD");
-        assertDifferent(run, "BTC-USD differs position=651 what=\"bytes from 80 on\" a={file=\"" +
+        assertDifferent(run, "BTC-USD differs position=651 what=\"first at byte 80\" a={file=\"" +
             journalA.files().get(0) + "\" offset=");
         assertTrue(run.lines().get(0).contains(" sequence=651 "), run.out());
         assertTrue(run.lines().get(0).contains(" b={file=\"" + journalB.files().get(0) + "\" offset="), run.out());
@@ -205,7 +205,7 @@ class DiffCommandTest
         journalB.append(b.at(1, 7, 9, b.hlc() + 5).frame("longer"));
 
         assertDifferent(diff("--market", "BTC-USD"),
-            "BTC-USD differs position=2 what=\"epoch, txid, hlc, length, bytes from 0 on\"".replace("from 0", "from 16"));
+            "BTC-USD differs position=2 what=\"epoch, txid, hlc, length, first at byte 16\"");
     }
 
     @Test
@@ -215,7 +215,7 @@ class DiffCommandTest
         append(journalB, new WalEntries("BTC-USD"), 1, 270);
 
         assertDifferent(diff("--market", "BTC-USD"),
-            "BTC-USD ends position=271 what=\"B ends at position 270, A goes on to 300; before that they are the same\"");
+            "BTC-USD ends position=271 what=\"B ends at position 270, A continues to 300; the common entries are identical\"");
         assertEquals(0, diff("--common").exitCode());
         assertEquals(0, diff("--market", "BTC-USD", "--to", "position:270").exitCode());
         assertEquals(1, diff("--market", "BTC-USD", "--from", "txid:271").exitCode());
@@ -229,7 +229,7 @@ class DiffCommandTest
         append(journalB, new WalEntries("ETH-USD"), 1, 3);
 
         assertDifferent(diff("--market", "BTC-USD", "--market", "ETH-USD"),
-            "ETH-USD only-in-one position=1 what=\"only B holds the market, positions 1 to 3; A has nothing of it\"");
+            "ETH-USD only-in-one position=1 what=\"only B has the market, at positions 1 to 3; A has no entry of it\"");
         assertEquals(0, diff("--market", "BTC-USD").exitCode());
         assertEquals(0, diff("--common").exitCode());
     }
@@ -253,11 +253,12 @@ class DiffCommandTest
         final CommandRun run = diff();
         assertEquals(0, run.exitCode(), run.out() + run.err());
         assertTrue(run.out().contains(" laterBegun=1"), run.out());
-        assertEquals("diff: 1 markets begin later in one journal: they were compared from there on\n", run.err());
+        assertEquals("diff: 1 markets start later in one journal, and were compared from their first common position\n",
+            run.err());
 
         journalA.append(a.frame("one"));
         journalB.append(b.frame("two"));
-        assertDifferent(diff(), MarketId.toHex(a.marketId()) + " differs position=" + a.position() + " what=\"bytes from 80");
+        assertDifferent(diff(), MarketId.toHex(a.marketId()) + " differs position=" + a.position() + " what=\"first at byte 80");
     }
 
     @Test
@@ -267,7 +268,7 @@ class DiffCommandTest
         append(journalB, new WalEntries("BTC-USD").at(5, 5, 0, WalEntries.START_MS << 16), 6, 8);
 
         assertDifferent(diff("--market", "BTC-USD"),
-            "BTC-USD apart position=6 what=\"no position is in both: A holds 1 to 3, B holds 6 to 8\"");
+            "BTC-USD apart position=6 what=\"no position is in both journals: A has 1 to 3, B has 6 to 8\"");
     }
 
     @Test
@@ -279,7 +280,7 @@ class DiffCommandTest
         final CommandRun run = diff("--format", "json");
         assertEquals(1, run.exitCode());
         assertTrue(run.lines().get(0).startsWith("{\"market\":null,\"marketId\":\"" +
-            MarketId.toHex(MarketId.of("BTC-USD")) + "\",\"result\":\"differs\",\"position\":1,\"what\":\"bytes from 86 on\"," +
+            MarketId.toHex(MarketId.of("BTC-USD")) + "\",\"result\":\"differs\",\"position\":1,\"what\":\"first at byte 86\"," +
             "\"a\":{\"file\":\""), run.out());
         assertEquals("{\"result\":\"different\",\"markets\":1,\"different\":1,\"compared\":1,\"entriesA\":1,\"entriesB\":1," +
             "\"laterBegun\":0}", run.lines().get(1));
@@ -318,7 +319,7 @@ class DiffCommandTest
         fill(journalB, b, count, random, differing, at);
 
         final CommandRun run = diff("--market", "M-" + differing);
-        assertDifferent(run, "M-" + differing + " differs position=" + at + " what=\"length, bytes from 76 on\"");
+        assertDifferent(run, "M-" + differing + " differs position=" + at + " what=\"length, first at byte 76\"");
         assertTrue(diff().lines().size() == 2, "seed " + seed);
     }
 

@@ -262,7 +262,7 @@ class DumpCommandTest
 
         final CommandRun run = CommandRun.dump(directory);
         assertEquals(List.of(1L, 2L, 5L, 6L, 7L), run.sequences());
-        assertEquals("dump: 2 superseded entries were left out; --include-superseded prints them\n", run.err());
+        assertEquals("dump: 2 superseded entries were omitted; --include-superseded prints them\n", run.err());
 
         final CommandRun all = CommandRun.dump(directory, "--include-superseded");
         assertEquals(List.of(1L, 2L, 3L, 4L, 5L, 6L, 7L), all.sequences());

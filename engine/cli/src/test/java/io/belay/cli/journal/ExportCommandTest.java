@@ -239,7 +239,7 @@ class ExportCommandTest
         final CommandRun run = export();
         assertEquals(0, run.exitCode(), run.err());
         assertEquals(3, run.lines().size(), run.out());
-        assertTrue(run.err().contains("1 superseded frames were left out; --include-superseded writes them"), run.err());
+        assertTrue(run.err().contains("1 superseded frames were omitted; --include-superseded writes them"), run.err());
 
         final CommandRun all = export("--include-superseded");
         assertEquals("", all.err());

@@ -47,7 +47,7 @@ class JournalCommandTest
         assertEquals(6, run.exitCode());
         assertEquals("what was read before\n", run.out());
         assertTrue(
-            run.err().startsWith("unlucky: cannot read " + directory + ": a page of one of its files "), run.err());
+            run.err().startsWith("unlucky: cannot read " + directory + ": a page of a memory-mapped journal file "), run.err());
         assertEquals(1, run.err().lines().count(), run.err());
     }
 

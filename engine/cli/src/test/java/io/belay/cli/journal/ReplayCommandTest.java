@@ -110,7 +110,7 @@ class ReplayCommandTest
         }
 
         assertEquals(
-            "replay: --target: 'kafka' is none of: stdout, none, aeron:udp?endpoint=HOST:PORT, aeron:ipc\n",
+            "replay: --target: 'kafka' is not one of: stdout, none, aeron:udp?endpoint=HOST:PORT, aeron:ipc\n",
             replay("--target", "kafka").err());
     }
 
@@ -154,7 +154,7 @@ class ReplayCommandTest
         final CommandRun run = replay();
         assertEquals(3, run.exitCode(), run.err());
         assertEquals("", text().replace("first\n", ""));
-        assertTrue(run.err().contains(", sequence 2: a frame that says it has more bytes than there are"), run.err());
+        assertTrue(run.err().contains(", sequence 2: a frame's payload length exceeds the length of its entry"), run.err());
     }
 
     @Test
@@ -176,7 +176,7 @@ class ReplayCommandTest
         final CommandRun run = CommandRun.of(new ReplayCommand(new Refusing("No space left on device")), directory);
         assertEquals(74, run.exitCode());
         assertTrue(run.err().startsWith("replay: failed frames=1 "), run.err());
-        assertEquals(-1, run.err().indexOf("go on"), "what of it was written is not known");
+        assertEquals(-1, run.err().indexOf("to resume"), "what of it was written is not known");
         assertTrue(run.err().endsWith(
             "replay: cannot write to standard output: No space left on device. What stands there is not whole\n"), run.err());
     }
@@ -269,7 +269,7 @@ class ReplayCommandTest
         final CommandRun run = replay();
         assertEquals(0, run.exitCode());
         assertEquals("kept\nother\nin its place\n", text());
-        assertTrue(run.err().contains("1 superseded frames were left out"), run.err());
+        assertTrue(run.err().contains("1 superseded frames were omitted"), run.err());
     }
 
     @Test

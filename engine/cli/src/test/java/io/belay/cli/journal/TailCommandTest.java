@@ -173,7 +173,7 @@ class TailCommandTest
         }
 
         assertEquals(5, follower.out.toString().lines().count(), follower.out.toString());
-        assertEquals("tail: another journal stands here now: begin again with --from txid:6\n",
+        assertEquals("tail: the journal in this directory was replaced: restart with --from txid:6\n",
             follower.err.toString());
     }
 

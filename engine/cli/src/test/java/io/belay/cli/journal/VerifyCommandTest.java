@@ -679,7 +679,7 @@ class VerifyCommandTest
         final CommandRun run = CommandRun.verify(directory, "--market", "BTC-USD", "--market", "BTC-EUR");
         assertEquals(6, run.exitCode(), run.err());
         assertTrue(run.out().startsWith("absent-market cycles=3 "), run.out());
-        assertEquals("verify: the journal is whole, but has no entry of market BTC-EUR (" +
+        assertEquals("verify: the journal is intact, but has no entry of market BTC-EUR (" +
             MarketId.toHex(MarketId.of("BTC-EUR")) + ")\n", run.err());
     }
 

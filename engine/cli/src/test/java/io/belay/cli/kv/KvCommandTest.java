@@ -94,7 +94,7 @@ class KvCommandTest
         expect(2, "belay.frame.length.max", kv("put", "a", "--file", large));
         expect(2, "is too long", kv("put", "a", "--file", Files.write(large, new byte[Cluster.FRAME_LENGTH_MAX + 1])));
         expect(2, "is a folder", kv("put", "a", "--file", directory));
-        expect(6, "there is no", kv("put", "a", "--file", directory.resolve("none")));
+        expect(6, "no such file or directory", kv("put", "a", "--file", directory.resolve("none")));
         expect(2, "LC_ALL=C.UTF-8", kv("put", "a", "Z\uFFFD\uFFFDrich"));
         expect(2, "LC_ALL=C.UTF-8", kv("txn", "del Z\uFFFD\uFFFDrich"));
         expect(2, "is not hexadecimal", kv("put", "a", "abc", "--hex"));

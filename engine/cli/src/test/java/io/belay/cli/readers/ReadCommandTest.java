@@ -89,7 +89,7 @@ class ReadCommandTest
         assertEquals(2, read("--limit", "0").code());
         assertEquals(2, read("--from", "10.0.0.7").code());
         assertEquals(2, read("--exec", " ").code());
-        assertTrue(read("--from", "localhost:1", "--node", "alpha").err().contains("give --node to 'belay serve'"));
+        assertTrue(read("--from", "localhost:1", "--node", "alpha").err().contains("pass --node to 'belay serve'"));
 
         final Path other = Files.writeString(directory.resolve("notes.txt"), "milk, bread");
         final CommandRun noFile = read("--resume", other.toString());
@@ -151,7 +151,7 @@ class ReadCommandTest
         final String file = directory.resolve("position").toString();
         final CommandRun failed = read("--all", "--limit", "1", "--resume", file, "--exec", "read -r line; exit 3");
         assertEquals(3, failed.code(), failed::toString);
-        assertTrue(failed.err().contains("the command of --exec ended with 3") && failed.out().isEmpty(), failed::toString);
+        assertTrue(failed.err().contains("the --exec command exited with status 3") && failed.out().isEmpty(), failed::toString);
 
         final Path taken = directory.resolve("taken");
         final String command = "cat >> '" + taken + "'";

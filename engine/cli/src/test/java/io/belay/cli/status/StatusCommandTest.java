@@ -218,7 +218,7 @@ class StatusCommandTest
         assertEquals(5, run.code(), run.err());
         assertEquals(List.of("DURABLE", "REFUSED"),
             run.out().lines().map((line) -> line.substring(0, line.indexOf(' '))).toList());
-        assertEquals("belay: 1 DURABLE, 0 UNKNOWN, 1 REFUSED; nothing from line 3 on was sent", run.err().strip());
+        assertEquals("belay: 1 DURABLE, 0 UNKNOWN, 1 REFUSED; line 3 and later lines were not sent", run.err().strip());
         assertEquals(1, JournalContent.of(alpha.directory()).frames(BTC).size());
     }
 
@@ -235,7 +235,7 @@ class StatusCommandTest
             REFUSED FRAME_TOO_LONG line=3
             DURABLE txid=3 w=2 us=\\d+
             """).matcher(run.out()).matches(), run::out);
-        assertEquals("belay: 3 DURABLE, 0 UNKNOWN, 1 REFUSED; no line is left", run.err().strip());
+        assertEquals("belay: 3 DURABLE, 0 UNKNOWN, 1 REFUSED; all input was processed", run.err().strip());
         assertEquals(List.of("one", "", "zwölf"), JournalContent.of(alpha.directory()).frames(BTC).stream()
             .map((frame) -> new String(frame.bytes(), StandardCharsets.UTF_8)).toList());
 

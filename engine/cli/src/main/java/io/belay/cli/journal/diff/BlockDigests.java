@@ -37,7 +37,7 @@ final class BlockDigests
         }
         catch (final NoSuchAlgorithmException ex)
         {
-            throw new IllegalStateException("every Java has SHA-256", ex);
+            throw new IllegalStateException("SHA-256 is not available in this JVM", ex);
         }
     }
 

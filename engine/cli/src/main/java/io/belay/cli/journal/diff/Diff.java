@@ -82,7 +82,7 @@ public final class Diff
         if (Long.compareUnsigned(first, last) > 0)
         {
             return new Divergence(
-                marketId, Divergence.Kind.APART, first, "no position is in both: A holds " + mine + ", B holds " + theirs,
+                marketId, Divergence.Kind.APART, first, "no position is in both journals: A has " + mine + ", B has " + theirs,
                 null, null);
         }
 
@@ -98,7 +98,7 @@ public final class Diff
         final MarketSpan span = there.span(marketId);
 
         return new Divergence(marketId, Divergence.Kind.ONLY_IN_ONE, span.first(), "only " + there.name() +
-            " holds the market, positions " + span + "; " + absent.name() + " has nothing of it", null, null);
+            " has the market, at positions " + span + "; " + absent.name() + " has no entry of it", null, null);
     }
 
     private Divergence ends(final long marketId, final MarketSpan mine, final MarketSpan theirs)
@@ -109,8 +109,8 @@ public final class Diff
         return new Divergence(
             marketId, Divergence.Kind.ENDS, end + 1,
             (isMineShorter ? a : b).name() + " ends at position " + Long.toUnsignedString(end) + ", " +
-                (isMineShorter ? b : a).name() + " goes on to " +
-                Long.toUnsignedString(isMineShorter ? theirs.last() : mine.last()) + "; before that they are the same",
+                (isMineShorter ? b : a).name() + " continues to " +
+                Long.toUnsignedString(isMineShorter ? theirs.last() : mine.last()) + "; the common entries are identical",
             null, null);
     }
 
@@ -149,7 +149,7 @@ public final class Diff
 
         return new Divergence(
             marketId, Divergence.Kind.MISSING, isMine ? mine.position() : theirs.position(),
-            "only " + (isMine ? a : b).name() + " holds this position", isMine ? mine : null, isMine ? null : theirs);
+            "only " + (isMine ? a : b).name() + " has this position", isMine ? mine : null, isMine ? null : theirs);
     }
 
     /** Advances to a market's next entry at or after {@code from}. Returns false if there is none up to {@code last}. */

@@ -46,7 +46,7 @@ record DiffPlace(Path file, long offset, EntryView entry)
         name(words, "txid", entry.txid() != theirs.txid());
         name(words, "hlc", entry.hlc() != theirs.hlc());
         name(words, "length", entry.length() != theirs.length());
-        words.add("bytes from " + firstDifference(theirs) + " on");
+        words.add("first at byte " + firstDifference(theirs));
 
         return String.join(", ", words);
     }

@@ -86,7 +86,7 @@ final class MessagePrinter
                     case BEGIN_FIELD -> printField(i, block, blockLength);
                     case BEGIN_GROUP -> printGroup(i);
                     case BEGIN_DATA -> printData(i);
-                    default -> throw new IllegalArgumentException("a layout has " + token.signal());
+                    default -> throw new IllegalArgumentException("the schema has an unexpected token " + token.signal());
                 }
             }
         }
@@ -131,7 +131,7 @@ final class MessagePrinter
         final IrToken composite = tokens.get(i + 1);
         if (Signal.ENCODING != tokens.get(i + DATA_BYTES_TOKEN).signal())
         {
-            throw new IllegalArgumentException("the layout of " + data.name() + " is none of bytes");
+            throw new IllegalArgumentException("the schema does not define " + data.name() + " as bytes");
         }
 
         final IrToken bytes = tokens.get(i + DATA_BYTES_TOKEN);
@@ -172,6 +172,6 @@ final class MessagePrinter
     private IllegalArgumentException shorter(final String what)
     {
         return new IllegalArgumentException(
-            "the message ends at byte " + (end - start) + ", before its " + what + " does");
+            "the message ends at byte " + (end - start) + ", before the end of its " + what);
     }
 }

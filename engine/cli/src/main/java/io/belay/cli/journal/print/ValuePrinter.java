@@ -45,7 +45,7 @@ final class ValuePrinter
             case BEGIN_ENUM -> printEnum(name, tokens, i, buffer, index);
             case BEGIN_SET -> printSet(name, tokens, i, buffer, index);
             case BEGIN_COMPOSITE -> printComposite(name, tokens, i, buffer, index);
-            default -> throw new IllegalArgumentException("the layout of " + name + " has " + token.signal());
+            default -> throw new IllegalArgumentException("the schema of " + name + " has an unexpected token " + token.signal());
         }
     }
 

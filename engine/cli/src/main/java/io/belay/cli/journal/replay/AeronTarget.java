@@ -37,8 +37,8 @@ final class AeronTarget implements ReplayTarget
         {
             throw new CommandException(ExitCodes.PRECONDITION, "the frame with txid " +
                 Long.toUnsignedString(frame.txid()) + " of market " + order.names().show(frame.marketId()) + " has " +
-                length + " bytes, and " + order.name() + " takes " + stream.messageLengthMax() +
-                ": give it a longer term, as with |term-length=64m");
+                length + " bytes, and " + order.name() + " accepts at most " + stream.messageLengthMax() +
+                ": increase the channel's term length, for example with |term-length=64m");
         }
 
         try

@@ -49,7 +49,7 @@ public final class AeronTargets implements ReplayTargetProvider
         {
             CloseHelper.quietClose(streams);
             throw new CommandException(
-                ExitCodes.PRECONDITION, "the media driver does not open " + order.name() + ": " + ex.getMessage(), ex);
+                ExitCodes.PRECONDITION, "the media driver cannot open " + order.name() + ": " + ex.getMessage(), ex);
         }
     }
 
@@ -67,17 +67,17 @@ public final class AeronTargets implements ReplayTargetProvider
         catch (final IllegalArgumentException ex)
         {
             throw new CommandException(
-                ExitCodes.USAGE, "--target: '" + channel + "' is no Aeron channel: " + ex.getMessage(), ex);
+                ExitCodes.USAGE, "--target: '" + channel + "' is not a valid Aeron channel: " + ex.getMessage(), ex);
         }
 
-        throw new CommandException(ExitCodes.USAGE, "--target: '" + channel + "' names no endpoint");
+        throw new CommandException(ExitCodes.USAGE, "--target: '" + channel + "' has no endpoint");
     }
 
     private static AeronStreams connect(final String directory) throws CommandException
     {
         final Aeron.Context context = new Aeron.Context().aeronDirectoryName(directory).clientName("belay-replay");
         final String words = "no media driver runs in " + directory +
-            "; start one with 'belay driver', or name its directory with --aeron-dir";
+            "; start one with 'belay driver', or pass its directory with --aeron-dir";
         if (!BelayDriver.isAliveIn(directory))
         {
             throw new CommandException(ExitCodes.UNREACHABLE, words);

@@ -167,7 +167,7 @@ public final class Replay
         if (!frame.hasPayload())
         {
             throw new CommandException(
-                ExitCodes.CORRUPTION, walk.finding("a frame that says it has more bytes than there are").toString());
+                ExitCodes.CORRUPTION, walk.finding("a frame's payload length exceeds the length of its entry").toString());
         }
 
         resumeSequence = frame.sequence();
@@ -262,8 +262,8 @@ public final class Replay
     {
         final String next = Long.toUnsignedString(resumeSequence);
 
-        return "stopped before sequence " + next + "; go on with the same command and --from " + next +
-            " in place of any other --from";
+        return "stopped before sequence " + next + "; to resume, run the same command with --from " + next +
+            " instead of any other --from";
     }
 
     /**

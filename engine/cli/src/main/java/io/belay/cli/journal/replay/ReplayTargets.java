@@ -59,7 +59,7 @@ public final class ReplayTargets
             }
         }
 
-        throw new CommandException(ExitCodes.USAGE, "--target: '" + order.name() + "' is none of: " + forms());
+        throw new CommandException(ExitCodes.USAGE, "--target: '" + order.name() + "' is not one of: " + forms());
     }
 
     private String forms()

@@ -8,7 +8,7 @@ package io.belay.cli.journal.replay;
 public record Speed(double factor)
 {
     /** The accepted syntax, for error messages. */
-    static final String FORMS = "1x, 10x, 0.5x and the like, or max";
+    static final String FORMS = "a factor such as 1x, 10x or 0.5x, or max";
 
     public static final Speed MAX = new Speed(0);
 
@@ -35,7 +35,7 @@ public record Speed(double factor)
             }
         }
 
-        throw new IllegalArgumentException("'" + text + "' is none of: " + FORMS);
+        throw new IllegalArgumentException("'" + text + "' is not a valid speed; use " + FORMS);
     }
 
     public boolean isMax()

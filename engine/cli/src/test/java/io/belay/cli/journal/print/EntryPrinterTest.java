@@ -28,7 +28,7 @@ class EntryPrinterTest
         final String line = print(Format.TEXT, Payload.TEXT, NextSchema.ir(), mark, mark.capacity() - 1);
 
         assertEquals("4 - " + hexId() + " SessionMark undecodable=\"the message ends at " +
-            "byte 177, before its blob does\" template=0xa02f schemaId=1 version=3 messageLength=177 messageAs=hex " +
+            "byte 177, before the end of its blob\" template=0xa02f schemaId=1 version=3 messageLength=177 messageAs=hex " +
             "message=\"", line.substring(0, line.indexOf("message=\"") + 9));
     }
 
