@@ -30,7 +30,7 @@ class KnownKeysTest
     {
         final KnownKeys keys = new KnownKeys();
 
-        assertTrue(keys.nodeTable().contains("\n| `belay.client.window` | 1024 | 1 to 65536, a power of two | appends "));
+        assertTrue(keys.nodeTable().contains("\n| `belay.client.window` | 1024 | 1 to 65536, a power of two | Maximum "));
         assertTrue(keys.nodeTable().contains("\n| `belay.append.gather` | 0us; with frugal 500us | 0s to 100ms | "));
         assertTrue(keys.nodeTable().contains("\n| `belay.driver.profile` | | dev, frugal, low-latency, throughput | "));
         assertTrue(keys.storeTable().contains("\n| `history` | 30m | 1s to 8784h | "));
