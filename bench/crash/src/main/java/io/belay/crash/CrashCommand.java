@@ -9,6 +9,7 @@ import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 
 import io.belay.bench.process.RunException;
+import io.belay.cli.common.HelpGroup;
 import io.belay.cli.common.SubCommand;
 import io.belay.cli.journal.output.Format;
 import io.belay.node.cli.ExitCodes;
@@ -25,6 +26,7 @@ import picocli.CommandLine.Spec;
  */
 @Command(
     name = "crash",
+    header = "Injects faults into real nodes and checks for data loss.",
     mixinStandardHelpOptions = true,
     sortOptions = false,
     subcommands = KvCutsCommand.class,
@@ -85,6 +87,12 @@ public final class CrashCommand implements SubCommand, Callable<Integer>
 
     @Spec
     private CommandSpec spec;
+
+    @Override
+    public HelpGroup helpGroup()
+    {
+        return HelpGroup.DEMOS;
+    }
 
     @Override
     public Integer call() throws IOException

@@ -13,6 +13,7 @@ import io.belay.bench.kv.KvCommand;
 import io.belay.bench.report.CheckCommand;
 import io.belay.bench.report.ReportCommand;
 import io.belay.bench.watch.WatchCommand;
+import io.belay.cli.common.HelpGroup;
 import io.belay.cli.common.SubCommand;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -49,6 +50,12 @@ public final class BenchCommand implements SubCommand, Callable<Integer>
 {
     @Spec
     private CommandSpec spec;
+
+    @Override
+    public HelpGroup helpGroup()
+    {
+        return HelpGroup.DEMOS;
+    }
 
     @Override
     public Integer call()

@@ -16,6 +16,7 @@ import io.belay.bench.flow.LobsterFile;
 import io.belay.bench.process.RunDirectories;
 import io.belay.bench.process.RunException;
 import io.belay.bench.process.ShutdownHook;
+import io.belay.cli.common.HelpGroup;
 import io.belay.cli.common.SubCommand;
 import io.belay.cli.journal.output.Format;
 import io.belay.driver.DriverProfile;
@@ -123,6 +124,12 @@ public final class DemoCommand implements SubCommand, Callable<Integer>
 
     @Spec
     private CommandSpec spec;
+
+    @Override
+    public HelpGroup helpGroup()
+    {
+        return HelpGroup.DEMOS;
+    }
 
     @Override
     public Integer call() throws IOException, InterruptedException

@@ -94,10 +94,7 @@ class OperationsPageTest
     @Test
     void shouldListEachCommand()
     {
-        // They are left out of the list that 'belay' shows, which fills a screen.
-        final Set<String> expected =
-            new TreeSet<>(Set.of("crash", "completion", "coordinator", "cluster", "link", "files", "rebuild", "kv", "metrics",
-                "dashboard", "events", "tail", "doctor", "config", "readers", "drill", "classpath"));
+        final Set<String> expected = new TreeSet<>(Set.of("crash")); // Its module is not on this class path.
         Belay.commandLine().getSubcommands().forEach((name, command) ->
         {
             if (!command.getCommandSpec().usageMessage().hidden())
@@ -105,7 +102,7 @@ class OperationsPageTest
                 expected.add(name);
             }
         });
-        expected.remove("exit-codes"); // They are on this page.
+        expected.removeAll(Set.of("help", "exit-codes")); // These only print documentation.
 
         final Set<String> written = new TreeSet<>();
         table("| command |").forEach((row) ->

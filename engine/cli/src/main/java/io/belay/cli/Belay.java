@@ -10,7 +10,9 @@ import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -26,6 +28,7 @@ import io.belay.cli.change.HandoverCommand;
 import io.belay.cli.change.PromoteCommand;
 import io.belay.cli.change.RebalanceCommand;
 import io.belay.cli.cluster.ClusterCommand;
+import io.belay.cli.common.HelpGroup;
 import io.belay.cli.common.InputPath;
 import io.belay.cli.common.SavedDefaults;
 import io.belay.cli.common.SubCommand;
@@ -90,50 +93,35 @@ import picocli.CommandLine.UnmatchedArgumentException;
  */
 @Command(
     name = "belay",
-    description = "A replicated write-ahead journal: an append is acknowledged on two disks.",
-    commandListHeading = "", // The list fills a screen.
+    description = "Belay is a replicated write-ahead log. An append is acknowledged once its market's owner and standby have " +
+        "fsynced it, or the owner alone while the market runs at W=1.",
+    commandListHeading = "", // Each group of commands has its own heading.
     mixinStandardHelpOptions = true,
     version = "belay " + ProductVersion.TEXT,
-    footer = {
-        "To watch: cluster, dashboard, metrics, events, readers, doctor, config, drill.",
-        "Also: tail, coordinator, link, files, rebuild, kv, crash; 'help exit-codes'."})
+    footer = "%nRun 'belay COMMAND --help' for the options and exit statuses of a command.")
 public final class Belay implements Callable<Integer>
 {
-    private static final List<Class<?>> COMMANDS = List.of(
-        NodeCommand.class,
-        AppendCommand.class,
-        ReadCommand.class,
-        ReadersCommand.class,
-        ServeCommand.class,
-        StatusCommand.class,
-        PromoteCommand.class,
-        HandoverCommand.class,
-        AssignCommand.class,
-        RebalanceCommand.class,
-        DrillCommand.class,
-        SnapshotCommand.class,
-        RestoreCommand.class,
-        DriverCommand.class,
-        CoordinatorCommand.class,
-        ClusterCommand.class,
-        LinkCommand.class,
-        FilesCommand.class,
-        RebuildCommand.class,
-        KvCommand.class,
-        MetricsCommand.class,
-        DashboardCommand.class,
-        EventsCommand.class,
-        DoctorCommand.class,
-        ConfigCommand.class,
-        DumpCommand.class,
-        TailCommand.class,
-        ReplayCommand.class,
-        DiffCommand.class,
-        ExportCommand.class,
-        VerifyCommand.class,
-        ClassPathCommand.class,
-        CompletionCommand.class,
-        CommandLine.HelpCommand.class);
+    /** The built-in commands, in the order in which the help lists them. */
+    private static final Map<HelpGroup, List<Class<?>>> COMMANDS = new EnumMap<>(Map.of(
+        HelpGroup.SERVICES,
+        List.of(DriverCommand.class, NodeCommand.class, CoordinatorCommand.class, ServeCommand.class),
+        HelpGroup.APPEND_AND_READ,
+        List.of(AppendCommand.class, ReadCommand.class, ReadersCommand.class),
+        HelpGroup.MONITORING,
+        List.of(StatusCommand.class, ClusterCommand.class, EventsCommand.class, MetricsCommand.class, DashboardCommand.class),
+        HelpGroup.OWNERSHIP,
+        List.of(HandoverCommand.class, PromoteCommand.class, AssignCommand.class, RebalanceCommand.class, DrillCommand.class),
+        HelpGroup.JOURNALS,
+        List.of(DumpCommand.class, TailCommand.class, VerifyCommand.class, DiffCommand.class, ExportCommand.class,
+            ReplayCommand.class),
+        HelpGroup.BACKUP,
+        List.of(SnapshotCommand.class, RestoreCommand.class, FilesCommand.class, RebuildCommand.class),
+        HelpGroup.KEY_VALUE_STORE,
+        List.of(KvCommand.class),
+        HelpGroup.CONFIGURATION,
+        List.of(DoctorCommand.class, ConfigCommand.class, LinkCommand.class, ClassPathCommand.class, CompletionCommand.class),
+        HelpGroup.HELP,
+        List.of(CommandLine.HelpCommand.class)));
 
     /**
      * Commands whose purpose is their output, and which therefore exit when standard output is closed. Other commands change
@@ -154,7 +142,7 @@ public final class Belay implements Callable<Integer>
     private CommandSpec spec;
 
     /** Prints the table of exit statuses. */
-    @Command(name = "exit-codes", hidden = true)
+    @Command(name = "exit-codes", header = "Lists the exit statuses of all commands.")
     static final class ExitCodesCommand implements Callable<Integer>
     {
         @Spec
@@ -208,18 +196,23 @@ public final class Belay implements Callable<Integer>
     private static CommandLine commandLine(final Predicate<String> isWanted)
     {
         final CommandLine commandLine = new CommandLine(new Belay());
-        COMMANDS.stream().filter((type) -> isWanted.test(nameOf(type))).forEach(commandLine::addSubcommand);
+        final CommandList commands = CommandList.installIn(commandLine);
+        COMMANDS.forEach((group, types) -> types.stream()
+            .filter((type) -> isWanted.test(nameOf(type)))
+            .forEach((type) -> commands.add(group, new CommandLine(type))));
         ServiceLoader.load(SubCommand.class).stream()
             .filter((provider) -> isWanted.test(nameOf(provider.type())))
-            .forEach((provider) -> commandLine.addSubcommand(provider.get()));
+            .map(ServiceLoader.Provider::get)
+            .forEach((plugIn) -> commands.add(plugIn.helpGroup(), new CommandLine(plugIn)));
+        addSectionHeadings(commandLine); // Before exit-codes is added, whose help must be only its table.
 
         final CommandLine exitCodes = new CommandLine(new ExitCodesCommand());
         // `help exit-codes` prints a usage message, so make the table the whole usage message.
         exitCodes.getCommandSpec().addOption(OptionSpec.builder("-h", "--help").usageHelp(true).hidden(true).build());
         exitCodes.getCommandSpec().usageMessage().synopsisHeading("").customSynopsis(ExitCodes.HELP.split("\n"));
-        commandLine.addSubcommand(exitCodes);
+        commands.add(HelpGroup.HELP, exitCodes);
         SavedDefaults.of(System.getenv()).serve(commandLine);
-        showShortly(commandLine);
+        configureHeaders(commandLine);
         commandLine.setExecutionExceptionHandler((ex, failed, result) -> explain(ex, failed.getErr()));
         commandLine.setParameterExceptionHandler((ex, args) -> refuse(ex));
         commandLine.setCaseInsensitiveEnumValuesAllowed(true);
@@ -261,19 +254,30 @@ public final class Belay implements Callable<Integer>
         }));
     }
 
-    /** All commands fit on one screen. Their headers are for this list alone. */
-    private static void showShortly(final CommandLine commandLine)
+    /** A command's header is its one-line description in the list of commands, so its own help does not repeat it. */
+    private static void configureHeaders(final CommandLine commandLine)
     {
         final List<String> sections = new ArrayList<>(commandLine.getHelpSectionKeys());
         sections.removeAll(List.of(UsageMessageSpec.SECTION_KEY_HEADER_HEADING, UsageMessageSpec.SECTION_KEY_HEADER));
         commandLine.setHelpSectionKeys(sections);
-        sections.remove(UsageMessageSpec.SECTION_KEY_OPTION_LIST);
-        commandLine.getCommandSpec().usageMessage().sectionKeys(sections);
         final CommandLine help = commandLine.getSubcommands().get(HELP);
         if (null != help)
         {
-            help.getCommandSpec().usageMessage().hidden(true);
+            help.getCommandSpec().usageMessage().header("Prints the help of a command.");
         }
+    }
+
+    /** Separates the sections of the help of a command and all its subcommands, as in a manual page. */
+    private static void addSectionHeadings(final CommandLine command)
+    {
+        final UsageMessageSpec usage = command.getCommandSpec().usageMessage();
+        usage.descriptionHeading("%n").parameterListHeading("%nArguments:%n").optionListHeading("%nOptions:%n");
+        if (null != command.getParent())
+        {
+            usage.commandListHeading("%nCommands:%n");
+        }
+
+        command.getSubcommands().values().forEach(Belay::addSectionHeadings);
     }
 
     private static String nameOf(final Class<?> type)

@@ -26,7 +26,6 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "classpath",
     header = "Prints the class path for programs that use Belay.",
-    hidden = true,
     description = {
         "Prints the class path of the installed Belay libraries and their dependencies. Use it to compile and run a program " +
             "without a build tool:",

@@ -5,7 +5,6 @@ import java.util.concurrent.Callable;
 
 import io.belay.node.cli.ExitCodes;
 import picocli.AutoComplete;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
@@ -16,7 +15,6 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "completion",
     header = "Prints a completion script for bash and zsh.",
-    hidden = true,
     description = {
         "Prints a script that completes belay's commands and options in bash and zsh. To enable it, add this line to your " +
             "shell's start-up file:",
@@ -30,10 +28,8 @@ final class CompletionCommand implements Callable<Integer>
     @Override
     public Integer call()
     {
-        final CommandLine all = Belay.commandLine();
-        all.getSubcommands().values().forEach((command) -> command.getCommandSpec().usageMessage().hidden(false));
         final PrintWriter out = spec.commandLine().getOut();
-        out.print(AutoComplete.bash("belay", all));
+        out.print(AutoComplete.bash("belay", Belay.commandLine()));
         out.flush();
 
         return ExitCodes.OK;

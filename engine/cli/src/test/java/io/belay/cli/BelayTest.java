@@ -74,7 +74,6 @@ class BelayTest
         assertRefusal(ExitCodes.USAGE, "belay node", "nod", "alpha.properties");
     }
 
-    /** Also those that the list of commands has no room for. */
     @Test
     void shouldCompleteAllCommands()
     {

@@ -11,7 +11,6 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "drill",
     header = "Rehearses a failover on a running cluster.",
-    hidden = true,
     description = "Rehearses failure handling on real nodes with their clients, so that you can observe the effect before a " +
         "real failure occurs.",
     subcommands = DrillFailoverCommand.class,

@@ -18,7 +18,6 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "cluster",
     header = "Shows the whole cluster, and asks its coordinators.",
-    hidden = true, // As CoordinatorCommand.
     description = "'status' shows all nodes, coordinators and markets. The others ask the coordinators, which decide which of " +
         "a market's two nodes goes on alone.",
     subcommands = {ClusterStatusCommand.class, ClusterCommand.Members.class, ClusterCommand.Keepers.class,

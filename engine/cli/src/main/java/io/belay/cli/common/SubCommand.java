@@ -6,4 +6,14 @@ package io.belay.cli.common;
  */
 public interface SubCommand
 {
+    /**
+     * Returns the group in which {@code belay --help} lists this command, unless the command is hidden. The first line of the
+     * command's {@code header} is its description in that list.
+     *
+     * @return the command's group.
+     */
+    default HelpGroup helpGroup()
+    {
+        return HelpGroup.OTHER;
+    }
 }

@@ -12,7 +12,6 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "config",
     header = "Checks, compares and explains settings.",
-    hidden = true,
     description = "Validates configuration files and explains settings, without starting anything. To check the machine " +
         "itself, use 'belay doctor'.",
     subcommands = {ConfigCheckCommand.class, ConfigExplainCommand.class, ConfigCommand.Docs.class},

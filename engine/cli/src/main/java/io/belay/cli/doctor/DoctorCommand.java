@@ -44,7 +44,6 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "doctor",
     header = "Checks this machine, and says how to mend it.",
-    hidden = true, // The list of commands fills a screen: its last line names this one.
     description = "Checks Java, kernel, shared memory, disks, ports and links against what the configuration and its profile " +
         "want, and says how to mend them. It changes nothing. Run it as the node's user.",
     footer = {

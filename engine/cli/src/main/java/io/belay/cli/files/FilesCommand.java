@@ -42,7 +42,6 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "files",
     header = "Backs up markets to a cold tier and distributes files.",
-    hidden = true,
     description = {
         "Manages backup and file distribution. Both are done by 'belay files run', which runs on each node's machine with the " +
             "node's configuration.",

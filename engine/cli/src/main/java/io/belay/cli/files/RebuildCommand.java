@@ -55,7 +55,6 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "rebuild",
     header = "Restores a node's directory from a cold tier.",
-    hidden = true,
     description = {
         "Restores markets and their snapshots from a cold tier into a new node directory, after printing a plan. Use it for " +
             "disaster recovery, when both replicas are lost. Every market in the cold tier or in belay.markets must be either " +

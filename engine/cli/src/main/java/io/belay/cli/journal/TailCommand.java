@@ -27,7 +27,6 @@ import picocli.CommandLine.Option;
 @Command(
     name = "tail",
     header = "Prints the last entries of a journal, or follows it.",
-    hidden = true,
     description = {
         "Prints the last entries of a journal and, with -f, new entries as they are written. The command only reads the files, " +
             "and needs no running node.",

@@ -24,7 +24,6 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "kv",
     header = "Serves a key-value store, and reads and writes it.",
-    hidden = true, // The list of commands fills a screen: its last line names this one.
     description = {
         "A store is a market whose frames are commands: belay.kv.NAME.markets. 'belay kv serve' runs beside each node, with " +
             "the node's configuration, and keeps a copy. A write that has ended with 0 is durable, as an append. Old versions " +

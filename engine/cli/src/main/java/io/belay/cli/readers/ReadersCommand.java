@@ -27,7 +27,6 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "readers",
     header = "Lists readers, resets their positions, or forgets them.",
-    hidden = true,
     description = "Manages the readers of this machine's nodes: lists them with their lag, resets the position in a 'belay " +
         "read --resume' file, or forgets a stopped reader. The default subcommand is 'list'.",
     subcommands = {ReadersListCommand.class, ReadersMoveCommand.class, ReadersCommand.Forget.class},

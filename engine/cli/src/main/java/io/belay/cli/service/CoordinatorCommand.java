@@ -36,7 +36,6 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "coordinator",
     header = "Runs a coordinator, which arbitrates automatic failover.",
-    hidden = true,
     description = {
         "Runs one member of the coordinator cluster, a Raft group of 1, 3 or 5 members. When a market's owner and standby lose " +
             "contact, the coordinators decide which of the two may run degraded, at W=1 (belay.market.standby.lost=ARBITER). " +

@@ -29,7 +29,6 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "link",
     header = "Generates and checks the secrets that encrypt network links.",
-    hidden = true,
     description = {
         "Manages the shared secrets for link encryption. With belay.link.secret.file=FILE, a media driver encrypts every " +
             "datagram, and drops those that no secret in FILE authenticates. All nodes and coordinators need the same file.",

@@ -35,7 +35,6 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "events",
     header = "Prints what has happened at the nodes of this machine.",
-    hidden = true, // The list of commands fills a screen: its last line names this one.
     description = "Prints starts, stops and refusals, changes of owner, times at W=1 and operators' commands, with cause and " +
         "duration, oldest first. Each node keeps them in " + EventFile.NAME + " in its directory, and need not run.",
     footer = {"Exit codes: 0 printed, 2 wrong command line, 4 no node has run there,", "6 this user may not look."},

@@ -24,7 +24,6 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "dashboard",
     header = "Serves one live page: nodes, markets, readers, files, events.",
-    hidden = true, // The list of commands fills a screen: its last line names this one.
     description = "Shows what 'belay cluster status' shows, over time, and of this machine's nodes also readers, files, errors " +
         "and events. The page loads nothing from elsewhere, and changes nothing.",
     footer = {"Exit codes: 0 with --out, 2 wrong command line, configuration or saved status,",

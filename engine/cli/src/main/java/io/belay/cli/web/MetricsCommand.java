@@ -30,7 +30,6 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "metrics",
     header = "Serves the figures of this machine's nodes to Prometheus.",
-    hidden = true, // The list of commands fills a screen: its last line names this one.
     description = {
         "Reads shared memory when it is asked, so no node notices it. It goes on while nodes and driver come and go.",
         "  /metrics  as Prometheus' text, or OpenMetrics where that is accepted",
