@@ -9,15 +9,19 @@ import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * CRC32C over Agrona buffers without garbage. Of one thread.
+ * Computes CRC32C checksums over Agrona buffers, without allocating in the steady state. Not thread-safe. No method blocks.
+ * <pre>{@code
+ * Crc32c crc = new Crc32c();
+ * boolean isIntact = Defect.NONE == Entry.check(buffer, offset, length) && crc.matches(buffer, offset, length);
+ * }</pre>
  * <p>
- * The JDK's checksum takes arrays and byte buffers; a view of each of the last 64 byte buffers met is kept, so that the
- * terms of 21 streams are looked at in place. With more, a view is made anew now and then. Memory that is neither is
- * copied piece by piece.
+ * The JDK's checksum accepts only arrays and {@link ByteBuffer}s. An instance therefore references up to 64 byte buffers, and
+ * caches a view of each, which covers the term buffers of 21 Aeron streams. With more buffers, a cache miss allocates a new view.
+ * Memory backed by neither an array nor a byte buffer is copied in chunks.
  */
 public final class Crc32c
 {
-    private static final int VIEW_COUNT = 64; // A power of two; a stream has three terms.
+    private static final int VIEW_COUNT = 64; // A power of two. Each Aeron stream has three term buffers.
     private static final int SCRATCH_LENGTH = 4096;
 
     private final CRC32C crc = new CRC32C();
@@ -29,12 +33,13 @@ public final class Crc32c
     private byte[] scratch;
 
     /**
-     * The checksum of a range.
+     * Computes the checksum of a range of bytes.
      *
-     * @param buffer that holds it.
-     * @param offset where it begins.
-     * @param length how many bytes it covers.
-     * @return CRC32C.
+     * @param buffer buffer that contains the range.
+     * @param offset offset of the range in the buffer.
+     * @param length length of the range in bytes.
+     * @return the CRC32C.
+     * @throws IndexOutOfBoundsException if the range is not within the buffer.
      */
     public int compute(final DirectBuffer buffer, final int offset, final int length)
     {
@@ -45,12 +50,13 @@ public final class Crc32c
     }
 
     /**
-     * The checksum of an entry: of all its bytes but the four at {@link Entry#CRC_OFFSET}.
+     * Computes the checksum of an entry, which covers all its bytes except the four at {@link Entry#CRC_OFFSET}.
      *
-     * @param buffer that holds it.
-     * @param offset where it begins.
-     * @param length of the entry, at least {@link Entry#PREFIX_LENGTH}.
-     * @return CRC32C.
+     * @param buffer buffer that contains the entry.
+     * @param offset offset of the entry in the buffer.
+     * @param length length of the entry in bytes, at least {@link Entry#PREFIX_LENGTH}.
+     * @return the CRC32C.
+     * @throws IndexOutOfBoundsException if the entry is not within the buffer.
      */
     public int computeEntry(final DirectBuffer buffer, final int offset, final int length)
     {
@@ -62,11 +68,12 @@ public final class Crc32c
     }
 
     /**
-     * Writes the checksum of an entry into it.
+     * Computes the checksum of an entry and writes it into the entry's checksum field.
      *
-     * @param buffer that holds it.
-     * @param offset where it begins.
-     * @param length of the entry.
+     * @param buffer buffer that contains the entry.
+     * @param offset offset of the entry in the buffer.
+     * @param length length of the entry in bytes, at least {@link Entry#PREFIX_LENGTH}.
+     * @throws IndexOutOfBoundsException if the entry is not within the buffer.
      */
     public void seal(final MutableDirectBuffer buffer, final int offset, final int length)
     {
@@ -74,12 +81,13 @@ public final class Crc32c
     }
 
     /**
-     * Whether the checksum in an entry, of a form already checked, is right.
+     * Verifies the checksum of an entry that has passed {@link Entry#check}.
      *
-     * @param buffer that holds it.
-     * @param offset where it begins.
-     * @param length of the entry.
-     * @return true when it matches.
+     * @param buffer buffer that contains the entry.
+     * @param offset offset of the entry in the buffer.
+     * @param length length of the entry in bytes.
+     * @return true if the stored checksum matches the entry's bytes.
+     * @throws IndexOutOfBoundsException if the entry is not within the buffer.
      */
     public boolean matches(final DirectBuffer buffer, final int offset, final int length)
     {
@@ -112,10 +120,10 @@ public final class Crc32c
         crc.update(view);
     }
 
-    @SuppressWarnings("ReferenceEquality") // The same memory is wanted, not equal bytes.
+    @SuppressWarnings("ReferenceEquality") // Compares identity, not contents.
     private ByteBuffer viewOf(final ByteBuffer source)
     {
-        // Consecutive messages mostly stand in one term: the search begins where the last one ended.
+        // Consecutive messages are usually in the same term buffer, so the search starts at the last hit.
         for (int i = 0, at = lastView; i < viewCount; i++, at = at + 1 < viewCount ? at + 1 : 0)
         {
             if (sources[at] == source)

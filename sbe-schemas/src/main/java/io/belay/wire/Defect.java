@@ -1,21 +1,21 @@
 package io.belay.wire;
 
-/** What is wrong with the bytes of a message. */
+/** The result of validating a message: the way in which it is malformed or corrupt, or {@link #NONE}. */
 public enum Defect
 {
-    /** Nothing. */
+    /** The message is valid. */
     NONE,
-    /** It ends before the fixed part that its template promises. */
+    /** The message ends within its header or another fixed-length part of its template. */
     TRUNCATED,
-    /** Of a schema that is not ours, or not the one asked for. */
+    /** The schema id is not one of Belay's, or not the expected one. */
     WRONG_SCHEMA,
-    /** Made by a newer version of its schema than this program knows. */
+    /** The message has a newer schema version than this build supports. */
     NEWER_VERSION,
-    /** Of a template that its schema does not have, or, where an entry was asked for, no entry. */
+    /** The schema has no such template, or an entry was expected and the template is not an entry. */
     UNKNOWN_TEMPLATE,
-    /** A declared length and the real one differ. */
+    /** A declared length differs from the actual length. */
     WRONG_LENGTH,
-    /** An enumerated field holds a value that its schema does not have. */
+    /** An enum field has a value that the schema does not define. */
     WRONG_VALUE,
     /** The checksum does not match. */
     WRONG_CRC

@@ -13,7 +13,7 @@ import io.belay.sbe.wal.WalFrameDecoder;
 import org.agrona.DirectBuffer;
 
 /**
- * Reads the prefix that every entry of a market shares, without choosing a codec.
+ * Reads the common prefix of a market's entries (frames and control entries) without a template-specific SBE decoder.
  * <pre>
  *   0                8         16      24         32     40              48    56      64      72       76
  *  +----------------+---------+-------+----------+------+---------------+-----+-------+-------+--------+-- - -
@@ -21,38 +21,59 @@ import org.agrona.DirectBuffer;
  *  |                | id      |       |          |      | txid          |     |       |       |        |
  *  +----------------+---------+-------+----------+------+---------------+-----+-------+-------+--------+-- - -
  * </pre>
- * All fields are little-endian. The checksum covers the whole message but itself. The two words are a frame's client
- * id and client sequence, the owner's and standby's journal ids of an epoch, the last superseded position and txid, a
- * snapshot's txid and length, a ceiling and nothing, or a client's id and incarnation.
+ * All fields are little-endian. The checksum covers the whole message except the checksum field. The meaning of the two 64-bit
+ * words depends on the template:
+ * <ul>
+ * <li>{@link #WAL_FRAME}: client id and client sequence.</li>
+ * <li>{@link #EPOCH_START} and {@link #EPOCH_ESTABLISHED}: journal ids of the owner and the standby.</li>
+ * <li>{@link #SUPERSEDED}: last superseded position and txid.</li>
+ * <li>{@link #SNAPSHOT_MARK}: the snapshot's txid and length.</li>
+ * <li>{@link #CEILING_LEASE} and {@link #HISTORY_BASE}: clock ceiling in Unix milliseconds; the second word is reserved.</li>
+ * <li>{@link #CLIENT_SESSION}: client id and incarnation.</li>
+ * </ul>
+ * <p>
+ * All methods are thread-safe, and none blocks, allocates or retains the buffer. The accessors do not validate the message, so
+ * call {@link #check} first on bytes that have not been validated:
+ * <pre>{@code
+ * if (Defect.NONE == Entry.check(buffer, offset, length) && Entry.WAL_FRAME == Entry.templateId(buffer, offset))
+ * {
+ *     long txid = Entry.txid(buffer, offset);
+ *     byte[] payload = new byte[Entry.frameBytesLength(buffer, offset)];
+ *     buffer.getBytes(offset + Entry.FRAME_BYTES_OFFSET, payload);
+ * }
+ * }</pre>
  */
 public final class Entry
 {
-    /** Template id of a frame: an event of a client. */
+    /** Template id of a frame, which holds one event appended by a client. */
     public static final int WAL_FRAME = WalFrameDecoder.TEMPLATE_ID;
     /** Template id of the control entry that begins an epoch. */
     public static final int EPOCH_START = EpochStartDecoder.TEMPLATE_ID;
-    /** Template id of the control entry that says that the epoch start is on W disks. */
+    /** Template id of the control entry that records that the epoch's EpochStart is fsynced at W replicas. */
     public static final int EPOCH_ESTABLISHED = EpochEstablishedDecoder.TEMPLATE_ID;
-    /** Template id of the entry, of one journal only, that ends the life of a tail. It takes no position. */
+    /** Template id of the entry that logically truncates a market's tail. It is local to one journal, and takes no position. */
     public static final int SUPERSEDED = SupersededDecoder.TEMPLATE_ID;
 
-    /** Template id of the entry, of one journal only, behind which a history goes on from a snapshot. It takes no position. */
+    /**
+     * Template id of the entry after which a market's history continues from a snapshot. It is local to one journal, and takes no
+     * position.
+     */
     public static final int HISTORY_BASE = HistoryBaseDecoder.TEMPLATE_ID;
 
-    /** Template id of the control entry that says that a snapshot exists. */
+    /** Template id of the control entry that records that the application has stored a snapshot. */
     public static final int SNAPSHOT_MARK = SnapshotMarkDecoder.TEMPLATE_ID;
-    /** Template id of the control entry that raises the clock's ceiling. */
+    /** Template id of the control entry that raises the clock ceiling, which is the upper bound of timestamps. */
     public static final int CEILING_LEASE = CeilingLeaseDecoder.TEMPLATE_ID;
     /** Template id of the control entry that begins an incarnation of a client. */
     public static final int CLIENT_SESSION = ClientSessionDecoder.TEMPLATE_ID;
 
-    /** Length of the SBE message header. */
+    /** Length of the SBE message header in bytes. */
     public static final int HEADER_LENGTH = 8;
-    /** Where the checksum stands. */
+    /** Offset of the checksum from the start of an entry. */
     public static final int CRC_OFFSET = 72;
-    /** Length of the shared prefix, checksum included. */
+    /** Length of the common prefix in bytes, including the message header and the checksum. */
     public static final int PREFIX_LENGTH = 76;
-    /** Where the bytes of a frame begin. */
+    /** Offset of the payload from the start of a frame. */
     public static final int FRAME_BYTES_OFFSET = 80;
 
     private static final int TEMPLATE_ID_OFFSET = 2;
@@ -72,13 +93,13 @@ public final class Entry
     }
 
     /**
-     * Checks everything about the form of an entry but its checksum: {@link MessageGuard#check}, and that it is an
-     * entry. Allocates nothing.
+     * Checks that a message passes {@link MessageGuard#check} and is an entry. Does not verify the checksum; use
+     * {@link Crc32c#matches} for that.
      *
-     * @param buffer that holds it.
-     * @param offset where it begins.
-     * @param length how many bytes there are.
-     * @return the first defect, or {@link Defect#NONE}.
+     * @param buffer buffer that contains the message.
+     * @param offset offset of the message in the buffer.
+     * @param length length of the message in bytes.
+     * @return the first problem found, or {@link Defect#NONE} if the entry is well-formed.
      */
     public static Defect check(final DirectBuffer buffer, final int offset, final int length)
     {
@@ -89,7 +110,7 @@ public final class Entry
                 return Defect.WRONG_SCHEMA;
             }
 
-            // A newer version may have kinds of entries that are unknown here: then its version is the reason.
+            // A newer version may define entries that this one does not know; report those as NEWER_VERSION.
             if (version(buffer, offset) <= WalFrameDecoder.SCHEMA_VERSION && !isEntry(templateId(buffer, offset)))
             {
                 return Defect.UNKNOWN_TEMPLATE;
@@ -100,9 +121,9 @@ public final class Entry
     }
 
     /**
-     * Whether the messages of a template are entries: numbered, with the shared prefix and its checksum.
+     * Tests whether messages of a template are entries, which have the common prefix and its checksum.
      *
-     * @param templateId of the WAL's schema.
+     * @param templateId a template id of the WAL's schema.
      * @return true for frames and control entries.
      */
     public static boolean isEntry(final int templateId)
@@ -116,10 +137,10 @@ public final class Entry
     }
 
     /**
-     * Whether the entries of a template have a place of their own in their market's history, the same in every journal.
+     * Tests whether entries of a template take a position in their market's history, which is the same at every replica.
      *
-     * @param templateId of an entry.
-     * @return false for what one journal says of itself.
+     * @param templateId the template id of an entry.
+     * @return false for {@link #SUPERSEDED} and {@link #HISTORY_BASE}, which are local to one journal; otherwise true.
      */
     public static boolean takesPosition(final int templateId)
     {
@@ -127,11 +148,11 @@ public final class Entry
     }
 
     /**
-     * The length of a message's fixed part. Needs {@link #HEADER_LENGTH} bytes.
+     * Reads the block length from a message header.
      *
-     * @param buffer that holds it.
-     * @param offset where it begins.
-     * @return how many bytes it has.
+     * @param buffer buffer that contains at least {@link #HEADER_LENGTH} bytes of the message.
+     * @param offset offset of the message in the buffer.
+     * @return the length of the message's fixed-length fields in bytes.
      */
     public static int blockLength(final DirectBuffer buffer, final int offset)
     {
@@ -139,11 +160,11 @@ public final class Entry
     }
 
     /**
-     * The kind of a message. Needs {@link #HEADER_LENGTH} bytes.
+     * Reads the template id, which identifies the kind of message, from a message header.
      *
-     * @param buffer that holds it.
-     * @param offset where it begins.
-     * @return its template id.
+     * @param buffer buffer that contains at least {@link #HEADER_LENGTH} bytes of the message.
+     * @param offset offset of the message in the buffer.
+     * @return the template id.
      */
     public static int templateId(final DirectBuffer buffer, final int offset)
     {
@@ -151,11 +172,11 @@ public final class Entry
     }
 
     /**
-     * The schema of a message. Needs {@link #HEADER_LENGTH} bytes.
+     * Reads the schema id from a message header.
      *
-     * @param buffer that holds it.
-     * @param offset where it begins.
-     * @return its schema id.
+     * @param buffer buffer that contains at least {@link #HEADER_LENGTH} bytes of the message.
+     * @param offset offset of the message in the buffer.
+     * @return the schema id.
      */
     public static int schemaId(final DirectBuffer buffer, final int offset)
     {
@@ -163,11 +184,11 @@ public final class Entry
     }
 
     /**
-     * The version of a message's schema. Needs {@link #HEADER_LENGTH} bytes.
+     * Reads the schema version from a message header.
      *
-     * @param buffer that holds it.
-     * @param offset where it begins.
-     * @return its version.
+     * @param buffer buffer that contains at least {@link #HEADER_LENGTH} bytes of the message.
+     * @param offset offset of the message in the buffer.
+     * @return the schema version.
      */
     public static int version(final DirectBuffer buffer, final int offset)
     {
@@ -175,9 +196,11 @@ public final class Entry
     }
 
     /**
-     * @param buffer that holds the entry.
-     * @param offset where it begins.
-     * @return the market that it belongs to.
+     * Reads the id of an entry's market.
+     *
+     * @param buffer buffer that contains the entry.
+     * @param offset offset of the entry in the buffer.
+     * @return the market id, see {@link MarketId}.
      */
     public static long marketId(final DirectBuffer buffer, final int offset)
     {
@@ -185,9 +208,11 @@ public final class Entry
     }
 
     /**
-     * @param buffer that holds the entry.
-     * @param offset where it begins.
-     * @return the epoch in which it was made.
+     * Reads the epoch in which an entry was created.
+     *
+     * @param buffer buffer that contains the entry.
+     * @param offset offset of the entry in the buffer.
+     * @return the epoch, see {@link Epoch}.
      */
     public static long epoch(final DirectBuffer buffer, final int offset)
     {
@@ -195,9 +220,11 @@ public final class Entry
     }
 
     /**
-     * @param buffer that holds the entry.
-     * @param offset where it begins.
-     * @return its number in the market's history; of a superseding entry, the first number that it ends.
+     * Reads an entry's position, which counts both frames and control entries in its market.
+     *
+     * @param buffer buffer that contains the entry.
+     * @param offset offset of the entry in the buffer.
+     * @return the position. For a Superseded entry, this is the first superseded position.
      */
     public static long position(final DirectBuffer buffer, final int offset)
     {
@@ -205,10 +232,12 @@ public final class Entry
     }
 
     /**
-     * @param buffer that holds the entry.
-     * @param offset where it begins.
-     * @return a frame's txid; of an epoch start, the first that the epoch may number; of a superseding entry, the
-     * first that it ends; of every other control entry, the last one numbered.
+     * Reads an entry's txid field.
+     *
+     * @param buffer buffer that contains the entry.
+     * @param offset offset of the entry in the buffer.
+     * @return for a frame, its txid; for an EpochStart, the first txid that the epoch may assign; for a Superseded entry, the
+     *         first superseded txid; for any other control entry, the last txid assigned.
      */
     public static long txid(final DirectBuffer buffer, final int offset)
     {
@@ -216,9 +245,11 @@ public final class Entry
     }
 
     /**
-     * @param buffer that holds the entry, one that takes a position.
-     * @param offset where it begins.
-     * @return the last txid that was numbered before the entry.
+     * Returns the last txid assigned before an entry.
+     *
+     * @param buffer buffer that contains the entry, which must {@link #takesPosition take a position}.
+     * @param offset offset of the entry in the buffer.
+     * @return the txid of the preceding frame, or 0 if there is none.
      */
     public static long txidBefore(final DirectBuffer buffer, final int offset)
     {
@@ -229,9 +260,11 @@ public final class Entry
     }
 
     /**
-     * @param buffer that holds the entry, one that takes a position.
-     * @param offset where it begins.
-     * @return the last txid that was numbered up to the entry: its own, if it is a frame.
+     * Returns the last txid assigned up to and including an entry.
+     *
+     * @param buffer buffer that contains the entry, which must {@link #takesPosition take a position}.
+     * @param offset offset of the entry in the buffer.
+     * @return for a frame, its own txid; otherwise the txid of the preceding frame, or 0 if there is none.
      */
     public static long lastTxid(final DirectBuffer buffer, final int offset)
     {
@@ -239,9 +272,11 @@ public final class Entry
     }
 
     /**
-     * @param buffer that holds the entry.
-     * @param offset where it begins.
-     * @return a lower bound of what was committed in the market when the entry was made.
+     * Reads the commit watermark that an entry carries.
+     *
+     * @param buffer buffer that contains the entry.
+     * @param offset offset of the entry in the buffer.
+     * @return a lower bound of the market's committed txid at the time the entry was created.
      */
     public static long committedTxid(final DirectBuffer buffer, final int offset)
     {
@@ -249,9 +284,11 @@ public final class Entry
     }
 
     /**
-     * @param buffer that holds the entry.
-     * @param offset where it begins.
-     * @return its hybrid logical timestamp.
+     * Reads an entry's hybrid logical clock timestamp.
+     *
+     * @param buffer buffer that contains the entry.
+     * @param offset offset of the entry in the buffer.
+     * @return Unix time in milliseconds in the high 48 bits, and a logical counter in the low 16 bits.
      */
     public static long hlc(final DirectBuffer buffer, final int offset)
     {
@@ -259,9 +296,11 @@ public final class Entry
     }
 
     /**
-     * @param buffer that holds the entry.
-     * @param offset where it begins.
-     * @return a frame's client id, or the first word of another entry: see above.
+     * Reads the first template-specific word, as listed in the description of this class.
+     *
+     * @param buffer buffer that contains the entry.
+     * @param offset offset of the entry in the buffer.
+     * @return the word; for a frame, the client id.
      */
     public static long firstWord(final DirectBuffer buffer, final int offset)
     {
@@ -269,9 +308,11 @@ public final class Entry
     }
 
     /**
-     * @param buffer that holds the entry.
-     * @param offset where it begins.
-     * @return a frame's client sequence, or the second word of another entry: see above.
+     * Reads the second template-specific word, as listed in the description of this class.
+     *
+     * @param buffer buffer that contains the entry.
+     * @param offset offset of the entry in the buffer.
+     * @return the word; for a frame, the client sequence.
      */
     public static long secondWord(final DirectBuffer buffer, final int offset)
     {
@@ -279,9 +320,11 @@ public final class Entry
     }
 
     /**
-     * @param buffer that holds the frame.
-     * @param offset where it begins.
-     * @return the declared length of its bytes; negative when it is beyond 2 GiB.
+     * Reads the declared length of a frame's payload.
+     *
+     * @param buffer buffer that contains the frame.
+     * @param offset offset of the frame in the buffer.
+     * @return the length in bytes; negative if a malformed frame declares 2 GiB or more.
      */
     public static int frameBytesLength(final DirectBuffer buffer, final int offset)
     {

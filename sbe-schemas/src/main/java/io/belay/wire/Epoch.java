@@ -1,16 +1,23 @@
 package io.belay.wire;
 
 /**
- * The number of an ownership term: a counter in the high 48 bits, the node that made it in the low 16.
+ * Encodes and decodes epochs. An epoch identifies one term of a market's ownership. It has a counter in the high 48 bits, and the
+ * id of the node that created it in the low 16 bits, so two nodes never create the same epoch.
  * <p>
- * So two nodes never make the same epoch. A higher one is newer, not truer.
+ * A higher epoch is newer, but that alone does not make its history the authoritative one. All methods are thread-safe and
+ * non-blocking.
+ * <pre>{@code
+ * long first = Epoch.next(Epoch.NONE, 1);
+ * long second = Epoch.next(first, 2);
+ * String text = Epoch.toString(second); // "2.2"
+ * }</pre>
  */
 public final class Epoch
 {
-    /** No epoch. */
+    /** The value that means "no epoch". It is lower than every epoch. */
     public static final long NONE = 0;
 
-    /** Highest node id. One more is SBE's "absent". */
+    /** The highest node id. 65,535 is SBE's null value. */
     public static final int NODE_ID_MAX = 65_534;
 
     private static final int NODE_BITS = 16;
@@ -22,12 +29,12 @@ public final class Epoch
     }
 
     /**
-     * The epoch of a node that follows another one, of whichever node.
+     * Returns a node's next epoch after a known one, which any node may have created.
      *
-     * @param known  the highest epoch known, or {@link #NONE}.
-     * @param nodeId of the maker, 0 to {@link #NODE_ID_MAX}.
-     * @return an epoch above it, which its maker alone can make; positive, so that epochs compare as signed numbers.
-     * @throws IllegalArgumentException when the node id is out of range, or the known epoch is negative or the last.
+     * @param known  the highest known epoch, or {@link #NONE}.
+     * @param nodeId id of the creating node, from 0 to {@link #NODE_ID_MAX}.
+     * @return a higher epoch that only this node can create. It is positive, so epochs compare as signed numbers.
+     * @throws IllegalArgumentException if the node id is out of range, or the known epoch is negative or has the highest counter.
      */
     public static long next(final long known, final int nodeId)
     {
@@ -35,13 +42,13 @@ public final class Epoch
     }
 
     /**
-     * An epoch further above another one, so that others may lie between.
+     * Returns a node's epoch several terms after a known one, which leaves a gap for epochs that the node may not know about.
      *
-     * @param known  the highest epoch known, or {@link #NONE}.
-     * @param count  how many terms above it.
-     * @param nodeId of the maker, 0 to {@link #NODE_ID_MAX}.
+     * @param known  the highest known epoch, or {@link #NONE}.
+     * @param count  the amount to add to the counter.
+     * @param nodeId id of the creating node, from 0 to {@link #NODE_ID_MAX}.
      * @return the epoch.
-     * @throws IllegalArgumentException when the node id is out of range, or there is no such epoch.
+     * @throws IllegalArgumentException if the node id is out of range, or the counter would overflow.
      */
     public static long after(final long known, final long count, final int nodeId)
     {
@@ -59,10 +66,10 @@ public final class Epoch
     }
 
     /**
-     * How often ownership has changed, this epoch included.
+     * Returns an epoch's counter, which increases with each term.
      *
-     * @param epoch to read.
-     * @return its counter.
+     * @param epoch the epoch.
+     * @return the high 48 bits.
      */
     public static long counter(final long epoch)
     {
@@ -70,10 +77,10 @@ public final class Epoch
     }
 
     /**
-     * The node that made an epoch.
+     * Returns the id of the node that created an epoch.
      *
-     * @param epoch to read.
-     * @return its maker's node id.
+     * @param epoch the epoch.
+     * @return the low 16 bits.
      */
     public static int nodeId(final long epoch)
     {
@@ -81,10 +88,10 @@ public final class Epoch
     }
 
     /**
-     * An epoch for people, for example {@code 3.1}: the third term, made by node 1.
+     * Formats an epoch for display. For example, {@code 3.1} has counter 3 and was created by node 1.
      *
-     * @param epoch to show.
-     * @return counter, dot, node id.
+     * @param epoch the epoch.
+     * @return the counter and the node id, separated by a dot.
      */
     public static String toString(final long epoch)
     {

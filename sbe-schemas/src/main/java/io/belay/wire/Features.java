@@ -13,7 +13,7 @@ public final class Features
 
     /** An owner's probe: the {@code txid} of a Heartbeat's element for market 0. Released replicas ignore it. */
     public static final long PROBE_TXID = 1;
-    /** A client's probe: the name in an OpenMarket for market 0. Released nodes answer that they have no such market. */
+    /** A client's probe: the name in an OpenMarket for market 0. Released nodes respond that they have no such market. */
     public static final String PROBE_NAME = "features";
 
     private Features()

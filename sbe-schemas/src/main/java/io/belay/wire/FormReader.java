@@ -10,11 +10,11 @@ import io.belay.wire.ir.IrToken.Signal;
 import io.belay.wire.ir.IrType;
 
 /**
- * Reads the form of one message from its layout. SBE can say more than a {@link MessageForm} can check: such a layout is
- * refused, so that no part of a message reaches its decoder unchecked.
+ * Builds the {@link MessageForm} of one message from its schema tokens. SBE supports constructs that a {@link MessageForm} cannot
+ * validate. A message that uses them is rejected, so that no part of a message reaches its decoder unvalidated.
  * <p>
- * A part is named by the index of its first token. The parts of a field are its type; of a group, its header and its fields;
- * of data, one composite of length and bytes.
+ * A part is identified by the index of its first token. A field contains its type. A group contains its header and its fields. A
+ * variable-length data field contains one composite of length and bytes.
  */
 final class FormReader
 {
@@ -27,7 +27,11 @@ final class FormReader
         this.tokens = tokens;
     }
 
-    /** @throws IllegalStateException when the layout has something that a form cannot check. */
+    /**
+     * Builds the message's layout.
+     *
+     * @throws IllegalStateException if the message uses a construct that cannot be validated.
+     */
     MessageForm form(final int schemaId)
     {
         final List<Integer> groupParts = parts(MESSAGE, Signal.BEGIN_GROUP);
@@ -108,7 +112,7 @@ final class FormReader
             Presence.REQUIRED == tokens.get(field).presence() && Presence.REQUIRED == tokens.get(type).presence(),
             field, "is an enum that is optional or constant");
 
-        // SBE gives no number to two values, so they leave no gap when all are below their count.
+        // SBE requires enum values to be distinct, so they have no gaps if all of them are below their count.
         final int count = end(type) - type - 1;
         for (int i = type + 1; i < end(type); i++)
         {
@@ -118,7 +122,7 @@ final class FormReader
         return count;
     }
 
-    /** The parts of one kind that lie directly within a message or a group. */
+    /** Returns the direct children of a message or group that are of one kind. */
     private List<Integer> parts(final int owner, final Signal kind)
     {
         final List<Integer> parts = new ArrayList<>();
@@ -134,7 +138,7 @@ final class FormReader
         return parts;
     }
 
-    /** The last token of a part. */
+    /** Returns the index of a part's last token. */
     private int end(final int part)
     {
         return part + tokens.get(part).spanTokens() - 1;
@@ -145,7 +149,7 @@ final class FormReader
         return type == token.type() && !token.bigEndian() && name.equals(token.name());
     }
 
-    /** As the schema declares it, or -1. */
+    /** Returns the maximum value that the schema declares, or -1 if it declares none. */
     private static long maxValue(final IrToken token)
     {
         return 0 == token.maxValue().capacity() ? -1 : token.type().integer(token.maxValue(), 0, false);

@@ -44,7 +44,7 @@ public final class FrameBatch
     private int payloadOffset;
     private int payloadLength;
 
-    /** Validates the structure of a batch and returns the first defect. {@link Crc32c#matches} verifies its checksum. */
+    /** Validates the structure of a batch and returns the first problem found. {@link Crc32c#matches} verifies its checksum. */
     public static Defect check(final DirectBuffer buffer, final int offset, final int length)
     {
         final Defect defect = MessageGuard.check(buffer, offset, length);
@@ -151,7 +151,7 @@ public final class FrameBatch
         return length() - FRAMES_OFFSET + count * (Entry.FRAME_BYTES_OFFSET - FRAME_HEADER_LENGTH);
     }
 
-    /** Returns whether a journal may store the batch as one record, which is so if the client asked for batching. */
+    /** Returns whether a journal may store the batch as one record, which is the case if the client requested batching. */
     public boolean isCompact()
     {
         return 0 != buffer.getByte(offset + COMPACT_OFFSET);

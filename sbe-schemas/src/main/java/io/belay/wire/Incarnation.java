@@ -1,11 +1,12 @@
 package io.belay.wire;
 
 /**
- * The number of one life of a client in one market: the counter of the epoch in which it opened the market in the high 48
- * bits, a count in the low 16.
+ * Computes the ranges of incarnation numbers. An incarnation identifies one run of a client in one market. The high 48 bits are
+ * the counter of the epoch in which the client opened the market, and the low 16 bits are a count.
  * <p>
- * So a market's next owner gives higher numbers than the one before, and no entry is needed to know that. Where a count
- * is full it carries over, and order is kept among those lives that have appended.
+ * A market's next owner therefore assigns higher numbers than the previous one, without needing a log entry to know what was
+ * assigned. If the count overflows, it carries into the epoch counter, and order is still preserved among the incarnations that
+ * have appended. All methods are thread-safe and non-blocking.
  */
 public final class Incarnation
 {
@@ -17,11 +18,12 @@ public final class Incarnation
     }
 
     /**
-     * Where an owner begins to count. Two nodes may propose epochs with one counter, and each give numbers before one of
-     * them steps back: the bits of their ids in reverse are as far apart as can be.
+     * Returns the first incarnation that an owner assigns. Two nodes may propose epochs with the same counter, and both may
+     * assign numbers before one of them steps down. The count therefore starts at the bit-reversed node id, which keeps their
+     * ranges far apart.
      *
-     * @param epoch of the owner.
-     * @return the first number that it gives.
+     * @param epoch the owner's epoch.
+     * @return the first incarnation.
      */
     public static long first(final long epoch)
     {
@@ -29,8 +31,10 @@ public final class Incarnation
     }
 
     /**
-     * @param epoch of an owner.
-     * @return the highest number that it, or any before it, gives.
+     * Returns the upper end of an epoch's range of incarnations.
+     *
+     * @param epoch an owner's epoch.
+     * @return the highest incarnation that this owner or an earlier one assigns, unless a count overflows.
      */
     public static long last(final long epoch)
     {

@@ -29,9 +29,10 @@ public final class LibraryVersions
     }
 
     /**
-     * Runs a library's connect, and logs a warning the first time if the versions differ.
+     * Runs a client library's connect operation. On the first successful call, logs a warning if the versions differ.
      *
-     * @throws LinkageError that names the versions found and required, if they differ and a class or method is missing.
+     * @throws LinkageError if the versions differ and a class or method is missing. The message names the versions found and
+     *         required.
      */
     public static <T> T checkDuring(final Supplier<T> connect)
     {
@@ -53,7 +54,7 @@ public final class LibraryVersions
         }
     }
 
-    /** Empty if the versions match, or the names of the jars do not show them. */
+    /** Describes the version conflict. Returns an empty string if the versions match or the jar names do not show them. */
     static String conflict(final ClassLoader loader)
     {
         final List<String> found = new ArrayList<>();

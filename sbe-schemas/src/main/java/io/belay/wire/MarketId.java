@@ -7,16 +7,20 @@ import java.util.regex.Pattern;
 import org.apache.commons.codec.digest.Blake3;
 
 /**
- * The 64-bit id of a market, derived from its name.
+ * Derives the 64-bit id of a market from its name.
  * <p>
- * It is the first eight bytes, little-endian, of the keyed BLAKE3 digest of the name in UTF-8. The key is fixed, so
- * each process derives the same id. Two names may collide: {@link MarketNames} refuses that.
+ * The id is the first eight bytes, little-endian, of the keyed BLAKE3 digest of the name in UTF-8. The key is fixed, so every
+ * process derives the same id. Two names may collide, which {@link MarketNames} detects. All methods are thread-safe and
+ * non-blocking.
+ * <pre>{@code
+ * long marketId = MarketId.of("ACME");
+ * }</pre>
  */
 public final class MarketId
 {
-    /** No market. */
+    /** The value that means "no market". No name has this id. */
     public static final long NONE = 0;
-    /** Longest name, in characters. */
+    /** Maximum length of a name in characters. */
     public static final int NAME_LENGTH_MAX = 64;
 
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._/-]{0," + (NAME_LENGTH_MAX - 1) + "}");
@@ -27,11 +31,11 @@ public final class MarketId
     }
 
     /**
-     * Derives the id of a name.
+     * Derives the id of a market. This method allocates, so call it once and keep the result.
      *
-     * @param name 1 to 64 letters, digits, dots, dashes, underscores or slashes, starting with a letter or digit.
+     * @param name 1 to 64 ASCII letters, digits, dots, hyphens, underscores or slashes, starting with a letter or digit.
      * @return the id; never {@link #NONE}.
-     * @throws IllegalArgumentException when the name has another form.
+     * @throws IllegalArgumentException if the name is invalid.
      */
     public static long of(final String name)
     {
@@ -55,9 +59,9 @@ public final class MarketId
     }
 
     /**
-     * How an id without a known name is shown.
+     * Formats an id for display when the market's name is unknown.
      *
-     * @param marketId to show.
+     * @param marketId the id.
      * @return 16 hexadecimal digits.
      */
     public static String toHex(final long marketId)

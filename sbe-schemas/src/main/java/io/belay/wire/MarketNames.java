@@ -9,7 +9,13 @@ import java.util.function.ToLongFunction;
 import org.agrona.collections.Long2ObjectHashMap;
 
 /**
- * The markets that a process knows, by name and by id. No two of them share either. Of one thread.
+ * Maps between the names and ids of the markets that a process knows. Names and ids are both unique. Not thread-safe. No method
+ * blocks.
+ * <pre>{@code
+ * MarketNames names = new MarketNames();
+ * long marketId = names.add("ACME");
+ * String name = names.show(marketId); // "ACME"
+ * }</pre>
  */
 public final class MarketNames
 {
@@ -17,25 +23,24 @@ public final class MarketNames
     private final SortedMap<String, Long> idByName = new TreeMap<>();
     private final Long2ObjectHashMap<String> nameById = new Long2ObjectHashMap<>();
 
-    /** Knows no market yet. */
+    /** Creates an empty map. */
     public MarketNames()
     {
         this(MarketId::of);
     }
 
-    /** With ids of another origin: names that collide under the real one are not to be had. */
+    /** Creates a map with another id function, for tests: finding names whose real ids collide is impractical. */
     MarketNames(final ToLongFunction<String> idOf)
     {
         this.idOf = idOf;
     }
 
     /**
-     * Takes in a market.
+     * Adds a market. If this method throws, the map is unchanged.
      *
-     * @param name of the market, as {@link MarketId#of} wants it.
-     * @return its id.
-     * @throws IllegalArgumentException when the name has another form, is known already, or has the id of another one;
-     *                                  then nothing is taken in.
+     * @param name the market's name, which must be valid for {@link MarketId#of}.
+     * @return the market's id.
+     * @throws IllegalArgumentException if the name is invalid, was already added, or has the same id as another name.
      */
     public long add(final String name)
     {
@@ -59,8 +64,10 @@ public final class MarketNames
     }
 
     /**
-     * @param marketId to look up.
-     * @return its name, or null when it is not known.
+     * Looks up a market's name.
+     *
+     * @param marketId the market's id.
+     * @return the name, or null if the market is unknown.
      */
     public String name(final long marketId)
     {
@@ -68,10 +75,10 @@ public final class MarketNames
     }
 
     /**
-     * What to call a market in a message to people.
+     * Formats a market for use in a message.
      *
-     * @param marketId to show.
-     * @return its name, or its id in hexadecimal when it is not known.
+     * @param marketId the market's id.
+     * @return the name, or the id in hexadecimal if the market is unknown.
      */
     public String show(final long marketId)
     {
@@ -81,8 +88,10 @@ public final class MarketNames
     }
 
     /**
-     * @param name to look up.
-     * @return its id, or {@link MarketId#NONE} when it is not known.
+     * Looks up a market's id.
+     *
+     * @param name the market's name.
+     * @return the id, or {@link MarketId#NONE} if the market is unknown.
      */
     public long id(final String name)
     {
@@ -90,7 +99,9 @@ public final class MarketNames
     }
 
     /**
-     * @return all names in alphabetical order, in whichever they were added; a view.
+     * Returns all market names.
+     *
+     * @return an unmodifiable live view, sorted by name regardless of the order of insertion.
      */
     public Set<String> names()
     {

@@ -5,7 +5,7 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import org.agrona.DirectBuffer;
 
 /**
- * The form of the messages of one template: how long its parts are and where its enumerated fields stand.
+ * The layout of one SBE template, used for validation: the lengths of its parts, and the offsets of its enum fields.
  * <pre>
  *  +----------------+------------+--------------------------------+----------------------+
  *  | message header | root block | groups: block length, count,   | data: length, bytes  |
@@ -15,12 +15,12 @@ import org.agrona.DirectBuffer;
  */
 final class MessageForm
 {
-    static final int GROUP_COUNT_MAX = 65_534; // One more is SBE's "absent".
+    static final int GROUP_COUNT_MAX = 65_534; // 65,535 is SBE's null value.
 
     private static final int GROUP_HEADER_LENGTH = 4;
     private static final int DATA_HEADER_LENGTH = 4;
 
-    // A step answers the offset of the next part, or one of these.
+    // Each validation step returns the offset of the next part, or one of these errors.
     private static final int TRUNCATED = -1;
     private static final int WRONG_LENGTH = -2;
     private static final int WRONG_VALUE = -3;
@@ -43,7 +43,7 @@ final class MessageForm
         return schemaId;
     }
 
-    /** Needs at least the message header. */
+    /** Validates a message, which must be at least as long as the message header. */
     Defect check(final DirectBuffer buffer, final int offset, final int length)
     {
         int next = afterRoot(buffer, offset, length);
@@ -129,14 +129,14 @@ final class MessageForm
         return buffer.getShort(index, LITTLE_ENDIAN) & 0xFFFF;
     }
 
-    /** A run of fixed fields: the root of a message, or one element of a group. */
+    /** A block of fixed-length fields: the root of a message, or one element of a group. */
     static final class Block
     {
         private final int length;
         private final int[] offsets;
         private final int[] valueCounts;
 
-        /** With the offset of each enumerated field, which is one byte, and how many values it has, numbered from 0. */
+        /** Takes the offset of each one-byte enum field, and the number of its values, which are numbered from 0. */
         Block(final int length, final int[] offsets, final int[] valueCounts)
         {
             this.length = length;

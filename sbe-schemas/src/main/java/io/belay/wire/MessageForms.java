@@ -7,11 +7,11 @@ import io.belay.wire.ir.Ir;
 import io.belay.wire.ir.IrToken;
 
 /**
- * The forms of all templates of all schemas, made from the layouts that this program was built with.
+ * The layouts of all templates of all schemas in this build.
  */
 final class MessageForms
 {
-    /** Instead of a version: there is no such schema. */
+    /** Returned instead of a version for an unknown schema. */
     static final int NO_SCHEMA = -1;
 
     private static final int SCHEMA_ID_COUNT = 16;
@@ -38,7 +38,7 @@ final class MessageForms
         return schemaId < 0 || schemaId >= SCHEMA_ID_COUNT ? NO_SCHEMA : NEWEST_VERSIONS[schemaId];
     }
 
-    /** The form of a template, or null when the schema has no such template. */
+    /** Returns the layout of a template, or null if the schema has no such template. */
     static MessageForm of(final int schemaId, final int templateId)
     {
         final int index = templateId - FIRST_TEMPLATE_ID;

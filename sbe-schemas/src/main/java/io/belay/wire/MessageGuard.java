@@ -3,12 +3,19 @@ package io.belay.wire;
 import org.agrona.DirectBuffer;
 
 /**
- * Says whether a message may be given to its generated decoder.
+ * Validates a message before it is passed to its generated SBE decoder.
  * <p>
- * The decoders trust the lengths and the values that they find. After {@link Defect#NONE} the decoder of the message's
- * template reads nothing outside the message, each enumerated field has a value of its schema, and the message ends
- * where it says. What the numbers mean is the receiver's to check, and the checksum of an entry is {@link Crc32c}'s.
- * Allocates nothing. Of any thread.
+ * The decoders trust the lengths and values that they read. A result of {@link Defect#NONE} guarantees that the template's
+ * decoder reads nothing outside the message, that every enum field has a defined value, and that the message's length matches its
+ * contents. The receiver must still check the meaning of the values, and verify an entry's checksum with {@link Crc32c}.
+ * <p>
+ * Thread-safe and non-blocking. Allocates nothing after the first call, which loads the schemas.
+ * <pre>{@code
+ * if (Defect.NONE == MessageGuard.check(buffer, offset, length) && Entry.WAL_FRAME == Entry.templateId(buffer, offset))
+ * {
+ *     walFrameDecoder.wrapAndApplyHeader(buffer, offset, messageHeaderDecoder);
+ * }
+ * }</pre>
  */
 public final class MessageGuard
 {
@@ -17,12 +24,12 @@ public final class MessageGuard
     }
 
     /**
-     * Checks the form of a message of any schema.
+     * Validates the structure of a message of any of Belay's schemas.
      *
-     * @param buffer that holds it.
-     * @param offset where it begins, at its message header.
-     * @param length how many bytes there are.
-     * @return the first defect, or {@link Defect#NONE}. Never {@link Defect#WRONG_CRC}.
+     * @param buffer buffer that contains the message; not retained.
+     * @param offset offset of the message header in the buffer.
+     * @param length length of the message in bytes, including its header.
+     * @return the first problem found, or {@link Defect#NONE}. Never {@link Defect#WRONG_CRC}.
      */
     public static Defect check(final DirectBuffer buffer, final int offset, final int length)
     {
@@ -38,7 +45,7 @@ public final class MessageGuard
             return Defect.WRONG_SCHEMA;
         }
 
-        // Before the template: a newer version may have templates that are unknown here, and its version is the reason.
+        // Checked before the template, so that a template added by a newer version is reported as NEWER_VERSION.
         if (Entry.version(buffer, offset) > newestVersion)
         {
             return Defect.NEWER_VERSION;

@@ -3,8 +3,8 @@ package io.belay.journal.chronicle;
 import io.belay.journal.JournalConfig;
 
 /**
- * Decides with which summaries the deduplication tables are written. Those of 1,000 busy markets take 25 MB, too much to write
- * for every cycle file. Recovery replays the files after the newest tables, and retention keeps these files.
+ * Decides which summaries are accompanied by the deduplication tables. The tables of 1,000 busy markets take 25 MB, which is too
+ * much to write for every cycle file. Recovery replays the files that follow the newest tables, and retention keeps these files.
  */
 public final class ClientsFileSchedule
 {

@@ -19,20 +19,19 @@ import org.agrona.CloseHelper;
 import org.agrona.concurrent.EpochClock;
 
 /**
- * Creates the next cycle file ahead of time and reserves its blocks, so that a full disk is detected before an append needs them.
- * {@link #doWork(int)} and {@link #catchUp} run on a background thread, {@link #take(Path)} on the journal's.
+ * Creates and preallocates the next cycle file ahead of time, so that a full disk is detected before an append needs the space.
+ * {@link #doWork(int)} and {@link #catchUp} run on a background thread, {@link #take(Path)} on the journal thread.
  * <p>
  * At low write rates the file is slowly filled with zeros: a synchronous write into initialized blocks updates no metadata, and
  * takes about two thirds of the time. Under load the zeros would cost more than they save, so once the writer outruns them the
  * rest of the file is only allocated. That needs direct I/O and {@link Disk#allocate}; otherwise the zeros are written faster.
  * <p>
- * Where the file is to be written past the page cache, the zeros go past it too, in large pieces. Else they are written in
- * pieces of 4 KiB: after larger writes into the page cache each small sync writes as much as one such piece to the
- * device. A journal never lets the queue touch a block that was not written, since on a full disk a write to a mapped
- * hole kills the process.
+ * If the file will be written with direct I/O, the zeros are written with direct I/O too, in large chunks. Otherwise they are
+ * written 4 KiB at a time, because after larger writes into the page cache every small fsync writes a chunk of that larger size
+ * to the device. Chronicle Queue must never touch an unwritten block: on a full disk, a write to a mapped hole kills the process.
  * <p>
- * Nothing was promised of a file that no entry is in: whatever fails here, a force too, the file is given up and made anew
- * a moment later.
+ * The next file holds no acknowledged data, so no failure here is fatal, not even a failed fsync. The file is deleted, and
+ * created again after a short delay.
  */
 public final class CyclePreparer implements AutoCloseable
 {
@@ -41,7 +40,7 @@ public final class CyclePreparer implements AutoCloseable
     private static final int PAGE = 4096;
     private static final int UNKNOWN = -1;
     private static final int FORCE_BYTES = 8 << 20;
-    /** The zeros may lag by this fraction of a file, so that a short burst does not end them. */
+    /** Zero-filling may lag behind the writer by this fraction of a file, so that a short burst of appends does not stop it. */
     private static final int LAG_DIVISOR = 16;
 
     private final Path directory;
@@ -84,8 +83,9 @@ public final class CyclePreparer implements AutoCloseable
     }
 
     /**
-     * The queue lengthens a file to whole blocks and a quarter; a file that has that length already is left alone. What
-     * lies behind the cycle's own bytes stays a hole that nobody touches.
+     * Returns the length to which Chronicle Queue would extend the file: whole mapping blocks plus a quarter of a block.
+     * Chronicle Queue does not resize a file that already has this length. The range after {@code cycleBytes} stays sparse and is
+     * never accessed.
      */
     private static long fileBytes(final int cycleBytes, final int blockBytes)
     {
@@ -95,10 +95,10 @@ public final class CyclePreparer implements AutoCloseable
     }
 
     /**
-     * Writes a piece of the next file.
+     * Writes one chunk of zeros to the next file.
      *
-     * @param bytes of the piece: a power of two.
-     * @return false when the next file is ready, or cannot be made now.
+     * @param bytes size of the chunk; a power of two.
+     * @return false if the next file is already prepared, or cannot be created at the moment.
      */
     public boolean doWork(final int bytes)
     {
@@ -106,7 +106,7 @@ public final class CyclePreparer implements AutoCloseable
     }
 
     /**
-     * Allocates the rest of the next file, or writes a large piece of it, if it would otherwise be late.
+     * Allocates the rest of the next file, or writes a large chunk of zeros, if the file would otherwise not be ready in time.
      *
      * @return whether work was done.
      */
@@ -120,13 +120,13 @@ public final class CyclePreparer implements AutoCloseable
         return null == filling ? 0 : filledBytes;
     }
 
-    /** Whether the next file is ready to be taken. */
+    /** Returns whether the next file is ready to be taken. */
     public boolean isReady()
     {
         return ready;
     }
 
-    /** Why the next file cannot be made, or null. */
+    /** Returns the reason why the next file cannot be created, or null if there is no such problem. */
     public String refusal()
     {
         final String words = refusal.words();
@@ -134,18 +134,21 @@ public final class CyclePreparer implements AutoCloseable
         return null == words ? null : "the next file cannot be made: " + words;
     }
 
-    /** In which blocks the present and the next file are written past the page cache, once there is one; 0 for not. */
+    /**
+     * Returns the direct I/O block size of the cycle files in bytes, or 0 if they are written through the page cache. Valid once
+     * the first file has been prepared.
+     */
     public int directBytes()
     {
         return directBytes;
     }
 
     /**
-     * Gives the next file its name. When it is not ready the rest of it is prepared now: the caller waits, but what it
-     * appends lies on blocks that exist.
+     * Renames the next file to its final name. If the file is not ready, the call blocks while it is completed, so that appends
+     * always go to allocated blocks.
      *
-     * @param target name of the next file.
-     * @return false when there is none now; nothing was changed then.
+     * @param target final path of the next file.
+     * @return false if no next file is available; nothing has changed in that case.
      */
     boolean take(final Path target)
     {
@@ -155,7 +158,7 @@ public final class CyclePreparer implements AutoCloseable
         return null != file;
     }
 
-    /** The same, and leaves it open; null when there is none now. */
+    /** Like {@link #take(Path)}, but returns the open file, or null if no next file is available. */
     synchronized ThroughFile takeOpen(final Path target)
     {
         if (!prepareNow(true))
@@ -181,7 +184,7 @@ public final class CyclePreparer implements AutoCloseable
         }
     }
 
-    /** Completes the next file, without zeros if it is urgent. Returns false if that is not possible now. */
+    /** Completes the next file, skipping the zeros where possible if it is urgent. Returns false if that fails. */
     synchronized boolean prepareNow(final boolean isUrgent)
     {
         while (!ready)
@@ -273,7 +276,7 @@ public final class CyclePreparer implements AutoCloseable
         zeroBytes = cycleBytes;
         if (directBytes > 0)
         {
-            zeroBytes = BitUtil.align(cycleBytes, directBytes); // Its last block is written as a whole, too.
+            zeroBytes = BitUtil.align(cycleBytes, directBytes); // Direct I/O writes the last block in full too.
             filling.close();
             filling = FileChannel.open(fillingPath, StandardOpenOption.WRITE, ExtendedOpenOption.DIRECT);
         }
@@ -289,7 +292,7 @@ public final class CyclePreparer implements AutoCloseable
         ready = true;
     }
 
-    /** Gives the room back, for what others have to write. */
+    /** Deletes the incomplete file after a failure, so that other writers can use the space. */
     private void abandon(final IOException cause)
     {
         refusal.begin(cause, filledBytes);
@@ -301,14 +304,14 @@ public final class CyclePreparer implements AutoCloseable
         }
         catch (final IOException ignore)
         {
-            // The next attempt begins with that.
+            // The next attempt starts by deleting these files.
         }
     }
 
     @Override
     public synchronized void close()
     {
-        CloseHelper.quietClose(filling); // What counts was forced.
+        CloseHelper.quietClose(filling); // Safe to ignore errors: a completed file has already been fsynced.
         filling = null;
     }
 }

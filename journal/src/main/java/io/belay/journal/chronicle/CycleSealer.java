@@ -25,18 +25,18 @@ import io.belay.journal.disk.Disk;
 import org.agrona.concurrent.EpochClock;
 
 /**
- * Puts a summary beside each cycle file that is finished, and what the markets remember of their clients beside the
- * newest one, see {@link ClientsFileSchedule}. Of the housekeeping thread.
+ * Writes a summary for each finished cycle file, and the deduplication tables for some of them (see {@link ClientsFileSchedule}).
+ * Not thread-safe; runs on the housekeeping thread.
  * <p>
- * It waits until the first entry of the next file is on the disk. So a summary says not only that its own file is
- * whole, but also that another one follows: where that is gone, {@link LostEntry} knows.
+ * A summary is written only after the first entry of the next file is fsynced. It therefore proves both that its own file is
+ * complete and that another file follows. {@link LostEntry} uses this to detect that the following file has been lost.
  * <p>
  * A file written with direct I/O is digested and summarized from the {@link WriteCache} while it grows. Any other file is read
- * once it is finished, after an fsync that covers the queue's index pages. The sealer applies the entries to its own
+ * once it is finished, after an fsync that covers Chronicle Queue's index pages. The sealer applies the entries to its own
  * {@link Markets}, so a roll copies nothing and takes no lock.
  * <p>
- * The deduplication tables are durable before the summary is, and the earlier ones are deleted last. After a power cut, one of
- * the cycles with a summary therefore has complete tables.
+ * The deduplication tables are fsynced before the summary, and the previous tables are deleted last. After a power failure, one
+ * of the cycles with a summary therefore has complete tables.
  */
 public final class CycleSealer implements AutoCloseable
 {
@@ -54,8 +54,8 @@ public final class CycleSealer implements AutoCloseable
     private boolean isClientsDue;
     private boolean isClientsWritten;
     /**
-     * As they stood at the end of the cycle that was sealed last, for the next one to go on from. Read again for each file, the
-     * windows of a thousand markets were garbage that stopped the whole process for a tenth of a second.
+     * The state of the markets at the end of the last sealed cycle, from which the next cycle continues. Reloading it for each
+     * file would create enough garbage, with 1,000 markets, to pause the process for about 100 ms.
      */
     private Markets sealed;
     private int sealedCycle = SealedMarkets.NO_CYCLE;
@@ -91,7 +91,7 @@ public final class CycleSealer implements AutoCloseable
         return null == cache ? null : cache.find(cycle.cycle());
     }
 
-    /** The last cycle never has a summary. */
+    /** Returns the index of the oldest cycle without a summary. There always is one, because the last cycle has no summary. */
     private static int oldestUnsealed(final List<Cycle> cycles)
     {
         int index = 0;
@@ -104,8 +104,8 @@ public final class CycleSealer implements AutoCloseable
     }
 
     /**
-     * How far the oldest finished file without a summary was read: of its length when it is the only one, nothing when
-     * others wait too, and as much as can be when there is none.
+     * Returns the sealing progress in bytes, for pacing: how much of the finished file without a summary has been read. The
+     * result is 0 if more than one such file is waiting, and {@link Integer#MAX_VALUE} if none is.
      */
     public long doneBytes()
     {
@@ -120,13 +120,13 @@ public final class CycleSealer implements AutoCloseable
     }
 
     /**
-     * Continues with the oldest cycle that has no summary yet.
+     * Performs one step of sealing the oldest cycle that has no summary.
      *
-     * @param durableSequence of the journal.
-     * @param bytes           to read, about.
-     * @return false when there was none to seal.
-     * @throws IOException when the disk refused: the same is to be tried again later. Until then the journal lacks nothing:
-     *                     a file without its summary is read when the journal is opened.
+     * @param durableSequence last sequence that the journal has fsynced.
+     * @param bytes           approximate number of bytes to read.
+     * @return false if there was nothing to do.
+     * @throws IOException if an I/O operation failed; the caller retries later. No data is at risk meanwhile, because a file
+     *         without a summary is scanned when the journal is opened.
      */
     public boolean doWork(final long durableSequence, final int bytes) throws IOException
     {
@@ -161,7 +161,7 @@ public final class CycleSealer implements AutoCloseable
         }
         catch (final UncheckedIOException ex)
         {
-            close(); // It begins anew.
+            close(); // The next attempt reads the file from its start.
             throw ex.getCause();
         }
     }
@@ -194,7 +194,7 @@ public final class CycleSealer implements AutoCloseable
         return true;
     }
 
-    /** The walk changes them: where it fails, they are read anew. */
+    /** Returns the state of the markets before a cycle. The walk modifies that state, so it is reloaded if the walk fails. */
     private Markets marketsBefore(final List<Cycle> cycles, final int index) throws IOException
     {
         if (0 == index)
@@ -209,7 +209,7 @@ public final class CycleSealer implements AutoCloseable
         return null == known ? SealedMarkets.at(cycles, index - 1).markets() : known;
     }
 
-    /** What is in the file was promised. */
+    /** Fsyncs the file. A failure is fatal, because the file holds acknowledged entries. */
     private void force(final FileChannel channel) throws IOException
     {
         try
@@ -276,7 +276,7 @@ public final class CycleSealer implements AutoCloseable
         }
     }
 
-    /** Lets go of the file that is being read. */
+    /** Closes the file that is being read, if any. */
     @Override
     public void close()
     {

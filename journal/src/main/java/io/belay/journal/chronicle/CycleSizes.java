@@ -12,8 +12,8 @@ import io.belay.journal.CycleFile;
 import io.belay.journal.JournalConfig;
 
 /**
- * The sizes that retention counts for sealed files: the valid bytes, or the whole allocation if a format change ended the file
- * early. Thread-safe.
+ * Computes the sizes that retention counts for sealed files: the valid bytes, or the whole allocation if a format change ended
+ * the file early. Thread-safe.
  */
 final class CycleSizes
 {

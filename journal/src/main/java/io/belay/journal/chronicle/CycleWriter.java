@@ -7,21 +7,21 @@ import io.belay.wire.FrameBatch;
 import org.agrona.DirectBuffer;
 
 /**
- * Writes entries into cycle files, in the queue's format, and makes them durable. Of the journal's thread.
+ * Writes entries to cycle files in Chronicle Queue's format, and fsyncs them. Not thread-safe; used by the journal thread.
  */
 public interface CycleWriter extends AutoCloseable
 {
-    /** Whether an entry fits into what is left of the current file. */
+    /** Returns whether a message of this length fits into the rest of the current file. */
     boolean fits(int length);
 
     /**
-     * Goes on in a new file.
+     * Ends the current file and continues in a new one.
      *
-     * @return false when there is no room for it on the disk; nothing was changed then.
+     * @return false if the new file cannot be created, such as on a full disk; nothing has changed in that case.
      */
     boolean roll(int formatVersion, int nextCycle, long firstSequence, long synced, long createdMs) throws IOException;
 
-    /** Appends an entry that {@link #fits(int)}. */
+    /** Appends an entry, which must {@link #fits(int) fit}. */
     void write(long sequence, long synced, DirectBuffer buffer, int offset, int length) throws IOException;
 
     /** Appends the current frame of a batch as a WalFrame, which must fit. */
@@ -30,15 +30,15 @@ public interface CycleWriter extends AutoCloseable
         write(sequence, synced, batch.frame(), 0, batch.frameLength());
     }
 
-    /** Returns when all that was written is on the disk and can be found there. */
+    /** Blocks until everything written so far is fsynced, including the directory entry of a new file. */
     void force() throws IOException;
 
-    /** Ends the journal's last file and returns when all is on the disk. Nothing can be written after it. */
+    /** Writes the end-of-file marker to the current file and blocks until it is fsynced. No writes are allowed afterwards. */
     void seal() throws IOException;
 
     int cycle();
 
-    /** How much of the current file is written. */
+    /** Returns the number of bytes written to the current file. */
     int writtenBytes();
 
     Path path();

@@ -20,12 +20,12 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Writes entries in the queue's format by direct writes: a batch lies in memory until it is forced, then goes to the
- * file in one write that is on the disk when it returns. Of the journal's thread.
+ * Writes entries in Chronicle Queue's format without using Chronicle Queue. A batch is staged in memory until {@link #force()},
+ * and then written with one synchronous write. Not thread-safe; used by the journal thread.
  * <p>
- * The file's blocks were allocated before and read as zeros. No page is mapped, and no index, position or length of the file
- * has to be updated. Completed blocks are copied to the {@link WriteCache}. The last block is written again
- * with what comes next; its earlier bytes are the same then, so a tear in it harms nothing that was promised.
+ * The file's blocks are preallocated and read as zeros. No page is mapped, and no index, write position or file length has to be
+ * updated. Completed blocks are copied to the {@link WriteCache}. The last, partial block is written again with the following
+ * entries. Its earlier bytes do not change, so a torn write cannot corrupt acknowledged entries.
  * <pre>
  *   file   ...| block        | block        | block        | zeros
  *   stage     |== written ===|== new =======|= new |zeros  |
@@ -42,7 +42,7 @@ final class DirectCycleWriter implements CycleWriter
     private final Path directory;
     private final Disk disk;
     private final CyclePreparer preparer;
-    private final WriteCache cache; // Null without direct I/O: the page cache has the bytes then.
+    private final WriteCache cache; // Null without direct I/O, because the page cache then has the bytes.
     private final long journalId;
     private final int cycleBytes;
     private final int block;
@@ -58,7 +58,7 @@ final class DirectCycleWriter implements CycleWriter
     private int writtenOffset;
     private int forcedCycle;
 
-    /** Begins in a folder that holds no cycle file, with a next file prepared. The first thing must be a roll. */
+    /** Creates a writer for a directory that has no cycle file but a prepared next file. The first call must be a roll. */
     DirectCycleWriter(
         final Path directory,
         final JournalConfig config,
@@ -76,7 +76,7 @@ final class DirectCycleWriter implements CycleWriter
         block = Math.max(ThroughFile.BLOCK_MIN, preparer.directBytes());
         preamble = QueuePreamble.read();
 
-        // One block that was written before, one entry, and its end mark: an entry always fits into an empty stage.
+        // An empty stage must always fit one partly written block, one entry and the end-of-file marker.
         final int least = preamble.length + Envelope.alignedLength(config.entryBytesMax()) + 3 * block;
         final int length = BitUtil.align(Math.max(STAGE_BYTES_MIN, least), block);
         stageBytes = null == cache ? ThroughFile.alignedBuffer(length, block) : ThroughFile.contiguousBuffer(length);
@@ -132,7 +132,7 @@ final class DirectCycleWriter implements CycleWriter
         Envelope.encodeFrame(stage, claim(batch.frameLength()), sequence, synced, batch, crc);
     }
 
-    /** Starts a document for a message, and returns the index of its envelope in the stage. */
+    /** Starts a Chronicle Queue document for a message, and returns the index of its envelope in the stage. */
     private int claim(final int length) throws IOException
     {
         retireBlocks();
@@ -160,13 +160,13 @@ final class DirectCycleWriter implements CycleWriter
 
         if (forcedCycle != cycle)
         {
-            // The new file's name, and that of the one it was prepared under, which is no more.
+            // Makes the rename from the prepared name to the final name durable.
             disk.forceDirectory(directory);
             forcedCycle = cycle;
         }
     }
 
-    /** Writes the stage, with zeros up to a whole block. */
+    /** Writes the stage synchronously, padded with zeros to a whole block. */
     private void writeStage() throws IOException
     {
         disk.writeThrough(current, stageBytes.clear().limit(padStage()), stageOffset);
@@ -205,7 +205,7 @@ final class DirectCycleWriter implements CycleWriter
         return length;
     }
 
-    /** Ends the present file, if any, with the queue's end mark. */
+    /** Ends the current file, if any, with Chronicle Queue's end-of-file marker. */
     private void end() throws IOException
     {
         if (null != current)

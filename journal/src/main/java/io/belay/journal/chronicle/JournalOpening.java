@@ -32,7 +32,8 @@ import io.belay.journal.disk.MachineClock;
 import org.agrona.CloseHelper;
 
 /**
- * Opens a journal, step by step: lock, scan, recovery, a first file, the mark that it exists.
+ * Opens a journal: takes the lock, scans and recovers the existing files, starts a new file, and writes the identity file of a
+ * new journal.
  */
 public final class JournalOpening
 {
@@ -59,14 +60,14 @@ public final class JournalOpening
     }
 
     /**
-     * Opens a journal.
+     * Opens a journal, recovering it if necessary.
      *
-     * @param config   where it is and how large it may become.
-     * @param clock    of this machine.
-     * @param listener to tell what was lost.
-     * @param disk     that holds it.
-     * @param newId    turns a random number into the id of a new journal.
-     * @param maker    makes the journal of what was opened; when that throws, all is closed again.
+     * @param config   directory and size limits of the journal.
+     * @param clock    clocks of this machine.
+     * @param listener notified if deduplication state has been lost.
+     * @param disk     disk that holds the journal.
+     * @param newId    maps a random number to the id of a new journal.
+     * @param maker    creates the journal from the opened parts. If it throws, the parts are closed.
      * @param <T>      type of the journal.
      * @return the journal.
      */
@@ -121,7 +122,10 @@ public final class JournalOpening
         }
     }
 
-    /** So the machine tells of a mapped page that it cannot bring: a bad disk, or a full file system in memory. */
+    /**
+     * Translates the error that the JVM raises when a mapped page cannot be loaded (SIGBUS). The cause is a faulty disk, or a
+     * full in-memory file system such as tmpfs.
+     */
     private JournalException unreadable(final InternalError cause)
     {
         final String text =
@@ -151,14 +155,15 @@ public final class JournalOpening
         begin();
         if (null == identity)
         {
-            // Only now: from here on a journal without any readable file has lost something.
+            // Must follow the fsync of the first file: once the identity file exists, a journal without a readable cycle file
+            // counts as having lost data.
             new MarkFile(journalId, CycleFile.FORMAT_VERSION).write(paths.identity(), disk);
         }
 
         fillCatalog(sealed);
     }
 
-    /** Never 0, which means "none" in epochs. */
+    /** Returns a random id other than 0, which means "no journal" in an EpochStart. */
     private static long newJournalId()
     {
         final SecureRandom random = new SecureRandom();
@@ -182,7 +187,8 @@ public final class JournalOpening
             clock.wall(),
             disk);
 
-        // Before the queue is made: it maps files of its own, and a write to one on a full disk would kill the process.
+        // Must precede the creation of the Chronicle queue, which maps files of its own. On a full disk, a write to one of those
+        // would kill the process.
         if (!preparer.prepareNow(false))
         {
             throw new JournalFullException("journal " + paths.directory() + " cannot be opened: " +
@@ -207,8 +213,8 @@ public final class JournalOpening
     }
 
     /**
-     * A file that holds no entry was kept until now, so that a journal always had one. It is gone for good before retention
-     * deletes one behind it.
+     * Fills the catalog, and deletes cycle files without entries. These are kept until the new file exists, so that the journal
+     * always has a file. The deletion is fsynced before retention can delete a later file.
      */
     private void fillCatalog(final List<Cycle> sealed) throws IOException
     {

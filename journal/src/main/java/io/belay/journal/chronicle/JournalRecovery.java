@@ -21,15 +21,17 @@ import io.belay.journal.cycle.CycleName;
 import io.belay.journal.disk.Disk;
 
 /**
- * Clears the queue's folder before a journal is opened, so that the queue begins in an empty one, always: whatever lay
- * there is moved among the sealed files first.
+ * Empties the queue directory before a journal is opened, so that writing always starts in an empty directory. The cycle files
+ * found there are first moved to the directory of recovered files.
  * <p>
- * After a power cut the queue looks healthy and is not: what it appends can land behind a hole. So a file that an
- * earlier process has written is never appended to. A whole file that ends with its end mark is kept as it is. Of any
- * other the valid prefix is copied into a new file and the end mark is put behind it. A file gets its second name, that
- * name is forced, and only then the first one goes: so it is in one of the two folders at any moment, also where a
- * rename across folders is no single step, and a recovery that is cut is simply done again. The original of a copied
- * file stays, as {@code .replaced}, until the journal was once more found whole.
+ * After a power failure Chronicle Queue cannot detect a gap in a file, and may append after it. A file written by an earlier
+ * process is therefore never appended to. An intact file that ends with the end-of-file marker is kept as it is. For any other
+ * file, the valid prefix is copied to a new file and the marker is added.
+ * <p>
+ * A file is moved by creating a hard link, fsyncing the directory, and only then deleting the old name. The file is thus in at
+ * least one of the two directories at all times, even where a rename across directories is not atomic, and an interrupted
+ * recovery can be repeated. The original of a copied file is kept with the suffix {@code .replaced} until the next successful
+ * scan.
  */
 final class JournalRecovery
 {
@@ -49,10 +51,10 @@ final class JournalRecovery
     }
 
     /**
-     * Empties the queue's folder.
+     * Empties the queue directory.
      *
-     * @param scan of the journal.
-     * @return the journal's cycles, every one sealed and on the disk.
+     * @param scan result of scanning the journal.
+     * @return the journal's cycles, each ended with the end-of-file marker and fsynced.
      */
     List<Cycle> run(final JournalScan scan) throws IOException
     {
@@ -74,8 +76,8 @@ final class JournalRecovery
     }
 
     /**
-     * Rests behind a hole go before the file with the hole gets its end mark, and the newest goes first: wherever this is cut,
-     * no file seems to be missing before one that is still there.
+     * Deletes the leftover files after the end of the valid prefix. They are deleted newest first, and before the last valid file
+     * gets its end-of-file marker, so that an interruption never makes a file appear to be missing before one that still exists.
      */
     private void dropRests(final List<Path> rests) throws IOException
     {
@@ -91,7 +93,7 @@ final class JournalRecovery
         final Path target = cycles.resolve(cycle.path().getFileName());
         if (cycle.isSealed())
         {
-            // The process may have died before it forced what it wrote, and the machine lived on.
+            // The process may have died before its fsync, leaving the data only in the page cache.
             try (FileChannel channel = FileChannel.open(cycle.path(), StandardOpenOption.WRITE))
             {
                 channel.truncate(cycle.endOffset() + (long)CycleMap.TRAILER);
@@ -120,7 +122,7 @@ final class JournalRecovery
         return target;
     }
 
-    /** A file among the sealed ones that lost its end mark gets it back. */
+    /** Restores the end-of-file marker of a previously recovered file that has lost it. */
     private Path repair(final ScannedCycle cycle) throws IOException
     {
         if (!cycle.isSealed())
@@ -185,7 +187,10 @@ final class JournalRecovery
         }
     }
 
-    /** What is left are prepared files, files that hold nothing valid, and the queue's own metadata. */
+    /**
+     * Deletes what is left: old names of moved files, prepared files, files without valid content, and Chronicle Queue's
+     * metadata.
+     */
     private static void deleteAll(final Path directory) throws IOException
     {
         deleteIn(directory, "");

@@ -23,13 +23,12 @@ import io.belay.journal.cycle.SealedMarkets;
 import io.belay.wire.Entry;
 
 /**
- * Finds the longest valid prefix of a journal, and refuses when something is missing that was once on the disk. It
- * only reads.
+ * Finds the longest valid prefix of a journal, and fails if data that was once fsynced is missing. Does not modify any file.
  * <p>
- * For a sealed file its summary stands, see {@link SealedFiles}. Any other file is walked from its start to its end
- * mark, to its first defect, or to where nothing was written yet. Behind that place, the <i>hole</i>, nothing counts
- * any more: either {@link LostEntry} finds a proof that an entry which may have been acknowledged is missing there, and
- * the journal is refused, or what lies behind was promised to nobody, and is dropped.
+ * A sealed file is represented by its summary, see {@link SealedFiles}. Any other file is read from its start to its end-of-file
+ * marker, its first invalid record, or its unwritten space. The valid prefix ends at the first gap. If {@link LostEntry} finds
+ * proof that an entry which may have been acknowledged is missing there, the journal cannot be opened. Otherwise the data after
+ * the gap was never acknowledged, and is discarded.
  */
 public final class JournalScan
 {
@@ -57,17 +56,17 @@ public final class JournalScan
         this.files = files;
         this.sealed = sealed;
         this.journalId = null == identity ? 0 : identity.first();
-        this.hasJournalId = 0 != journalId; // No journal has that id.
+        this.hasJournalId = 0 != journalId; // 0 is never a journal id.
     }
 
     /**
-     * Scans.
+     * Scans a journal.
      *
-     * @param paths        of the journal.
-     * @param checkedBytes how many bytes of the newest sealed files to read.
-     * @return what there is.
-     * @throws CorruptJournalException when data is missing that was on the disk.
-     * @throws NewerFormatException    when a newer program wrote a file.
+     * @param paths        locations of the journal's files.
+     * @param checkedBytes how many bytes of the newest sealed files to verify.
+     * @return the result of the scan.
+     * @throws CorruptJournalException if data that was fsynced is missing.
+     * @throws NewerFormatException if a file has a newer format than this version supports.
      */
     public static JournalScan of(final JournalPaths paths, final long checkedBytes) throws IOException
     {
@@ -99,7 +98,7 @@ public final class JournalScan
         }
     }
 
-    /** Takes in the next file; false at the hole. */
+    /** Scans one file. Returns false if the valid prefix ends at or in this file. */
     private boolean take(final int index) throws IOException
     {
         final Path path = files.get(index);
@@ -175,7 +174,8 @@ public final class JournalScan
         {
             if (cycles.stream().allMatch(ScannedCycle::isEmpty))
             {
-                return beginWith(file); // Files without an entry go when a journal is opened, and a cut may bring them back.
+                // Empty files are deleted when a journal is opened, but may reappear after a power failure.
+                return beginWith(file);
             }
 
             throw new CorruptJournalException("sequences " + nextSequence + " to " + (file.firstSequence() - 1) +
@@ -186,7 +186,7 @@ public final class JournalScan
         return stopAt(file.path(), 0);
     }
 
-    /** Takes the file for the one with the oldest entry, unless there was an older one; always true. */
+    /** Accepts a file as the start of the journal and returns true, or throws if older files are missing. */
     private boolean beginWith(final CycleFile file) throws IOException
     {
         final String loss = Retained.read(paths).lossBefore(file, paths);
@@ -225,7 +225,9 @@ public final class JournalScan
             stopAt(file.path(), cursor.offset());
     }
 
-    /** Whether only the end mark is missing: the next file itself says that nothing else is. */
+    /**
+     * Returns whether the next file starts with the expected sequence, which proves that only the end-of-file marker is missing.
+     */
     private boolean doesNextFollow(final int index) throws IOException
     {
         if (index + 1 == files.size())
@@ -239,13 +241,13 @@ public final class JournalScan
         }
     }
 
-    /** A settled file ends right behind its end mark. */
+    /** Returns whether only the end-of-file marker is invalid. A recovered file ends directly after that marker. */
     private boolean isOnlyEndMarkBad(final CycleFile file, final CycleCursor cursor)
     {
         return paths.isSettled(file.path()) && file.length() - cursor.nextOffset() <= TRAILER;
     }
 
-    /** What comes next cannot be read; always false. */
+    /** Records where the valid prefix ends, and returns false. */
     private boolean stopAt(final Path path, final int offset)
     {
         hole = new LostEntry(path, offset, missingSequence());
@@ -253,7 +255,7 @@ public final class JournalScan
         return false;
     }
 
-    /** All files were read to their ends. */
+    /** Returns the end of the valid prefix when every file could be read to its end. */
     private LostEntry end()
     {
         return isEmpty() ? new LostEntry(paths.directory(), 0, 0) :
@@ -294,13 +296,13 @@ public final class JournalScan
         return cycles.get(cycles.size() - 1);
     }
 
-    /** The valid files, oldest first; files behind the hole are not among them. */
+    /** Returns the files of the valid prefix, oldest first. */
     List<ScannedCycle> cycles()
     {
         return cycles;
     }
 
-    /** What lies behind the hole in the folder of the last run, and was promised to nobody. */
+    /** Returns the files in the queue directory that follow the valid prefix. They hold no acknowledged entries. */
     List<Path> rests()
     {
         final List<Path> rests = new ArrayList<>(files);
@@ -310,19 +312,19 @@ public final class JournalScan
         return rests;
     }
 
-    /** Number of the cycle beside which the clients' windows were found; {@link SealedMarkets#NO_CYCLE} without one. */
+    /** Returns the cycle whose deduplication tables were loaded, or {@link SealedMarkets#NO_CYCLE} if there is none. */
     int clientsCycle()
     {
         return clientsCycle;
     }
 
-    /** Whether more of the clients would be remembered had nothing been deleted or damaged. */
+    /** Returns whether the deduplication tables are incomplete, because files were deleted or are corrupt. */
     boolean isForgetful()
     {
         return isForgetful;
     }
 
-    /** Every market at the end of the valid prefix. */
+    /** Returns the state of every market at the end of the valid prefix. */
     Markets markets()
     {
         return markets;
@@ -343,7 +345,7 @@ public final class JournalScan
         return nextSequence - 1;
     }
 
-    /** The highest number that any file has taken, valid or not. */
+    /** Returns the highest cycle number of any file, valid or not. */
     int lastCycle()
     {
         return files.isEmpty() ? 0 : CycleName.parse(files.get(files.size() - 1), CycleName.SUFFIX);

@@ -24,11 +24,11 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Writes entries through the queue's own appender, into mapped files, and forces exactly what it wrote. Of the journal's
- * thread.
+ * Writes entries through Chronicle Queue's appender into memory-mapped files, and fsyncs exactly the written range. Not
+ * thread-safe; used by the journal thread.
  * <p>
- * The queue never syncs ({@link SyncMode#NONE}), never rolls by itself (its clock is ours) and never allocates: an
- * entry is written only where the file was filled with zeros before.
+ * Chronicle Queue never fsyncs ({@link SyncMode#NONE}), never rolls on its own (this class supplies its clock) and never
+ * allocates blocks: entries are written only where the file has been filled with zeros.
  */
 final class QueueCycleWriter implements CycleWriter
 {
@@ -52,7 +52,7 @@ final class QueueCycleWriter implements CycleWriter
     private int endOffset;
     private int forcedCycle;
 
-    /** Opens the queue in a folder that holds no cycle file. The first thing must be a roll. */
+    /** Opens the queue in a directory that has no cycle file. The first call must be a roll. */
     QueueCycleWriter(
         final Path directory,
         final JournalConfig config,
@@ -66,8 +66,8 @@ final class QueueCycleWriter implements CycleWriter
         this.journalId = journalId;
         this.cycleBytes = config.cycleBytes();
 
-        // It holds a lock by process id, which another process may have by now, and after a power cut only zeros. The
-        // journal's own lock is held, and the queue makes it anew at once.
+        // The metadata file holds a lock by process id, which another process may have reused, and may be all zeros after a power
+        // failure. Deleting it is safe: the journal lock is held, and Chronicle Queue recreates the file at once.
         Files.deleteIfExists(directory.resolve(METADATA));
         queue = SingleChronicleQueueBuilder.binary(directory)
             .rollCycle(CycleName.SECONDS)
@@ -77,7 +77,7 @@ final class QueueCycleWriter implements CycleWriter
             .checkInterrupts(false)
             .build();
         appender = queue.createAppender();
-        appender.singleThreadedCheckDisabled(true); // Opened on one thread, used on another, never on two at once.
+        appender.singleThreadedCheckDisabled(true); // Opened on one thread and used on another, but never concurrently.
     }
 
     private long timeMs()
@@ -85,7 +85,7 @@ final class QueueCycleWriter implements CycleWriter
         return CycleName.timeMs(cycle);
     }
 
-    /** The queue's own index and end mark take room too. */
+    /** Also leaves space for Chronicle Queue's index and end-of-file marker. */
     @Override
     public boolean fits(final int length)
     {
@@ -114,7 +114,7 @@ final class QueueCycleWriter implements CycleWriter
         cycle = nextCycle;
         endOffset = 0;
 
-        // The queue ends the old file, takes the prepared one and writes its own header and first index.
+        // On this write, Chronicle Queue ends the old file, opens the prepared one, and writes its own header and first index.
         final int length = header.encode(journalId, formatVersion, nextCycle, firstSequence, createdMs);
         put(firstSequence - 1, synced, header.buffer(), 0, length);
 
@@ -191,7 +191,7 @@ final class QueueCycleWriter implements CycleWriter
 
         if (forcedCycle != cycle)
         {
-            // The new file's name, and that of the one it was prepared under, which is no more.
+            // Makes the rename from the prepared name to the final name durable.
             disk.forceDirectory(directory);
             forcedCycle = cycle;
         }

@@ -7,8 +7,8 @@ import java.util.HexFormat;
 import java.util.List;
 
 /**
- * What the queue writes before the first entry of a cycle file: its own header and first index. They are the same in
- * each file, so they are kept as a resource: to have a queue write them took a second of each start.
+ * The bytes that Chronicle Queue writes before the first entry of a cycle file: its header and first index. They are the same in
+ * every file, and are loaded from a resource because generating them with Chronicle Queue would add a second to each start.
  */
 public final class QueuePreamble
 {
@@ -22,7 +22,7 @@ public final class QueuePreamble
     }
 
     /**
-     * @return the bytes before the first entry.
+     * Returns the bytes that precede the first entry.
      */
     public static byte[] read() throws IOException
     {

@@ -18,11 +18,11 @@ import io.belay.journal.disk.Disk;
 import io.belay.journal.disk.MachineClock;
 
 /**
- * Deletes whole sealed files, oldest first, when the journal is too large or they are too old. Of the housekeeping
- * thread, but for {@link #newHolder(String)}.
+ * Deletes sealed files, oldest first, when the journal exceeds its size limit or the files exceed the age limit. Runs on the
+ * housekeeping thread; only {@link #newHolder(String)} and {@link #heldBytes} may be called from other threads.
  * <p>
- * A file goes only when the one after it has a summary too, and a later one the clients' windows: these carry on what
- * was known of each market.
+ * A file is deleted only if the next file has a summary too, and a later file has the deduplication tables. These preserve the
+ * state of each market.
  */
 public final class Retention
 {
@@ -30,7 +30,7 @@ public final class Retention
     private final JournalPaths paths;
     private final long journalId;
     private final long bytesMax;
-    private final SealedAges ages; // Null when files may become as old as they will.
+    private final SealedAges ages; // Null if there is no age limit.
     private final CycleSizes sizes;
     private final Disk disk;
     private final Collection<EntryHolder> holders = new CopyOnWriteArrayList<>();
@@ -55,19 +55,19 @@ public final class Retention
         ages = 0 == ageMaxMs ? null : new SealedAges(clock, paths, disk, journalId, ageMaxMs);
     }
 
-    /** Never deletes what the new holder holds. */
+    /** Creates a holder, which prevents the deletion of the entries that it retains. */
     public EntryHolder newHolder(final String name)
     {
         return new EntryHolder(name, holders);
     }
 
-    /** The same, while no more than so many bytes are due to go. */
+    /** Creates a holder that is honoured only while at most {@code bytesMax} bytes are due for deletion. */
     public EntryHolder newHolder(final String name, final long bytesMax)
     {
         return new EntryHolder(name, holders, bytesMax);
     }
 
-    /** Returns the size of the files from a sequence on that would be deleted if nobody held them. Thread-safe. */
+    /** Returns the size of the files from a sequence onward that would be deleted if no holder retained them. Thread-safe. */
     public long heldBytes(final long fromSequence)
     {
         final long toSequence = dueSequence;
@@ -86,10 +86,10 @@ public final class Retention
     }
 
     /**
-     * Deletes the oldest file when it must go.
+     * Deletes the oldest file if it is due for deletion.
      *
-     * @return the summary of the file deleted, or null.
-     * @throws IOException when the disk refused: the same is to be tried again later.
+     * @return the summary of the deleted file, or null if none was deleted.
+     * @throws IOException if an I/O operation failed; the caller retries later.
      */
     public CycleSummary deleteOldest() throws IOException
     {
@@ -109,7 +109,7 @@ public final class Retention
         return summary;
     }
 
-    /** Before the journal is closed. */
+    /** Persists the file ages. Must be called before the journal is closed. */
     public void stop()
     {
         if (null != ages)
@@ -119,8 +119,9 @@ public final class Retention
     }
 
     /**
-     * Says on the disk where the journal will begin, then tells readers, then the file goes, then its summary: a cut may leave
-     * what the mark gives up, and never the journal without it, and a summary alone is nothing.
+     * Starts deleting the oldest file if it is due. The order is: fsync the new first sequence to the retention marker, remove
+     * the file from the catalog that readers use, delete the file, delete its summary. After a crash, files before the marker may
+     * remain, but no file is missing without the marker accounting for it. A summary without its file is harmless.
      */
     private boolean retire() throws IOException
     {
@@ -149,7 +150,7 @@ public final class Retention
         return holders.stream().anyMatch((holder) -> holder.isHolding(sequence, dueBytes));
     }
 
-    /** Of the oldest files, as many as must go: until the rest is neither too large nor too old. */
+    /** Returns the size of the oldest files that must be deleted for the rest to be within the size and age limits. */
     private long dueBytes(final List<Cycle> cycles, final long tooOldUpTo)
     {
         if (0 == bytesMax && 0 == tooOldUpTo)

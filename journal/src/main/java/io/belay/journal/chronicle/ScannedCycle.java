@@ -6,15 +6,15 @@ import io.belay.journal.Cycle;
 import io.belay.journal.CycleSummary;
 
 /**
- * What a scan found in one cycle file.
+ * The result of scanning one cycle file.
  *
- * @param path          of the file.
- * @param cycle         its number.
- * @param firstSequence of its first entry.
- * @param lastSequence  of its last valid entry, one less than the first when there is none.
- * @param endOffset     where its valid prefix ends.
- * @param isSealed      whether the end mark follows the valid prefix.
- * @param summary       that vouches for the file, or null when its entries were read.
+ * @param path          path of the file.
+ * @param cycle         cycle number.
+ * @param firstSequence sequence of the first entry.
+ * @param lastSequence  sequence of the last valid entry, or {@code firstSequence - 1} if there is none.
+ * @param endOffset     offset at which the valid prefix ends.
+ * @param isSealed      whether the end-of-file marker follows the valid prefix.
+ * @param summary       the summary that the scan relied on, or null if the scan read the entries instead.
  */
 record ScannedCycle(
     Path path,

@@ -13,15 +13,15 @@ import io.belay.journal.disk.MachineClock;
 import io.belay.journal.disk.NumberFile;
 
 /**
- * How long ago files were sealed, by the time that has passed since. Of the housekeeping thread.
+ * Tracks how long ago files were sealed, for retention by age. Not thread-safe; runs on the housekeeping thread.
  * <p>
- * The wall clock may have been wrong when a file was sealed, may be wrong now, and is put right at any time. So time is
- * counted by the machine's other clock, which nobody sets, also while no process had the journal open. Only how long
- * the machine itself was off is taken from the wall clock, once that has had time to be put right after the start.
+ * The wall clock may have been wrong when a file was sealed, may be wrong now, and may be corrected at any time. Ages are
+ * therefore measured with the machine's monotonic clock, which also runs while no process has the journal open. Only the downtime
+ * of the machine is taken from the wall clock, after that clock has had time to synchronize following the boot.
  * <p>
- * A mark says up to which sequence all was sealed at a time. There are few, however many files there are: what was sealed
- * shortly after a mark moves that one on, so a file may go later than it could, by a small share of the age, and never
- * earlier.
+ * A checkpoint records that everything up to a sequence was sealed by a certain time. The number of checkpoints is bounded,
+ * whatever the number of files: a file sealed shortly after a checkpoint advances that checkpoint. So a file may be deleted late,
+ * by a small fraction of the age limit, but never early.
  */
 final class SealedAges
 {
@@ -37,16 +37,16 @@ final class SealedAges
     private final Disk disk;
     private final long journalId;
     private final long ageMaxNs;
-    private final List<Mark> marks = new ArrayList<>(); // The oldest first.
+    private final List<Mark> marks = new ArrayList<>(); // Oldest first.
     private boolean isLoaded;
     private boolean isWritten = true;
     private long writtenLeadMs;
     private long nextWriteNs;
     private long loadedNs;
     private long loadedSequence;
-    private long offSinceMs; // 0 when the machine was not off, or that was counted.
+    private long offSinceMs; // 0 if the machine was not rebooted, or its downtime has been added.
 
-    /** Up to a sequence all was sealed at a time of the clock that only passes. */
+    /** Records that all entries up to a sequence were sealed by a time on the monotonic clock. */
     private record Mark(long sequence, long ns)
     {
     }
@@ -65,7 +65,7 @@ final class SealedAges
         ageMaxNs = TimeUnit.MILLISECONDS.toNanos(ageMaxMs);
     }
 
-    /** Looks at what was sealed since the last time, and answers up to which sequence all is too old. */
+    /** Records newly sealed files, and returns the sequence up to which all entries exceed the age limit, or 0. */
     long tooOldUpTo(final List<Cycle> cycles)
     {
         final long nowNs = clock.passing().nanoTime();
@@ -151,7 +151,7 @@ final class SealedAges
         writtenLeadMs = numbers[3] - TimeUnit.NANOSECONDS.toMillis(numbers[2]);
     }
 
-    /** By how much the wall clock is ahead of the other one: that changes only when it is set. */
+    /** Returns the offset of the wall clock from the monotonic clock, which changes only when the wall clock is set. */
     private long leadMs(final long nowNs)
     {
         return clock.wall().time() - TimeUnit.NANOSECONDS.toMillis(nowNs);
@@ -173,16 +173,17 @@ final class SealedAges
     }
 
     /**
-     * For files that were sealed before their ages were kept: by what the wall clock said at each of them, compared with
-     * the last of them and not with now. Of a file that it was ahead or behind for alone, the others know better.
+     * Estimates the ages of files that were sealed while ages were not being tracked. Uses the wall-clock times in their
+     * summaries, relative to the newest file instead of the current time. If the clock was wrong for a single file, the times of
+     * the other files bound the error.
      */
     private void estimate(final List<Cycle> cycles, final long nowNs)
     {
         final List<CycleSummary> sealed =
             cycles.stream().map(Cycle::summary).takeWhile((summary) -> null != summary).toList();
         final int count = sealed.size();
-        final long[] latest = new long[count]; // That any file up to this one names.
-        final long[] earliest = new long[count]; // That any file from this one on names.
+        final long[] latest = new long[count]; // Latest sealing time of the files up to each index.
+        final long[] earliest = new long[count]; // Earliest sealing time of the files from each index on.
         for (int i = 0; i < count; i++)
         {
             latest[i] = Math.max(sealed.get(i).sealedMs(), 0 == i ? 0 : latest[i - 1]);
@@ -215,7 +216,7 @@ final class SealedAges
         isWritten = false;
     }
 
-    /** Keeps what is known for the next life, as far as the disk takes it: without it files would only stay longer. */
+    /** Persists the ages for the next process. Best effort: if the write fails, files are only retained for longer. */
     void write()
     {
         write(clock.passing().nanoTime());
@@ -223,7 +224,8 @@ final class SealedAges
 
     private void write(final long nowNs)
     {
-        // By the wall clock's time in the file it is told how long the machine was off, so it must be the right one.
+        // The wall-clock time in the file is used to compute the machine's downtime, so the file is rewritten when that clock is
+        // set.
         final long leadMs = leadMs(nowNs);
         final boolean isRight = isWritten && Math.abs(leadMs - writtenLeadMs) < LEAD_CHANGE_MS;
         if (!isLoaded || isRight || 0 != offSinceMs)
@@ -251,7 +253,7 @@ final class SealedAges
         }
         catch (final IOException ex)
         {
-            isWritten = false; // And is tried again.
+            isWritten = false; // A later call retries.
         }
     }
 }

@@ -13,9 +13,9 @@ import io.belay.journal.cycle.CycleMap;
 import io.belay.journal.cycle.SummaryFile;
 
 /**
- * Tells of which sealed files a scan may believe the summary. Every summary is checked against its own checksum and its
- * file's header; the newest files, as many as the limit allows, are read to their ends besides, since those are what a
- * replica that lags behind will ask for. Damage in an older one is found by who reads it, and by `belay verify`.
+ * Decides for which sealed files a scan may rely on the summary. Every summary is validated against its own checksum and its
+ * file's header. The newest files, up to a size limit, are also read in full, because a lagging replica will request those.
+ * Corruption in an older file is detected when the file is read, and by {@code belay verify}.
  */
 final class SealedFiles
 {
@@ -28,7 +28,7 @@ final class SealedFiles
         this.firstChecked = firstChecked;
     }
 
-    /** Chooses those that will be read: the newest, up to a number of bytes. */
+    /** Selects the files to read in full: the newest ones, up to {@code checkedBytes} in total. */
     static SealedFiles of(final List<Path> files, final long checkedBytes) throws IOException
     {
         long remaining = checkedBytes;
@@ -43,12 +43,12 @@ final class SealedFiles
     }
 
     /**
-     * The summary that stands for a file.
+     * Returns the summary that a scan may use instead of reading a file.
      *
-     * @param index of the file.
-     * @param file  that is open, with a good header.
-     * @return the summary, or null when the file must be walked: it is the last, whose end is to be looked at, it has
-     * no whole summary of its own, or it does not hold what the summary says.
+     * @param index index of the file.
+     * @param file  the open file, which has a valid header.
+     * @return the summary, or null if the file must be read: because it is the last file, has no intact summary of its own, or
+     *         does not match its summary.
      */
     CycleSummary vouching(final int index, final CycleFile file) throws IOException
     {
@@ -60,7 +60,10 @@ final class SealedFiles
         return isItsOwn && (index < firstChecked || isWhole(file, summary)) ? summary : null;
     }
 
-    /** The file is cut behind its end mark one day, so that one is looked for where the summary says. */
+    /**
+     * Checks for the end-of-file marker at the offset that the summary gives. The file's length cannot be used, because the file
+     * is truncated after the marker only by the next recovery.
+     */
     private static boolean isEndMarked(final CycleFile file, final CycleSummary summary)
     {
         final long end = summary.bytesLength() - CycleMap.TRAILER;

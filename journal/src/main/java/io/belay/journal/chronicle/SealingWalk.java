@@ -25,8 +25,9 @@ import org.agrona.DirectBuffer;
 import org.agrona.collections.Long2ObjectHashMap;
 
 /**
- * Reads a cycle file from start to end, a piece at a time, and applies its entries to the markets as they were before it. With a
- * {@link WriteCache} it follows the writer through a file that is still growing. Used by the housekeeping thread.
+ * Reads a cycle file from start to end, one chunk at a time, and applies its entries to the markets' state from before that file.
+ * With a {@link WriteCache} it follows the writer through a file that is still growing. Not thread-safe; used by the housekeeping
+ * thread.
  */
 final class SealingWalk implements AutoCloseable
 {
@@ -50,7 +51,9 @@ final class SealingWalk implements AutoCloseable
     }
 
     /**
-     * @param cached null if the file is finished and not in the cache.
+     * Opens a file for sealing.
+     *
+     * @param cached the file's recently written blocks, or null if the file is finished and not in the cache.
      */
     static SealingWalk open(final Path path, final int directBytes, final WriteCache.CachedFile cached, final Markets before)
         throws IOException
@@ -67,7 +70,7 @@ final class SealingWalk implements AutoCloseable
         return new SealingWalk(file, cached, before);
     }
 
-    /** Returns whether a cached file has a piece to read from an offset. The first piece contains the whole header. */
+    /** Returns whether a cached file has a chunk to read from an offset. The first chunk contains the whole header. */
     static boolean hasPiece(final WriteCache.CachedFile cached, final int offset)
     {
         return cached.isComplete() || cached.length() - offset >= Pace.LARGE_BYTES;
@@ -79,10 +82,10 @@ final class SealingWalk implements AutoCloseable
     }
 
     /**
-     * Goes on.
+     * Reads the next chunk of the file.
      *
-     * @param bytes to read, about.
-     * @return whether the end was reached.
+     * @param bytes approximate number of bytes to read.
+     * @return whether the end of the file was reached.
      */
     boolean step(final int bytes)
     {
@@ -144,19 +147,19 @@ final class SealingWalk implements AutoCloseable
         shares.computeIfAbsent(Entry.marketId(buffer, offset), id -> new Share()).onEntries(buffer, offset, entries);
     }
 
-    /** How far it has come in the file. */
+    /** Returns the offset that the walk has reached. */
     int doneBytes()
     {
         return cursor.offset();
     }
 
-    /** As they stand where the walk has come to. */
+    /** Returns the state of the markets at the offset that the walk has reached. */
     Markets markets()
     {
         return markets;
     }
 
-    /** After the last step. */
+    /** Builds the file's summary. Valid only after {@link #step} has returned true. */
     CycleSummary summary(final long nowMs)
     {
         final int end = cursor.offset() + CycleMap.TRAILER;
@@ -206,7 +209,7 @@ final class SealingWalk implements AutoCloseable
         file.close();
     }
 
-    /** What one market has in one cycle. */
+    /** Statistics of one market's entries in this cycle. */
     private static final class Share
     {
         private long firstPosition;

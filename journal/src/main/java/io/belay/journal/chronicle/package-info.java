@@ -1,29 +1,31 @@
 /**
- * The journal that writes: how it is opened and recovered, how entries get into its files, and what is done in the
- * background. {@link io.belay.journal.ChronicleJournal} puts the parts together.
+ * The write side of the journal: opening, recovery, appending to cycle files, and background maintenance. Begin reading at
+ * {@link io.belay.journal.ChronicleJournal}, which assembles these classes.
  * <p>
- * What a promise rests on, in the order in which it happens:
+ * Durability rests on these steps, in the order in which they happen:
  * <ol>
- * <li>{@code CyclePreparer} reserves the blocks of the next file, so that no append and no sync allocates a block.</li>
- * <li>{@code CycleWriter} appends in the queue's format, but never past what was prepared, says itself when to go on in
- * the next file, and makes durable exactly what was written: from offset 0 in a new file, the end mark of an old one,
- * the directory when a name changed. The queue's own sync is never used.</li>
- * <li>{@code CycleSealer} puts a summary beside each finished file; {@code Retention} deletes old ones.</li>
- * <li>{@code JournalScan} finds the valid prefix when a journal is opened and refuses when acknowledged data is
- * missing; {@code JournalRecovery} then empties the queue's folder. Whole files are kept by hard link and the valid
- * prefix of any other is copied, so a recovery that is cut is done again. The queue is never given a file that another
- * process wrote, whether that one stopped in order or not: it cannot append behind a hole that it cannot see.</li>
+ * <li>{@code CyclePreparer} preallocates the next file, so that neither an append nor an fsync allocates a block.</li>
+ * <li>{@code CycleWriter} appends in Chronicle Queue's format, never beyond the preallocated range. Belay, not Chronicle Queue,
+ *     decides when to roll to the next file. The writer fsyncs exactly what was written: a new file from offset 0, the
+ *     end-of-file marker of the previous file, and the directory after a rename. Chronicle Queue's own sync is never used.</li>
+ * <li>{@code CycleSealer} writes a summary for each finished file, and {@code Retention} deletes old files.</li>
+ * <li>When a journal is opened, {@code JournalScan} finds the valid prefix, and fails if acknowledged data is missing.
+ *     {@code JournalRecovery} then empties the queue directory. It keeps complete files by hard link and copies the valid prefix
+ *     of any other file, so an interrupted recovery can be repeated. Chronicle Queue is never given a file that an earlier
+ *     process wrote, even after a clean shutdown, because it would append after a gap that it cannot detect.</li>
  * </ol>
- * There are two ways into the same files, and each recovers what the other left. {@code QueueCycleWriter} lets the
- * queue's appender write into mapped files, which are then forced ({@code CycleMap}). {@code DirectCycleWriter} keeps a
- * batch in memory until it is forced, and then writes it past the page cache in one synchronous write; the bytes before
- * the first entry are those that a queue wrote ({@code QueuePreamble}), so the queue's tailer reads these files too.
  * <p>
- * Opening checks what its truth depends on: all headers and summaries, every entry of a file without a summary, and of
- * the newest sealed files as many bytes as {@link io.belay.journal.JournalConfig#checkedBytes()} says. What only
- * {@code belay verify} finds, as damage in an older sealed file, keeps no node from starting.
+ * There are two write modes. They use the same file format, and each recovers the files of the other. {@code QueueCycleWriter}
+ * writes through Chronicle Queue's appender into memory-mapped files, and fsyncs them through a {@code CycleMap}.
+ * {@code DirectCycleWriter} buffers a batch in memory until the fsync, and then writes it with one synchronous direct I/O write.
+ * It starts each file with the bytes that Chronicle Queue would write ({@code QueuePreamble}), so a Chronicle Queue tailer can
+ * read these files too.
  * <p>
- * When there is no room for a next file, the second half of the present one is for what is on its way
- * ({@link io.belay.journal.Journal#hasRoom()}): whoever sends more can be told that it was not appended.
+ * Opening a journal checks only what correctness depends on: all headers and summaries, every entry of the files that have no
+ * summary, and up to {@link io.belay.journal.JournalConfig#checkedBytes()} bytes of the newest sealed files. Corruption that only
+ * {@code belay verify} finds, such as in an older sealed file, does not prevent a node from starting.
+ * <p>
+ * If there is no free space for the next file, the second half of the current file is reserved for entries that are already in
+ * flight ({@link io.belay.journal.Journal#hasRoom()}). New appends can then be rejected before they are written.
  */
 package io.belay.journal.chronicle;

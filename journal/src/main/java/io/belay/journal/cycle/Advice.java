@@ -1,11 +1,11 @@
 package io.belay.journal.cycle;
 
 /**
- * What an operator should do about a journal that is damaged, in words that lose nothing which was acknowledged.
+ * Remedies for the messages about a corrupt journal. An operator who follows them loses no acknowledged data.
  */
 public final class Advice
 {
-    /** After data was found missing or wrong. */
+    /** The remedy when data is known to be missing or corrupt. */
     public static final String SAVE = "Delete nothing: move the node's directory away and run `belay verify` on it. " +
         "Run `belay verify` on the other node's journal, too; when that one is whole and ends no earlier (it shows " +
         "each market's last txid), start this node on an empty directory: it is filled again from there, whether it " +
@@ -13,7 +13,7 @@ public final class Advice
         "are damaged, `belay export` writes what each holds before the damage. A market with w=1 has no second " +
         "copy: there only a backup of this very journal can take the file's place.";
 
-    /** After a reader from outside came upon what it cannot read, which may be a loss or not. */
+    /** The remedy when a reader outside the node finds unreadable data, which may or may not be data loss. */
     public static final String JUDGE = "Where a node has died this may be a rest behind its last sync, which was " +
         "promised to nobody: `belay verify` tells that from a loss, and what to do about one.";
 

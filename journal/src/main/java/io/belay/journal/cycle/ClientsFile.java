@@ -31,8 +31,9 @@ import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * What all markets of a journal remember of their clients at the end of a sealed cycle, in a file beside it: a message
- * that says of which cycle, then one for each market. Only the newest is kept, since it holds all that counts.
+ * Reads and writes the {@code .clients} file, which holds the deduplication tables of all markets as of the end of a sealed
+ * cycle. The file consists of a message that identifies the cycle, followed by one message for each market. Only the newest file
+ * is kept, because it supersedes the earlier ones.
  */
 public final class ClientsFile
 {
@@ -47,8 +48,10 @@ public final class ClientsFile
     private final ExpandableArrayBuffer output = new ExpandableArrayBuffer();
 
     /**
-     * @param cycleFile path of a cycle file.
-     * @return whether something lies where the windows at the end of that cycle would.
+     * Returns whether a cycle has a {@code .clients} file, without validating it.
+     *
+     * @param cycleFile path of the cycle file.
+     * @return true if the file exists.
      */
     public static boolean isThere(final Path cycleFile)
     {
@@ -56,13 +59,13 @@ public final class ClientsFile
     }
 
     /**
-     * Reads what lies beside a cycle file.
+     * Reads the deduplication tables as of the end of a cycle.
      *
      * @param cycleFile path of the cycle file.
-     * @param summary   of that cycle.
-     * @return the windows by market, those without anything to remember left out; null when there is no such file, or
-     *     none that is whole and of this cycle.
-     * @throws IOException when it cannot be read.
+     * @param summary   summary of that cycle.
+     * @return the tables by market id, omitting empty tables; or null if the file is missing, is corrupt, or belongs to another
+     *         cycle.
+     * @throws IOException if the file cannot be read.
      */
     public static Long2ObjectHashMap<ClientWindows> read(final Path cycleFile, final CycleSummary summary)
         throws IOException
@@ -133,7 +136,7 @@ public final class ClientsFile
         return null != found && null == windows.put(ClientWindowsCodec.marketId(bytes), found);
     }
 
-    /** Returns when the file is on the disk, whole and under its name. */
+    /** Writes the tables atomically, and blocks until the file and its directory entry are fsynced. */
     public void write(final Path cycleFile, final CycleSummary summary, final Markets markets, final Disk disk)
         throws IOException
     {
@@ -161,7 +164,7 @@ public final class ClientsFile
             if (length >= WRITE_BYTES)
             {
                 disk.write(temporary, channel, ByteBuffer.wrap(output.byteArray(), 0, length), offset);
-                disk.forceFile(temporary, channel); // One fsync of all of it would delay those of the appends.
+                disk.forceFile(temporary, channel); // One large fsync at the end would delay the fsyncs of appends.
                 offset += length;
                 length = 0;
             }

@@ -5,38 +5,45 @@ import io.belay.journal.disk.ThroughFile;
 import org.agrona.concurrent.AtomicBuffer;
 
 /**
- * The bytes of one cycle file, as a cursor reads them. Of one thread.
+ * Gives a cursor access to the bytes of one cycle file. Not thread-safe.
  */
 public interface CycleBytes extends AutoCloseable
 {
-    /** Length of the file, as it was when it was opened. */
+    /** Returns the length in bytes that the file had when it was opened. */
     int length();
 
-    /** Length of the file, as it is now. */
+    /** Returns the current length of the file in bytes. */
     long presentLength();
 
-    /** Memory that holds the file, or the part of it that was reached last. */
+    /** Returns the buffer that holds the whole file, or the range most recently loaded by {@link #reach}. */
     AtomicBuffer buffer();
 
-    /** Offset in the file of the buffer's first byte. */
+    /** Returns the file offset of the buffer's first byte. */
     int base();
 
     /**
-     * Sees to it that bytes are in the buffer, and asks the file how far it goes now. What lies before <i>offset</i> may
-     * have left the buffer then.
+     * Makes a range of the file available in the buffer, and checks it against the file's current length. May block on I/O. Bytes
+     * before {@code offset} may be evicted from the buffer.
      *
-     * @param offset in the file, of the first byte wanted.
-     * @param end    in the file, behind the last byte wanted.
-     * @return offset in the file up to which the buffer may be read; less than <i>end</i> when the file is shorter.
+     * @param offset file offset of the first byte required.
+     * @param end    file offset after the last byte required.
+     * @return the file offset up to which the buffer may be read; less than {@code end} if the file is shorter.
      */
     long reach(int offset, long end);
 
-    /** How many bytes to read at a time from now on, where bytes are read: a multiple of {@link ThroughFile#BLOCK}. */
+    /**
+     * Sets the size of subsequent reads. Has no effect on a memory-mapped file.
+     *
+     * @param bytes size of a read in bytes; a multiple of {@link ThroughFile#BLOCK_MAX}, so that it suits any direct I/O block
+     *              size.
+     */
     void pieceBytes(int bytes);
 
     /**
-     * @param end in the file, where the valid bytes end; all before it was reached.
-     * @return digest of the file's bytes up to there.
+     * Returns the SHA-256 digest of a prefix of the file.
+     *
+     * @param end file offset at which the valid bytes end. All bytes before it must have been loaded by {@link #reach}.
+     * @return the digest of the bytes before {@code end}.
      */
     Sha256 sha256(int end);
 

@@ -8,7 +8,7 @@ import io.belay.journal.Cycle;
 import io.belay.journal.CycleSummary;
 
 /**
- * The cycles of a journal, oldest first. Any thread may ask; a change is one new array.
+ * The cycles of a journal, oldest first. Thread-safe: the array is copied on write, and queries take no lock.
  */
 public final class CycleCatalog
 {
@@ -56,7 +56,10 @@ public final class CycleCatalog
         publish(next);
     }
 
-    /** Every summary lists all markets and epochs, and most of them are the same as in the previous file. */
+    /**
+     * Saves memory by sharing objects with the previous summary. Every summary lists all markets and epochs, and most of them are
+     * unchanged from the previous file.
+     */
     private static void shareWithPrevious(final Cycle[] cycles, final int index)
     {
         final CycleSummary own = cycles[index].summary();
@@ -88,7 +91,7 @@ public final class CycleCatalog
         list = List.of(next);
     }
 
-    /** The clients' windows are whole on the disk beside this cycle; answers the one beside which they were before. */
+    /** Records that the deduplication tables of a cycle are fsynced, and returns the cycle that had the previous tables. */
     public synchronized int clientsKeptBeside(final int cycle)
     {
         final int earlier = clientsCycle;
@@ -97,7 +100,7 @@ public final class CycleCatalog
         return earlier;
     }
 
-    /** Number of the newest cycle with the clients' windows beside it; {@link SealedMarkets#NO_CYCLE} without one. */
+    /** Returns the newest cycle that has deduplication tables, or {@link SealedMarkets#NO_CYCLE} if there is none. */
     public int clientsCycle()
     {
         return clientsCycle;
@@ -115,7 +118,7 @@ public final class CycleCatalog
         return 0 == now.length ? 1 : now[0].firstSequence();
     }
 
-    /** The cycle in which a sequence stands or will stand, null when it is older than all. */
+    /** Returns the cycle that contains or will contain a sequence, or null if the sequence precedes all cycles. */
     public Cycle containing(final long sequence)
     {
         final Cycle[] now = cycles;
@@ -130,7 +133,7 @@ public final class CycleCatalog
         return null;
     }
 
-    /** The next cycle, null when there is none. */
+    /** Returns the cycle that follows the given one, or null if there is none. */
     public Cycle after(final int cycle)
     {
         for (final Cycle candidate : cycles)
@@ -144,7 +147,7 @@ public final class CycleCatalog
         return null;
     }
 
-    /** A sequence not behind the live entry of a market with a position. */
+    /** Returns a sequence at or before the live (not superseded) entry that has this position in a market. */
     public long sequenceNotAfter(final long marketId, final long position)
     {
         final Cycle[] now = cycles;
@@ -156,17 +159,17 @@ public final class CycleCatalog
                 continue;
             }
 
-            // What a market holds at the end of a cycle was taken back before or lives on: when that ends before the
-            // wanted position, the live entry with it comes later, whatever earlier cycles have held.
+            // If the market's history ends before the position at the end of this cycle, the live entry is in a later cycle. Any
+            // entry with that position in this or an earlier cycle has been superseded.
             final CycleSummary.Market market = summary.market(marketId);
             if (null == market || market.lastPosition() < position)
             {
                 return i + 1 < now.length ? now[i + 1].firstSequence() : summary.lastSequence() + 1;
             }
 
-            // Positions follow each other, but for a superseding entry that takes some back. So the newest cycle that
-            // holds a position at or before the wanted one holds the live one too, when it is not yet further back. A
-            // cycle may hold a superseding entry and no position at all.
+            // Positions are consecutive, except that a Superseded entry rewinds them. So the search can start at the newest cycle
+            // that contains a position at or before the requested one. A cycle may contain a Superseded entry and no position at
+            // all.
             if (0 < market.firstPosition() && market.firstPosition() <= position)
             {
                 return summary.firstSequence();
@@ -176,7 +179,7 @@ public final class CycleCatalog
         return firstSequence();
     }
 
-    /** From which txid on all live frames of a market are held, as far as the sealed cycles know. */
+    /** Returns the txid from which the journal has all live frames of a market, according to the summaries. */
     public long firstTxid(final long marketId)
     {
         final Cycle[] now = cycles;
@@ -189,7 +192,7 @@ public final class CycleCatalog
             final CycleSummary.Market market = null == cycle.summary() ? null : cycle.summary().market(marketId);
             if (null != market)
             {
-                // What was superseded was written again behind it: so all from the lowest one on is there.
+                // Superseded txids were written again later, so all txids from the lowest one onward are present.
                 first = 0 == first || (0 != market.firstTxid() && market.firstTxid() < first) ? market.firstTxid() : first;
                 base = Math.max(base, market.baseTxid());
                 last = market.lastTxid();
@@ -201,7 +204,7 @@ public final class CycleCatalog
         return Math.max(held, base + 1);
     }
 
-    /** From which position on all live entries of a market are held, as far as the sealed cycles know. */
+    /** Returns the position from which the journal has all live entries of a market, according to the summaries. */
     public long firstPosition(final long marketId)
     {
         long first = 0;

@@ -10,8 +10,8 @@ import org.agrona.ExpandableArrayBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * Encodes the message that begins each cycle file. It carries the intermediate representation of the layouts, so that a
- * file can be decoded without the program that wrote it.
+ * Encodes the first message of each cycle file. The message embeds the intermediate representation of the WAL's SBE schema, so
+ * that the file can be decoded without the version that wrote it.
  */
 public final class CycleHeader
 {
@@ -22,7 +22,7 @@ public final class CycleHeader
     private final MessageHeaderEncoder messageHeader = new MessageHeaderEncoder();
     private final CycleHeaderEncoder encoder = new CycleHeaderEncoder();
 
-    /** Encodes into {@link #buffer()}, from 0 on, and answers the length. */
+    /** Encodes the header at offset 0 of {@link #buffer()}, and returns its length in bytes. */
     public int encode(
         final long journalId, final int formatVersion, final int cycle, final long firstSequence, final long createdMs)
     {

@@ -12,16 +12,16 @@ import io.belay.journal.disk.Disk;
 import org.agrona.IoUtil;
 
 /**
- * The journal's own mapping of a whole cycle file, only there to be forced. Of the journal's thread.
+ * A second mapping of a whole cycle file, used to fsync what Chronicle Queue wrote. Not thread-safe; used by the journal thread.
  * <p>
- * The queue maps a file in blocks and syncs only the last of them. A mapping of the whole file has no such borders, and
- * a range is forced from where the last force ended, however the queue has cut it.
+ * Chronicle Queue maps a file in blocks and syncs only the last block. A mapping of the whole file has no such boundaries, so
+ * each fsync covers everything since the previous one.
  */
 public final class CycleMap implements AutoCloseable
 {
     /**
-     * Behind each entry the queue zeroes eight bytes, since rubbish of an append that died may lie there; the end mark
-     * takes the same eight. When they fall on the next page they must be forced too.
+     * Number of bytes that Chronicle Queue zeroes after each entry, to clear the remains of an interrupted append. The
+     * end-of-file marker occupies the same bytes. They must be fsynced too, even if they fall on the next page.
      */
     public static final int TRAILER = 8;
 
@@ -37,7 +37,7 @@ public final class CycleMap implements AutoCloseable
         this.map = map;
     }
 
-    /** Maps the part of a file that has blocks; the first force begins at 0, so that the header page is in it. */
+    /** Maps the allocated part of a file. The first fsync starts at offset 0, so that it includes the header page. */
     public static CycleMap open(final Path path, final int allocatedBytes, final Disk disk) throws IOException
     {
         try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE))
@@ -62,14 +62,14 @@ public final class CycleMap implements AutoCloseable
         return map.capacity();
     }
 
-    /** Returns when all up to an offset is on the disk. */
+    /** Blocks until everything up to an offset is fsynced. */
     public void force(final int endOffset) throws IOException
     {
         disk.forceRange(path, map, forcedOffset, Math.min(map.capacity(), endOffset + TRAILER) - forcedOffset);
         forcedOffset = endOffset;
     }
 
-    /** Writes the end mark and returns when it is on the disk. */
+    /** Writes the end-of-file marker and blocks until it is fsynced. */
     public void end(final int endOffset) throws IOException
     {
         map.order(ByteOrder.LITTLE_ENDIAN).putInt(endOffset, CycleCursor.END_OF_DATA);

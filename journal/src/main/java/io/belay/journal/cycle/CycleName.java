@@ -11,16 +11,16 @@ import net.openhft.chronicle.queue.RollCycle;
 import net.openhft.chronicle.queue.rollcycles.RollCycleArithmetic;
 
 /**
- * How cycles are numbered and their files named: by the second in which they began, UTC.
+ * Numbers cycles and names their files after the second, in UTC, in which they were started.
  * <p>
- * A cycle ends when its file is full, not when its second is over. The next one takes the present second, or the
- * number after the last one where several begin within a second; so names rise strictly and run ahead of the wall
- * clock only as long as files fill faster than one a second. The index of a file has the size that production roll
- * cycles have, so that the first entry does not lie in page 0 and a missing force of that page is seen in tests.
+ * A cycle ends when its file is full, not when its second is over. The next cycle takes the current second, or the previous
+ * number plus one if that is higher. Names therefore increase strictly, and run ahead of the wall clock only while files fill
+ * faster than one per second. A file's index has the size used by Chronicle Queue's production roll cycles. The first entry is
+ * therefore not in page 0, so tests can detect a missing fsync of that page.
  */
 public enum CycleName implements RollCycle
 {
-    /** The one way of naming. */
+    /** The only naming scheme. */
     SECONDS;
 
     public static final String SUFFIX = ".cq4";
@@ -31,14 +31,14 @@ public enum CycleName implements RollCycle
     private static final String FORMAT = "yyyyMMdd-HHmmss'B'";
     private static final int NAME_LENGTH = "20260101-000000B".length();
     private static final int LENGTH_MS = 1_000;
-    /** Leaves room for as many cycles as no journal will ever begin behind it. */
+    /** The highest cycle number taken from the clock. Leaves about four million numbers for later cycles. */
     private static final int SECONDS_MAX = Integer.MAX_VALUE - (1 << 22);
     private static final int INDEX_COUNT = 8 << 10;
     private static final int INDEX_SPACING = 64;
     private static final RollCycleArithmetic ARITHMETIC = RollCycleArithmetic.of(INDEX_COUNT, INDEX_SPACING);
     private static final DateTimeFormatter FORMATTER = DateTimeFormatter.ofPattern(FORMAT, Locale.ROOT);
 
-    /** What one more page of the queue's own index takes, which it writes between entries. */
+    /** Space taken by one additional index page, which Chronicle Queue writes between entries. */
     public static final int INDEX_BYTES = INDEX_COUNT * Long.BYTES + 4096;
 
     public static String of(final int cycle)
@@ -68,7 +68,7 @@ public enum CycleName implements RollCycle
         return cycleFile.resolveSibling(name.substring(0, name.length() - SUFFIX.length()) + suffix);
     }
 
-    /** The cycle that a file holds by its name, or -1 when it is no cycle file. */
+    /** Returns the cycle number in a file's name, or -1 if the name is not a cycle name with this suffix. */
     public static int parse(final Path path, final String suffix)
     {
         final String name = String.valueOf(path.getFileName());
@@ -92,7 +92,7 @@ public enum CycleName implements RollCycle
         return (long)cycle * LENGTH_MS;
     }
 
-    /** The number of a cycle is an int, which has no more seconds from 2038 on: it then counts on by one. */
+    /** Returns the number of the next cycle. Numbers are ints, which run out of seconds in 2038; they then increase by one. */
     public static int next(final int cycle, final long nowMs)
     {
         return (int)Math.max(cycle + 1L, Math.min(nowMs / LENGTH_MS, SECONDS_MAX));

@@ -16,36 +16,41 @@ import io.belay.journal.JournalReader;
 import io.belay.wire.FrameBatch;
 
 /**
- * Reads a journal's entries across its cycle files, driven by our own sequence: a hole is an error, whatever the
- * queue's index or end marks say. Of one thread.
+ * Reads a journal's entries across its cycle files, following Belay's own sequence numbers. A gap is an error, regardless of
+ * Chronicle Queue's index and end-of-file markers. Not thread-safe.
  */
 public final class CycleReader implements JournalReader
 {
-    /** Where the files are and how far they may be read. */
+    /** Locates the cycle files, and limits how far they may be read. */
     public interface Source
     {
-        /** Last sequence that may be handed over; anything behind it is not there for a reader. */
+        /** Returns the last sequence that may be delivered. Later entries are invisible to the reader. */
         long readableSequence();
 
-        /** Whether every sequence up to {@link #readableSequence()} must be found. */
+        /**
+         * Returns whether every sequence up to {@link #readableSequence()} is known to exist, so that a missing one is
+         * corruption.
+         */
         boolean isExact();
 
-        /** The cycle of a sequence, null when it is older than all. */
+        /** Returns the cycle that contains a sequence, or null if the sequence precedes all cycles. */
         Cycle containing(long sequence);
 
-        /** The cycle that follows, null when there is none yet. */
+        /** Returns the cycle that follows the given one, or null if there is none yet. */
         Cycle after(int cycle);
 
-        /** Looks again where the last file looks damaged, see {@code JournalFiles.lookAgain}. */
+        /**
+         * Reads an invalid record in the last file again, since a write may be in progress. See {@code JournalFiles.lookAgain}.
+         */
         CycleCursor.Step lookAgain(CycleCursor cursor);
 
-        /** First sequence that is still there, as of now. */
+        /** Returns the first sequence that the journal currently has. */
         long firstSequence();
     }
 
     /**
-     * Read at once past the page cache. On two shared cores a catch-up waited longer for the disk and for its turn after each
-     * piece than it took to read it: with pieces of half the length it sent a tenth fewer frames a second.
+     * Size of one direct I/O read. On two shared cores, a catch-up spends more time waiting for the disk and the scheduler after
+     * each read than reading: with half this size it sends a tenth fewer frames per second.
      */
     private static final int PIECE_BYTES = 512 << 10;
 
@@ -57,8 +62,10 @@ public final class CycleReader implements JournalReader
     private CycleCursor cursor;
 
     /**
-     * @param directBytes  in which blocks finished files are read past the page cache: for much that is read once, beside live
-     *                     appends. 0 for through it.
+     * Creates a reader that starts at a sequence.
+     *
+     * @param directBytes block size for reading sealed files with direct I/O, which suits large one-time reads concurrent with
+     *                    live appends; or 0 to read through the page cache.
      */
     public CycleReader(final Source source, final long fromSequence, final int directBytes)
     {
@@ -86,8 +93,8 @@ public final class CycleReader implements JournalReader
         }
         catch (final InternalError ex)
         {
-            // So the machine tells of a mapped page that is not there, somewhat later than it was touched. The cursor
-            // looks before it touches, so this is left for a bad disk, or a file that is cut in that very moment.
+            // The JVM reports an inaccessible mapped page (SIGBUS) this way, some time after the access. The cursor checks the
+            // file's length first, so the cause is a faulty disk or a file that was truncated at that very moment.
             throw unreadable(path, ex);
         }
     }
@@ -150,7 +157,7 @@ public final class CycleReader implements JournalReader
         return true;
     }
 
-    /** Whether a file is open that holds the next sequence or comes before it. */
+    /** Opens the file of the next sequence, unless a file is open already. Returns false if there is no such file yet. */
     private boolean stand()
     {
         if (null != cursor)
@@ -199,7 +206,7 @@ public final class CycleReader implements JournalReader
         return true;
     }
 
-    /** A file that is not there was retired, or moved by a recovery; a file that is lost is what remains. */
+    /** Handles a missing file. Unless retention deleted it or a recovery moved it, the file is lost. */
     private boolean openElsewhere(final Cycle cycle, final NoSuchFileException cause)
     {
         requireKept();
@@ -223,11 +230,11 @@ public final class CycleReader implements JournalReader
         final Cycle next = source.after(file.cycle());
         if (null != next && next.firstSequence() == cursor.nextSequence())
         {
-            // Also without an end mark: the next file says itself that nothing is missing.
+            // The end-of-file marker is not required: the next file's first sequence proves that nothing is missing.
             return open(next);
         }
 
-        // A live writer may have appended and rolled since the step, so only a second look is final.
+        // A running writer may have appended and rolled since the last step, so only a second read is conclusive.
         if (null != next && CycleCursor.Step.ENTRY == cursor.next())
         {
             cursor.stepBack();
@@ -247,7 +254,7 @@ public final class CycleReader implements JournalReader
 
     private boolean goOnAfterDefect()
     {
-        // In a file that was cut short not even the header can be asked any more.
+        // If the file was truncated, even its header can no longer be read.
         final CycleCursor.Step again = cursor.mayBeInFlight() && null == source.after(file.cycle()) ?
             source.lookAgain(cursor) : CycleCursor.Step.DEFECT;
         if (CycleCursor.Step.DEFECT == again)
@@ -278,7 +285,7 @@ public final class CycleReader implements JournalReader
             cause + ". " + Advice.SAVE, cause);
     }
 
-    /** What retention has deleted is not damaged. */
+    /** Throws if retention has deleted the next sequence, so that this case is not reported as corruption. */
     private void requireKept()
     {
         if (nextSequence < source.firstSequence())

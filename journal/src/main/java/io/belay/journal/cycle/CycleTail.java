@@ -7,8 +7,8 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /**
- * Measures what lies behind the last entry of a cycle file, which is prepared with zeros. It reads and maps nothing: a
- * hole that is only mapped takes memory, and on a full file system in memory there is none.
+ * Measures the non-zero data after the last entry of a cycle file, whose unwritten space is zeros. Uses reads instead of a
+ * mapping: accessing a mapped hole allocates memory, which fails on a full in-memory file system.
  */
 public final class CycleTail
 {
@@ -20,12 +20,12 @@ public final class CycleTail
     }
 
     /**
-     * How far the bytes reach that are not zero.
+     * Returns the distance from an offset to the end of the file's non-zero data.
      *
-     * @param path       of the file.
-     * @param fromOffset where to begin.
-     * @return how many bytes there are from there to the last one that is not zero.
-     * @throws IOException when it cannot be read.
+     * @param path       path of the file.
+     * @param fromOffset offset at which to start.
+     * @return the number of bytes from that offset through the last non-zero byte, or 0 if there is none.
+     * @throws IOException if the file cannot be read.
      */
     public static long bytesAfter(final Path path, final long fromOffset) throws IOException
     {
@@ -50,7 +50,7 @@ public final class CycleTail
         return 0;
     }
 
-    /** Most of a prepared file is zeros, and these are compared faster together than looked at one by one. */
+    /** Returns the index of the last non-zero byte, or -1. Most chunks are all zeros, which a bulk comparison detects faster. */
     private static int lastNonZero(final ByteBuffer chunk)
     {
         if (chunk.mismatch(ZEROS.slice(0, chunk.limit())) < 0)

@@ -6,10 +6,10 @@ import io.belay.journal.Cycle;
 import io.belay.journal.CycleCursor;
 
 /**
- * The files of a journal that is being written, as far as they are durable.
+ * Exposes the fsynced entries of a journal that this process is writing.
  *
- * @param catalog         of the files.
- * @param durableSequence how far that is.
+ * @param catalog         the journal's files.
+ * @param durableSequence supplies the last fsynced sequence.
  */
 public record DurableCycles(CycleCatalog catalog, LongSupplier durableSequence) implements CycleReader.Source
 {
@@ -25,7 +25,7 @@ public record DurableCycles(CycleCatalog catalog, LongSupplier durableSequence) 
         return true;
     }
 
-    /** What is durable is not being written. */
+    /** An fsynced entry cannot be a write in progress, so an invalid one is corrupt. */
     @Override
     public CycleCursor.Step lookAgain(final CycleCursor cursor)
     {

@@ -8,7 +8,7 @@ import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * The header of ours before each message in a cycle file.
+ * Belay's header before each message in a cycle file.
  * <pre>
  *   0        4         8         12         16          24
  *  +--------+---------+---------+----------+-----------+-------------------+- - - -+
@@ -17,20 +17,23 @@ import org.agrona.MutableDirectBuffer;
  *  +--------+---------+---------+----------+-----------+-------------------+- - - -+
  *                     |&lt;------------- checksum ----------------------------&gt;|
  * </pre>
- * All fields are little-endian. The queue has no checksum and its own length word does not survive a torn page, so
- * each entry carries what proves it whole. <i>unsynced</i> says how many entries before this one were not known to be
- * on the disk when it was written: entry <i>sequence - unsynced</i> was. That tells a lost acknowledged entry from a
- * tail that nobody was promised: when what lies behind a hole says that the missing entry had been synced, data is
- * lost. The message of a cycle's header takes no sequence: its envelope repeats that of the entry before it.
- * A stored batch takes one sequence per frame; its envelope has the first.
+ * All fields are little-endian. Chronicle Queue has no checksum, and its length word does not survive a torn page, so each entry
+ * carries its own length and checksum.
+ * <p>
+ * <i>unsynced</i> is the distance to the last entry that was known to be fsynced when this entry was written, which is entry
+ * <i>sequence - unsynced</i>. It distinguishes a lost acknowledged entry from an unacknowledged tail: if an entry after a gap
+ * shows that the missing entry had been fsynced, data has been lost.
+ * <p>
+ * The cycle header takes no sequence: its envelope repeats the sequence of the preceding entry. A stored batch takes one sequence
+ * per frame, and its envelope has the first.
  */
 public final class Envelope
 {
     /** The first four bytes of each entry, "BLAY". */
     public static final int MAGIC = 0x59414C42;
-    /** Length of the envelope, before the message. */
+    /** Length of the envelope in bytes, excluding the message. */
     public static final int LENGTH = 24;
-    /** Entries start on multiples of this. */
+    /** Entries start at multiples of this number of bytes. */
     public static final int ALIGNMENT = 4;
 
     public static final int CRC_OFFSET = 4;
@@ -43,8 +46,10 @@ public final class Envelope
     }
 
     /**
-     * @param length of a message in bytes.
-     * @return length of its envelope, itself and the zeros behind it.
+     * Returns the space that a message takes in a file.
+     *
+     * @param length length of the message in bytes.
+     * @return the total length of envelope, message and padding.
      */
     public static int alignedLength(final int length)
     {
@@ -120,12 +125,12 @@ public final class Envelope
         return buffer.getLong(offset + SEQUENCE_OFFSET, LITTLE_ENDIAN);
     }
 
-    /** The last entry that was known to be on the disk when this one was written. A lower bound. */
+    /** Returns the last sequence that was known to be fsynced when this entry was written. This is a lower bound. */
     public static long synced(final DirectBuffer buffer, final int offset)
     {
         final long unsynced = buffer.getInt(offset + UNSYNCED_OFFSET, LITTLE_ENDIAN) & 0xFFFF_FFFFL;
 
-        // Saturated means that the distance did not fit, so nothing can be said.
+        // The maximum value means that the distance overflowed the field, so nothing is known.
         return 0xFFFF_FFFFL == unsynced ? 0 : Math.max(0, sequence(buffer, offset) - unsynced);
     }
 
@@ -142,7 +147,7 @@ public final class Envelope
             crc.compute(buffer, offset + LENGTH_OFFSET, LENGTH - LENGTH_OFFSET + length(buffer, offset));
     }
 
-    /** Whether a whole entry with a good checksum stands here. */
+    /** Returns whether a complete entry with a valid checksum starts at an offset. */
     public static boolean isWhole(final DirectBuffer buffer, final int offset, final int limit, final Crc32c crc)
     {
         return limit - offset >= LENGTH && hasMagic(buffer, offset) && isLengthPossible(buffer, offset, limit) &&

@@ -15,14 +15,17 @@ import io.belay.support.lock.LifeLocks;
 import org.agrona.CloseHelper;
 
 /**
- * Keeps a second writer off a journal. The locked file holds the pid of the process that has it, or had it last.
+ * An exclusive file lock that allows only one writer per journal. The lock file contains the pid of the process that holds the
+ * lock, or held it last.
  */
 public final class JournalLock implements AutoCloseable
 {
-    /** Who looks whether a lock is held has a share of it for a moment. */
+    /** How long to retry the lock. A process that tests whether the lock is held takes a shared lock for a moment. */
     private static final long LOOK_NS_MAX = TimeUnit.MILLISECONDS.toNanos(100);
     private static final LifeLocks LOCKS = new LifeLocks();
-    /** The journals that this process keeps, each with its lock while no writer has that. */
+    /**
+     * The journals that this process has reserved with {@link #keep}. The value is the lock while no writer owns it, else null.
+     */
     private static final Map<Path, LifeLocks.Held> KEPT = new HashMap<>();
 
     private final Path directory;
@@ -54,9 +57,10 @@ public final class JournalLock implements AutoCloseable
     }
 
     /**
-     * From now on the lock of a journal stays with this process between one writer and the next.
+     * Makes this process retain a journal's lock after a writer is closed, so that no other process can take it before the next
+     * writer opens.
      *
-     * @return what ends that.
+     * @return a handle that ends the reservation when closed.
      */
     public static AutoCloseable keep(final Path directory)
     {
@@ -113,9 +117,9 @@ public final class JournalLock implements AutoCloseable
     }
 
     /**
-     * Whether a living process, this one included, has a journal open. The holder does not notice.
+     * Returns whether a running process, including this one, has a journal open. The check does not affect that process.
      *
-     * @throws IOException when that cannot be seen, as where this user may not read the file.
+     * @throws IOException if the lock cannot be tested, for example because this user may not read the file.
      */
     public static boolean isHeld(final Path directory) throws IOException
     {
@@ -123,9 +127,10 @@ public final class JournalLock implements AutoCloseable
     }
 
     /**
-     * The pid of the living process that has a journal open, as it knows itself: in another container it may be another's here.
+     * Returns the pid of the running process that has a journal open. The pid is from that process's own pid namespace, so in
+     * another container it may identify a different process.
      *
-     * @return 0 when it has not said so yet, and -1 when there is none.
+     * @return the pid; 0 if the process has not written it yet; -1 if no process has the journal open.
      */
     public static long holder(final Path directory) throws IOException
     {

@@ -11,9 +11,9 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Where the files of a journal are.
+ * The locations of a journal's files.
  *
- * @param directory of the journal.
+ * @param directory the journal's root directory.
  */
 public record JournalPaths(Path directory)
 {
@@ -26,8 +26,8 @@ public record JournalPaths(Path directory)
     public static final String AGES = "ages";
 
     /**
-     * The paths of all cycle files in some folders, oldest first; of two with one name that in the later folder. A file
-     * that is linked into a later folder before it leaves an earlier one is always found.
+     * Lists the cycle files in several directories, oldest first. If a name occurs twice, the later directory wins. A file that
+     * is linked into a later directory before it is removed from an earlier one is always found.
      */
     public static List<Path> cycleFilesIn(final Path... folders) throws IOException
     {
@@ -43,7 +43,7 @@ public record JournalPaths(Path directory)
                 }
                 catch (final NoSuchFileException ignore)
                 {
-                    // It was taken away in this moment, and what it held with it.
+                    // The directory was removed concurrently, along with its files.
                 }
                 catch (final UncheckedIOException ex)
                 {
@@ -85,13 +85,15 @@ public record JournalPaths(Path directory)
         return directory.resolve(CLEAN_STOP);
     }
 
-    /** The journal's cycle files, oldest first. A recovery moves them from the queue's folder among the settled. */
+    /** Lists the journal's cycle files, oldest first. Recovery moves them from {@link #queue()} to {@link #cycles()}. */
     public List<Path> cycleFiles() throws IOException
     {
         return cycleFilesIn(queue(), cycles());
     }
 
-    /** Whether a file lies where a recovery puts what it found whole, or made whole, and forced. */
+    /**
+     * Returns whether a file is in {@link #cycles()}, where recovery puts files that it has validated or repaired, and fsynced.
+     */
     public boolean isSettled(final Path path)
     {
         return cycles().equals(path.getParent());

@@ -12,43 +12,44 @@ import io.belay.journal.JournalFiles;
 import io.belay.wire.Crc32c;
 
 /**
- * An entry that cannot be read, and may have been on the disk once. It only reads.
+ * An entry that cannot be read but may once have been fsynced. This class decides whether it was, and modifies no file.
  * <p>
- * Behind its place all files are searched, in steps of four bytes, for a proof that it was:
+ * Any of the following proves that the entry was fsynced, and so may have been acknowledged:
  * <ul>
- * <li>Each entry says which entry was known to be on the disk when it was written. One that names the missing entry,
- * or a later one, is a proof: an entry that may have been acknowledged is lost.</li>
- * <li>So is the summary of a file that ends right before the missing entry or later, since a file is sealed only when
- * the first entry of the next one is on the disk, the clean-stop mark when it names such an entry, and the missing
- * entry's file itself when it lies among those that a recovery found whole.</li>
- * <li>Where no file can be read at all, the mark that the journal exists is a proof: it was made after the first file
- * was on the disk.</li>
+ * <li>A later entry whose envelope shows that the missing entry, or a later one, was fsynced. All data after the gap is searched
+ *     for such an entry, in steps of four bytes.</li>
+ * <li>The summary of a file that ends directly before the missing entry, or later. A file is sealed only after the first entry of
+ *     the next file is fsynced.</li>
+ * <li>A clean-stop file that names the missing entry or a later one.</li>
+ * <li>The entry's file is among those that an earlier recovery found intact.</li>
+ * <li>If no file can be read at all, the identity file, which is written after the first cycle file is fsynced.</li>
  * </ul>
- * Without a proof, what stands there was written after the last sync that returned. The kernel may write pages in any
- * order, so such rests are usual after a power cut, and nobody was promised anything.
  * <p>
- * What cannot be told apart is a disk that lost exactly the last batch that it had promised, with nothing written after
- * it. Only the other replica knows.
+ * Without proof, the data after the gap was written after the last completed fsync, and was never acknowledged. The kernel may
+ * write pages in any order, so such leftovers are normal after a power failure.
+ * <p>
+ * One case cannot be detected: the disk loses exactly the last batch that it reported as fsynced, and nothing was written after
+ * that batch. Only the other replica can reveal this loss.
  *
- * @param file     in which it should be.
- * @param offset   in the file from which on nothing can be read.
- * @param sequence of the entry; 0 when no file could be read before, so that any entry at all is a proof.
+ * @param file     the file that should contain the entry.
+ * @param offset   the file offset from which nothing can be read.
+ * @param sequence the entry's sequence; 0 if no earlier file could be read, in which case any entry is proof.
  */
 public record LostEntry(Path file, int offset, long sequence)
 {
     /**
-     * Looks for a proof.
+     * Searches for proof that the entry was fsynced.
      *
-     * @param files of the journal.
-     * @return why it must have been on the disk, or null.
-     * @throws IOException when a file cannot be read.
+     * @param files the journal's files.
+     * @return a description of the proof, or null if there is none.
+     * @throws IOException if a file cannot be read.
      */
     public String proof(final JournalFiles files) throws IOException
     {
         return proof(new JournalPaths(files.directory()), files.paths());
     }
 
-    /** As {@link #proof(JournalFiles)}, among the files given, oldest first. */
+    /** Like {@link #proof(JournalFiles)}, but searches the given files, which must be ordered oldest first. */
     public String proof(final JournalPaths paths, final List<Path> files) throws IOException
     {
         final MarkFile cleanStop = MarkFile.read(paths.cleanStop());
@@ -89,7 +90,7 @@ public record LostEntry(Path file, int offset, long sequence)
         return Math.max(1, sequence);
     }
 
-    /** Whether the place is not just the end of its file, where at most the end mark is missing. */
+    /** Returns whether the gap is inside the file, and not at its end, where at most the end-of-file marker would be missing. */
     private boolean isInside() throws IOException
     {
         try
@@ -98,7 +99,7 @@ public record LostEntry(Path file, int offset, long sequence)
         }
         catch (final NoSuchFileException ex)
         {
-            return false; // Retention was faster, and it deletes only what is complete.
+            return false; // Retention deleted the file concurrently, and it deletes only complete files.
         }
     }
 
@@ -134,7 +135,7 @@ public record LostEntry(Path file, int offset, long sequence)
         }
         catch (final NoSuchFileException ignore)
         {
-            // Retention was faster, and it deletes only what is complete.
+            // Retention deleted the file concurrently, and it deletes only complete files.
         }
 
         return null;

@@ -18,11 +18,10 @@ import org.agrona.concurrent.AtomicBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * A cycle file, mapped for reading as a whole. All of it may be looked at in any order, and what another process writes
- * is seen.
+ * A cycle file that is memory-mapped in full for reading. Allows random access, and shows the writes of other processes.
  * <p>
- * A mapped page that a file does not have any more costs the process an error at some later time. So before bytes are
- * touched the file is asked how long it is now, once for as many as are read ahead in one go.
+ * Accessing a mapped page beyond the end of a truncated file raises an asynchronous error (SIGBUS). The file's current length is
+ * therefore checked before bytes are accessed, once for each {@link #LOOK_AHEAD} bytes.
  */
 public final class MappedBytes implements CycleBytes
 {
@@ -57,7 +56,7 @@ public final class MappedBytes implements CycleBytes
         }
     }
 
-    /** A channel would be closed by an interrupt of its thread, as of a reader that is to end in order. */
+    /** Opens the file for length queries. A channel would be closed if its thread were interrupted, as in a reader's shutdown. */
     private static RandomAccessFile openForLength(final Path path) throws IOException
     {
         try
@@ -66,7 +65,7 @@ public final class MappedBytes implements CycleBytes
         }
         catch (final FileNotFoundException ex)
         {
-            // It could be opened a moment ago, so it was deleted or moved since.
+            // The file was opened a moment ago, so it has been deleted or moved since.
             final NoSuchFileException gone = new NoSuchFileException(path.toString());
             gone.initCause(ex);
             throw gone;
@@ -113,7 +112,7 @@ public final class MappedBytes implements CycleBytes
     @Override
     public void pieceBytes(final int bytes)
     {
-        // The kernel reads when a page is touched.
+        // The kernel reads pages on demand.
     }
 
     @Override

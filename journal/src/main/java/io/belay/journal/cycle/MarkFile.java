@@ -7,14 +7,14 @@ import io.belay.journal.disk.Disk;
 import io.belay.journal.disk.NumberFile;
 
 /**
- * A {@link NumberFile} that holds two numbers.
+ * A marker file: a {@link NumberFile} with two numbers. Used for the identity, clean-stop and retention markers.
  *
- * @param first  number.
- * @param second number.
+ * @param first  the first number, which is the journal id.
+ * @param second the second number, whose meaning depends on the marker.
  */
 public record MarkFile(long first, long second)
 {
-    /** The mark in a file, null when there is none that is whole. */
+    /** Reads a marker. Returns null if the file is missing or corrupt. */
     public static MarkFile read(final Path path) throws IOException
     {
         final long[] numbers = NumberFile.read(path, 2);
@@ -22,7 +22,7 @@ public record MarkFile(long first, long second)
         return null == numbers || 2 != numbers.length ? null : new MarkFile(numbers[0], numbers[1]);
     }
 
-    /** Returns when the mark is on the disk. */
+    /** Writes the marker atomically, and blocks until it is fsynced. */
     public void write(final Path path, final Disk disk) throws IOException
     {
         NumberFile.write(path, disk, first, second);

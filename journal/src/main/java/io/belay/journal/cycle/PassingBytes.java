@@ -20,11 +20,13 @@ import org.agrona.concurrent.AtomicBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * A finished cycle file that is read once, from its start to its end, past the page cache: a piece of it is in memory at
- * a time, and is digested on its way out where that is wanted. For background work beside live appends. A file that comes
- * through the page cache takes a page of memory for each of its own, which must be found, cleared and taken away from
- * something else; on a virtual machine whose host has to find them too that was seen to stop whole processors for 17 ms.
- * With a {@link WriteCache}, the file may still be growing, and only cache misses read the device.
+ * Streams a cycle file once, from start to end, with direct I/O. Only a window of the file is in memory, and bytes are optionally
+ * digested as they leave the window. With a {@link WriteCache}, the file may still be growing, and only cache misses read the
+ * device.
+ * <p>
+ * This class is for background work that runs concurrently with live appends. Reading through the page cache would make the
+ * kernel find, clear and reclaim a page of memory for every page of the file. On a virtual machine, whose host must find the
+ * pages too, this can stall whole CPUs for 17 ms.
  * <pre>
  *   file    | digested ......... | in the window: walked | read ahead | not read yet
  *                                 ^ base                              ^ filledEnd
@@ -32,7 +34,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 public final class PassingBytes implements CycleBytes
 {
-    /** About 10 microseconds with SHA instructions. */
+    /** Digesting this many bytes takes about 10 microseconds with SHA instructions. */
     private static final int DIGEST_BYTES_PER_YIELD = 16 << 10;
 
     private final Path path;
@@ -60,7 +62,9 @@ public final class PassingBytes implements CycleBytes
     }
 
     /**
-     * @param block in which the file can be read past the page cache.
+     * Opens a file for streaming.
+     *
+     * @param block direct I/O block size in bytes.
      */
     public static PassingBytes open(final Path path, final int block, final boolean isDigested) throws IOException
     {
@@ -87,7 +91,7 @@ public final class PassingBytes implements CycleBytes
         }
         catch (final IOException | UnsupportedOperationException ex)
         {
-            // A file system that cannot do that. When the file itself is the reason, the second attempt says so.
+            // The file system may not support direct I/O. If the file itself is the problem, the second attempt reports it.
             return FileChannel.open(path, StandardOpenOption.READ);
         }
     }
@@ -107,7 +111,7 @@ public final class PassingBytes implements CycleBytes
         return bytes;
     }
 
-    /** Makes the window larger, what it holds stays. */
+    /** Enlarges the window, preserving its contents. */
     private void allocate(final int bytes)
     {
         final ByteBuffer before = memory;
@@ -175,7 +179,7 @@ public final class PassingBytes implements CycleBytes
         return filledEnd;
     }
 
-    /** Lets what was walked go, and makes room for what comes. */
+    /** Digests and discards the bytes before {@code newBase}, and moves the rest to the start of the window. */
     private void slide(final int newBase)
     {
         final int gone = newBase - base;
@@ -195,7 +199,7 @@ public final class PassingBytes implements CycleBytes
         }
     }
 
-    /** Reads the next piece; its place in the file and in memory is a whole block, for direct reads. */
+    /** Reads the next chunk. Its file offset and memory address are block-aligned, as direct I/O requires. */
     private int read() throws IOException
     {
         final int at = filledEnd - base;
@@ -212,7 +216,7 @@ public final class PassingBytes implements CycleBytes
         final int count = Math.min(pieceBytes, cached.length() - filledEnd);
         if (count <= 0)
         {
-            return isComplete ? readFile(at, block) : 0; // The zeros after the end mark may lie in an unwritten block.
+            return isComplete ? readFile(at, block) : 0; // The zeros after the end-of-file marker may be in an unwritten block.
         }
 
         return cached.read(filledEnd, buffer, at, count) ? count : readFile(at, count);

@@ -11,19 +11,22 @@ import org.agrona.ExpandableDirectByteBuffer;
 import org.agrona.concurrent.OneToOneConcurrentArrayQueue;
 
 /**
- * Reads a journal on a thread of its own, ahead of the one that takes the entries, so that the taker never waits for a
- * disk. A few batches go round between the two; when all are full the reading waits. Of one thread, the taker's.
+ * Reads a journal on a background thread, ahead of the consumer, so that the consumer never blocks on the disk. A fixed pool of
+ * batches circulates between the two threads; reading pauses while all of them are full. Not thread-safe; only the consumer
+ * thread may call this class.
  */
 public final class ReadAhead implements JournalReader
 {
-    /** Together some milliseconds of a catch-up: as long as this thread may wait for its turn on a busy machine. */
+    /**
+     * Enough for a few milliseconds of catch-up, which is how long the background thread may wait for a CPU on a busy machine.
+     */
     static final int BATCHES = 16;
     static final int BATCH_BYTES = 256 << 10;
 
     private static final int POLL_LIMIT = 64;
     private static final int YIELDS = 16;
     private static final long PARK_NS = 50_000;
-    /** While all batches are full. A capped host charges a sleep of less than 200 µs as if the thread ran. */
+    /** Sleep while all batches are full. A host with a CPU quota charges a sleep of less than 200 µs as running time. */
     private static final long AHEAD_PARK_NS = 500_000;
 
     private final JournalReader source;
@@ -34,7 +37,7 @@ public final class ReadAhead implements JournalReader
     private long nextSequence;
     private Batch current;
 
-    /** Entries one behind the other, each after its length. Of the thread that holds it. */
+    /** A buffer of length-prefixed entries, owned by one thread at a time. */
     private static final class Batch implements EntryHandler
     {
         private final ExpandableDirectByteBuffer buffer = new ExpandableDirectByteBuffer(BATCH_BYTES);
@@ -92,7 +95,9 @@ public final class ReadAhead implements JournalReader
     }
 
     /**
-     * @param source that is read, and closed at the end, by the new thread.
+     * Starts the background thread.
+     *
+     * @param source the reader to read from. The background thread takes ownership, and closes it when it ends.
      */
     public static ReadAhead start(final JournalReader source)
     {
@@ -102,7 +107,7 @@ public final class ReadAhead implements JournalReader
         return reader;
     }
 
-    /** The reading thread. */
+    /** Runs on the background thread. */
     private void read()
     {
         try (source)
@@ -116,7 +121,7 @@ public final class ReadAhead implements JournalReader
                     empty.remove();
                     full.add(batch);
                     idle = 0;
-                    BackgroundThread.giveWay(); // Some hundred microseconds after the last time.
+                    BackgroundThread.giveWay(); // Yields every few hundred microseconds.
                 }
                 else if (++idle > YIELDS)
                 {
@@ -130,11 +135,14 @@ public final class ReadAhead implements JournalReader
         }
         catch (final RuntimeException | Error ex)
         {
-            failure = ex; // Behind all that could be read.
+            failure = ex; // Thrown to the consumer after all entries that were read before it.
         }
     }
 
-    /** As much as there is, or as goes into the batch; false when there is nothing. What was read before a failure counts. */
+    /**
+     * Reads until the batch is full or no more entries are available, and returns whether the batch has any. Entries read before
+     * a failure are kept.
+     */
     private boolean fill(final Batch batch)
     {
         try
@@ -170,7 +178,7 @@ public final class ReadAhead implements JournalReader
         return count;
     }
 
-    /** Whether there is an entry to hand over. */
+    /** Returns whether an entry is available, moving to the next batch if necessary. */
     private boolean stand()
     {
         if (null != current && current.isEmpty())
@@ -182,7 +190,7 @@ public final class ReadAhead implements JournalReader
 
         if (null == current)
         {
-            final Throwable seen = failure; // Before the look: what was read earlier comes first.
+            final Throwable seen = failure; // Read before polling, so that entries read before the failure are delivered first.
             current = full.poll();
             if (null == current && null != seen)
             {
@@ -209,7 +217,7 @@ public final class ReadAhead implements JournalReader
         return nextSequence;
     }
 
-    /** The thread ends soon after. */
+    /** Signals the background thread to stop, without waiting for it. */
     @Override
     public void close()
     {

@@ -8,20 +8,20 @@ import io.belay.journal.CycleFile;
 import io.belay.journal.disk.Disk;
 
 /**
- * Where a journal begins: at sequence 1, or where retention has put its mark before it deleted what came earlier. So a
- * file that is missing is told from one that was retired.
+ * The retention marker, which records where a journal begins: at sequence 1, or at the sequence that retention recorded before
+ * deleting earlier files. It distinguishes a lost file from one that retention deleted.
  * <p>
- * The mark is on the disk before the first file goes. After a cut the journal may therefore begin earlier than its mark
- * says, and never later.
+ * The marker is fsynced before a file is deleted. After a crash the journal may therefore begin earlier than the marker says, but
+ * never later.
  *
- * @param sequence  of the first entry that was to stay.
- * @param journalId of the journal that the mark is of; 0 when there is no mark.
+ * @param sequence  first sequence that retention kept.
+ * @param journalId id of the journal that the marker belongs to; 0 if there is no marker.
  */
 public record Retained(long sequence, long journalId)
 {
     private static final Retained ALL = new Retained(1, 0);
 
-    /** What is to be there; all when there is no mark that is whole. */
+    /** Reads the marker. If it is missing or corrupt, the journal is expected to begin at sequence 1. */
     public static Retained read(final JournalPaths paths) throws IOException
     {
         final MarkFile mark = MarkFile.read(paths.retainedFrom());
@@ -29,17 +29,17 @@ public record Retained(long sequence, long journalId)
         return null == mark ? ALL : new Retained(mark.second(), mark.first());
     }
 
-    /** Returns when the mark is on the disk. */
+    /** Writes the marker atomically, and blocks until it is fsynced. */
     public void write(final JournalPaths paths, final Disk disk) throws IOException
     {
         new MarkFile(journalId, sequence).write(paths.retainedFrom(), disk);
     }
 
     /**
-     * Looks whether the beginning of a journal is missing.
+     * Checks whether files are missing from the beginning of a journal.
      *
-     * @param first the oldest file with a good header, opened before this was read.
-     * @return what is missing, in words, or null. Of cycle files without the folders of a journal nothing is known.
+     * @param first the oldest file with a valid header, which must have been opened before the marker was read.
+     * @return a description of what is missing, or null. Always null for cycle files outside a journal's directory structure.
      */
     public String lossBefore(final CycleFile first, final JournalPaths paths)
     {

@@ -16,24 +16,24 @@ import io.belay.wire.Incarnation;
 import org.agrona.collections.Long2ObjectHashMap;
 
 /**
- * The markets as they stood at the end of a sealed cycle: their numbers from its summary, their clients' windows from
- * the file beside it. Where that is missing or damaged, the windows are made again from the newest one before it, or
- * from the beginning, by reading every entry since. Where retention has deleted what that would need, all markets that
- * were there are forgetful: no client is called new that may have appended before.
+ * The state of the markets at the end of a sealed cycle: positions and txids from its summary, and deduplication tables from its
+ * {@code .clients} file. If that file is missing or corrupt, the tables are rebuilt by replaying all entries since the newest
+ * earlier {@code .clients} file, or since the beginning. If the entries needed for that are unavailable, the tables of all
+ * existing markets are marked incomplete, so that a client that may have appended before is never treated as new.
  *
- * @param markets      at the end of the cycle.
- * @param clientsCycle number of the cycle whose file was the base of the windows, {@link #NO_CYCLE} when there was none.
- * @param isForgetful  whether entries that would be needed are gone.
+ * @param markets      state of the markets at the end of the cycle.
+ * @param clientsCycle the cycle whose {@code .clients} file was loaded, or {@link #NO_CYCLE} if there was none.
+ * @param isForgetful  whether the tables are incomplete because required entries were deleted or are unreadable.
  */
 public record SealedMarkets(Markets markets, int clientsCycle, boolean isForgetful)
 {
     public static final int NO_CYCLE = -1;
 
     /**
-     * Reads what is needed.
+     * Loads the state of the markets at the end of a cycle.
      *
-     * @param cycles of the journal, the oldest first, without a gap.
-     * @param index  of one with a summary.
+     * @param cycles the journal's cycles, oldest first and without gaps.
+     * @param index  index of a cycle that has a summary.
      */
     public static SealedMarkets at(final List<Cycle> cycles, final int index) throws IOException
     {
@@ -93,7 +93,7 @@ public record SealedMarkets(Markets markets, int clientsCycle, boolean isForgetf
         }
     }
 
-    /** Takes in the entries of a cycle; false when they cannot all be read. */
+    /** Applies the entries of a cycle. Returns false if they cannot all be read. */
     private static boolean walk(final Cycle cycle, final long nextSequence, final Markets walked) throws IOException
     {
         try (CycleFile file = CycleFile.open(cycle.path()))

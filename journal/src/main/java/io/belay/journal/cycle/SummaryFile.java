@@ -25,7 +25,8 @@ import io.belay.wire.MessageGuard;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Writes and reads the file beside a sealed cycle: one SBE message, its checksum counted with the checksum field 0.
+ * Reads and writes the {@code .summary} file of a sealed cycle. The file is one SBE message, whose checksum is computed with the
+ * checksum field set to 0.
  */
 public final class SummaryFile
 {
@@ -42,8 +43,8 @@ public final class SummaryFile
      * Reads the summary of a cycle.
      *
      * @param cycleFile path of the cycle file.
-     * @return its summary, or null when there is none that is whole: it can be made again from the cycle file.
-     * @throws IOException when it cannot be read.
+     * @return the summary, or null if it is missing or corrupt. It can then be rebuilt from the cycle file.
+     * @throws IOException if the file cannot be read.
      */
     public static CycleSummary read(final Path cycleFile) throws IOException
     {
@@ -73,7 +74,7 @@ public final class SummaryFile
         buffer.putInt(CRC_OFFSET, 0);
         header.wrap(buffer, 0);
 
-        // A checksum may be right over lengths that are not: what is decoded by them must be inside.
+        // A valid checksum does not imply valid lengths, so check that decoding stays within the message.
         if (new Crc32c().compute(buffer, 0, bytes.length) != crc ||
             Defect.NONE != MessageGuard.check(buffer, 0, bytes.length) ||
             CycleSummaryDecoder.TEMPLATE_ID != header.templateId() ||
@@ -136,7 +137,10 @@ public final class SummaryFile
         return List.copyOf(epochs);
     }
 
-    /** Whether a summary can hold this many; a cycle without one is scanned when the journal is opened. */
+    /**
+     * Returns whether the summary's markets and epochs fit the file format. A cycle without a summary is scanned when the journal
+     * is opened.
+     */
     public static boolean canHold(final CycleSummary summary)
     {
         return summary.markets().size() <= GROUP_COUNT_MAX && summary.epochs().size() <= GROUP_COUNT_MAX;

@@ -97,7 +97,7 @@ public final class WriteCache
             return length;
         }
 
-        /** Returns whether the writer has ended the file, so that {@link #length()} includes the end mark. */
+        /** Returns whether the writer has ended the file, so that {@link #length()} includes the end-of-file marker. */
         public boolean isComplete()
         {
             return newest.cycle != cycle;

@@ -1,24 +1,25 @@
 /**
- * The files of a journal: where they lie, what is in them, and how they are read. Nothing in here appends.
+ * The files of a journal: their locations, their formats, and how they are read. Nothing in this package appends. Begin reading
+ * at {@code Envelope} and {@code CycleReader}.
  * <p>
- * A journal is a row of cycle files, each in the format of Chronicle Queue. {@code Envelope} is the header of ours
- * before each entry, since the queue has no checksum: magic, CRC32C, length and sequence. {@code SummaryFile} and
- * {@code ClientsFile} stand beside a finished file and spare the next start from reading it. {@code CycleReader} walks
- * the files by sequences and checksums of ours; the queue's index, metadata and write position are never read.
+ * A journal is a series of cycle files in Chronicle Queue's format. That format has no checksum, so Belay puts its own header,
+ * the {@code Envelope}, before each entry: magic number, CRC32C, length and sequence. {@code SummaryFile} and {@code ClientsFile}
+ * accompany a finished file, so that the next start does not have to read it. {@code CycleReader} relies only on Belay's
+ * sequences and checksums; Chronicle Queue's index, metadata and write position are never read.
  * <p>
- * What always holds:
+ * Invariants:
  * <ul>
- * <li>A reader gets whole entries in their order, or a {@code CorruptJournalException} that names file, offset,
- * sequence and what to do ({@code Advice}); never damaged bytes.</li>
- * <li>Each envelope says which entry was known to be on the disk when it was written. That tells a loss, which is
- * refused, from a tail that nobody was promised, which is dropped ({@code LostEntry}).</li>
- * <li>A journal knows what it should hold. Retention forces its mark before it deletes ({@code Retained}), so a missing
- * beginning is told from a retired one. A file is summed up only when the first entry of the next one is on the disk,
- * so a summary without a successor is a loss.</li>
- * <li>A reader in another process may see a write half done. It looks again for as long as the writer lives
- * ({@code JournalFiles.lookAgain}).</li>
- * <li>The system frees the journal's lock when its process closes any descriptor of that file. So nobody but
- * {@code JournalLock} opens it.</li>
+ * <li>A reader receives intact entries in order, or a {@code CorruptJournalException} that names the file, offset, sequence and
+ *     remedy ({@link Advice}). It never receives corrupt bytes.</li>
+ * <li>Each envelope records the last entry that was known to be fsynced when it was written. This distinguishes data loss, which
+ *     is an error, from an unacknowledged tail, which is discarded ({@link LostEntry}).</li>
+ * <li>Missing files are detected. Retention fsyncs its marker before it deletes a file ({@link Retained}), which distinguishes
+ *     lost files from deleted ones. A summary is written only after the first entry of the next file is fsynced, so a summary
+ *     without a following file proves data loss.</li>
+ * <li>A reader in another process may observe a partial write. It reads the entry again for as long as the writer is running
+ *     ({@code JournalFiles.lookAgain}).</li>
+ * <li>The operating system releases the journal's lock when the process closes any descriptor of the lock file. Therefore only
+ *     {@code JournalLock} opens that file.</li>
  * </ul>
  */
 package io.belay.journal.cycle;

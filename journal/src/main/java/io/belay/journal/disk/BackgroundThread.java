@@ -1,7 +1,7 @@
 package io.belay.journal.disk;
 
 /**
- * What background work owes to the threads that an ack waits for.
+ * Keeps background work from delaying the threads on the acknowledgement path.
  */
 public final class BackgroundThread
 {
@@ -10,8 +10,8 @@ public final class BackgroundThread
     }
 
     /**
-     * Lets others run. Where cores are few, a thread that computes and does not yield keeps its core for a tick of the
-     * scheduler, some milliseconds; so this is called every few dozen microseconds of work.
+     * Yields the CPU. With few cores, a busy thread that does not yield keeps its core for a scheduler tick of several
+     * milliseconds, so background work calls this method every few dozen microseconds.
      */
     @SuppressWarnings("ThreadPriorityCheck")
     public static void giveWay()

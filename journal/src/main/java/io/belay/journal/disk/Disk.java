@@ -10,7 +10,8 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 
 /**
- * What a journal asks of the kernel for durability, in one place, so that a test can see and refuse it.
+ * The system calls on which a journal's durability depends. Tests implement this interface to observe the calls and inject
+ * failures.
  */
 public interface Disk
 {
@@ -22,30 +23,30 @@ public interface Disk
     }
 
     /**
-     * Returns when a range of a mapped file is on the disk.
+     * Fsyncs a range of a memory-mapped file (msync).
      *
-     * @throws IOException when the disk refused; then nothing may be promised of this file any more.
+     * @throws IOException if the fsync failed; no further data in this file may be acknowledged afterwards.
      */
     void forceRange(Path file, MappedByteBuffer map, int offset, int length) throws IOException;
 
     /**
-     * Writes whole blocks of a file, and returns when they are on the disk.
+     * Writes whole blocks synchronously, so that they are durable when the call returns.
      *
-     * @throws IOException when the disk refused; then nothing may be promised of this file any more.
+     * @throws IOException if the write failed; no further data in this file may be acknowledged afterwards.
      */
     void writeThrough(ThroughFile file, ByteBuffer bytes, long offset) throws IOException;
 
-    /** Returns when a file's bytes and length are on the disk. */
+    /** Fsyncs a file's data and metadata. */
     void forceFile(Path file, FileChannel channel) throws IOException;
 
-    /** Returns when the names in a directory are on the disk. */
+    /** Fsyncs a directory, which makes its entries durable. */
     void forceDirectory(Path directory) throws IOException;
 
-    /** Writes the next bytes of a file, so that it has blocks of its own. */
+    /** Writes all remaining bytes of a buffer at a file offset, without an fsync. */
     void write(Path file, FileChannel channel, ByteBuffer bytes, long offset) throws IOException;
 
     /**
-     * Reserves blocks for the start of a file without writing them. They read as zeros, also after a power cut.
+     * Reserves blocks for the start of a file without writing them. They read as zeros, also after a power failure.
      *
      * @return false if that failed for any reason. The caller then writes zeros, which reports a full or broken disk.
      */
@@ -54,13 +55,13 @@ public interface Disk
         return false;
     }
 
-    /** In which blocks a file is read and written past the page cache, 0 when it cannot be; see {@link ThroughFile}. */
+    /** Returns the direct I/O block size of a file in bytes, or 0 if direct I/O is unavailable. See {@link ThroughFile}. */
     int directBytes(Path file);
 
-    /** How many bytes may still be allocated in a directory's file system. */
+    /** Returns the free space of a directory's file system in bytes. */
     long usableBytes(Path directory) throws IOException;
 
-    /** Creates or replaces a file atomically, and returns when it is on the disk under its name. */
+    /** Creates or replaces a file atomically, and blocks until the file and its directory entry are fsynced. */
     default void replace(final Path file, final Content content) throws IOException
     {
         final Path temporary = file.resolveSibling(file.getFileName() + ".tmp");
@@ -75,7 +76,7 @@ public interface Disk
         forceDirectory(file.toAbsolutePath().getParent());
     }
 
-    /** Creates a directory unless it exists, and returns when its name is on the disk. */
+    /** Creates a directory unless it exists, and fsyncs its parent. */
     default void createDirectory(final Path directory) throws IOException
     {
         if (!Files.isDirectory(directory))

@@ -12,7 +12,7 @@ import io.belay.support.file.DurableFiles;
 import io.belay.support.thread.Interrupts;
 
 /**
- * The disk of this machine, by way of its kernel.
+ * The production implementation of {@link Disk}, which calls the operating system.
  */
 public final class KernelDisk implements Disk
 {
@@ -98,8 +98,8 @@ public final class KernelDisk implements Disk
     @Override
     public long usableBytes(final Path directory) throws IOException
     {
-        final File store = directory.toFile(); // Files.getFileStore finds no store in a plain chroot.
+        final File store = directory.toFile(); // Files.getFileStore fails in a plain chroot.
 
-        return 0 == store.getTotalSpace() ? Long.MAX_VALUE : store.getUsableSpace(); // Some do not say how large they are.
+        return 0 == store.getTotalSpace() ? Long.MAX_VALUE : store.getUsableSpace(); // Some file systems report no size.
     }
 }

@@ -11,11 +11,11 @@ import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.SystemNanoClock;
 
 /**
- * The clocks of a machine: one that can be set, and one that only passes.
+ * The wall clock and the monotonic clock of a machine.
  *
- * @param wall    Unix time, right or wrong.
- * @param passing goes on at the same pace for all processes from the machine's start to its end.
- * @param boot    which start of the machine that is.
+ * @param wall    Unix time, which may be wrong and may be set at any time.
+ * @param passing monotonic clock, which all processes share from boot to shutdown.
+ * @param boot    identifies the current boot of the machine.
  */
 public record MachineClock(EpochClock wall, NanoClock passing, long boot)
 {
@@ -26,7 +26,7 @@ public record MachineClock(EpochClock wall, NanoClock passing, long boot)
         return new MachineClock(wall, SystemNanoClock.INSTANCE, bootId());
     }
 
-    /** Where it cannot be known each process counts for itself. */
+    /** Returns the kernel's boot id. If it is unavailable, returns a random id, so that each process counts as a new boot. */
     private static long bootId()
     {
         UUID id;

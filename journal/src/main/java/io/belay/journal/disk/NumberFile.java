@@ -10,7 +10,7 @@ import io.belay.wire.Crc32c;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * A small file that holds some numbers, wholly or not at all.
+ * A small checksummed file of 64-bit numbers, which is replaced atomically.
  * <pre>
  *   0            8                   8 + 8 n  12 + 8 n
  *  +------------+-------------------+--------+
@@ -27,7 +27,7 @@ public final class NumberFile
     {
     }
 
-    /** The numbers in a file, null when there is none that is whole, or that has more than the most. */
+    /** Reads the numbers. Returns null if the file is missing, is corrupt, or has more than {@code countMax} numbers. */
     public static long[] read(final Path path, final int countMax) throws IOException
     {
         final int lengthMax = (1 + countMax) * Long.BYTES + Integer.BYTES;
@@ -55,7 +55,7 @@ public final class NumberFile
         return numbers;
     }
 
-    /** Returns when the numbers are on the disk. */
+    /** Replaces the file atomically, and blocks until it is fsynced. */
     public static void write(final Path path, final Disk disk, final long... numbers) throws IOException
     {
         final byte[] bytes = new byte[(1 + numbers.length) * Long.BYTES + Integer.BYTES];

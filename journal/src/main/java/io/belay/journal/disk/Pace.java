@@ -1,17 +1,16 @@
 package io.belay.journal.disk;
 
 /**
- * How fast background work on files has to go, so that it is done before the present file is full, and disturbs appends
- * as little as it can until then. Of the housekeeping thread.
+ * Decides how fast background file work must run to finish before the current file is full, while disturbing appends as little as
+ * possible. Not thread-safe; used by the housekeeping thread.
  * <p>
- * Each read or write of the housekeeping stands in the disk's queue before somebody's sync. While there is time, the
- * pieces are small and there are pauses between them ({@code HousekeepingIdleStrategy}); a sync waits for a tenth of a
- * millisecond at most then. When the work falls behind, the pieces are large, since the disk does most of them in a
- * second that way.
+ * Every housekeeping read or write can delay an fsync in the disk's queue. While there is time, the work uses small chunks with
+ * pauses between them ({@code HousekeepingIdleStrategy}), which delays an fsync by at most 0.1 ms. When the work falls behind it
+ * uses large chunks, which give the highest throughput.
  */
 public final class Pace
 {
-    /** How much of the present file is written. */
+    /** Supplies the number of bytes written to the current file. */
     public interface Filled
     {
         long bytes();
@@ -29,16 +28,17 @@ public final class Pace
     }
 
     /**
-     * Whether work of a file's length must hurry: it is to be done when four fifths of the present file are written.
+     * Returns whether a task that processes one whole file is behind schedule. It should finish by the time the current file is
+     * 80% full.
      *
-     * @param doneBytes of a file of the same length.
+     * @param doneBytes bytes that the task has processed, of a file of the same length.
      */
     public boolean isBehind(final long doneBytes)
     {
         return 4 * doneBytes < 5 * filled.bytes();
     }
 
-    /** Returns whether more than a small piece was written since the last call, so that small pieces cannot keep up. */
+    /** Returns whether more than a small chunk was written since the last call, so that small chunks cannot keep up. */
     public boolean isWriterFaster()
     {
         final long before = seenBytes;

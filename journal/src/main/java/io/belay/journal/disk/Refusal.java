@@ -8,16 +8,19 @@ import java.nio.file.FileSystemException;
 import org.agrona.concurrent.EpochClock;
 
 /**
- * What a disk does not do for now, from the first attempt that failed until one succeeds, and when to try again.
+ * Tracks a recoverable I/O failure from the first failed attempt until the work succeeds, and schedules the retries.
  * <p>
- * For work on which nothing rests that was promised: whatever the system's reason is, and in whatever language it says
- * so, the work waits. One thread at a time tries; any thread may look.
+ * This class is for work on which no acknowledged data depends. Such work is retried after every error, so the operating system's
+ * message, which may be localized, is never interpreted. Only one thread at a time may make attempts; any thread may call
+ * {@link #words()}.
  */
 public final class Refusal
 {
-    /** Between two attempts, at least. */
+    /** Minimum delay between two attempts. */
     public static final long WAIT_MS = 1_000;
-    /** An attempt that wrote much in vain waits a second more for each of these, to spare the disk. */
+    /**
+     * The delay grows by one second for each multiple of this that the failed attempt had written, to limit the load on the disk.
+     */
     private static final long VAIN_BYTES_A_SECOND = 4 << 20;
 
     private final EpochClock clock;
@@ -25,11 +28,11 @@ public final class Refusal
     private long lastMs;
     private long waitMs;
 
-    /** A piece of work. */
+    /** One step of the work. */
     @FunctionalInterface
     public interface Step
     {
-        /** @return whether something was done, so that there may be more. */
+        /** Runs the step, and returns whether it did any work, in which case more may remain. */
         boolean run() throws IOException;
     }
 
@@ -38,24 +41,24 @@ public final class Refusal
         this.clock = clock;
     }
 
-    /** Why the work waits, as the first attempt was told; null when it does not. */
+    /** Returns the error message of the first failed attempt, or null if the work is not failing. */
     public String words()
     {
         return words;
     }
 
-    /** Whether the last attempt failed a moment ago. A clock that was set, either way, ends the moment. */
+    /** Returns whether the retry delay is still running. Setting the clock, in either direction, ends the delay. */
     public boolean isFresh()
     {
         return null != words && Math.abs(clock.time() - lastMs) < waitMs;
     }
 
-    /** An attempt failed, after it had written so many bytes. */
+    /** Records a failed attempt, and the number of bytes that it wrote before it failed. */
     public void begin(final IOException cause, final long bytesInVain)
     {
         if (cause instanceof ClosedByInterruptException)
         {
-            return; // The thread is told to end. The disk has nothing to do with it.
+            return; // The thread was interrupted for shutdown; this is not a disk failure.
         }
 
         if (null == words)
@@ -67,15 +70,15 @@ public final class Refusal
         waitMs = WAIT_MS + 1_000 * bytesInVain / VAIN_BYTES_A_SECOND;
     }
 
-    /** The work is done. */
+    /** Clears the failure, because the work has been completed. */
     public void end()
     {
         words = null;
     }
 
     /**
-     * Runs a step. A refusal ends when there is none left, and not with the first that succeeds: the next one may come to the
-     * same place again. False also when it must wait.
+     * Runs a step unless the retry delay is still running, and returns whether the step did any work. A failure is cleared only
+     * when no work remains, not by the first successful step, because a later step may hit the same error again.
      */
     public boolean attempt(final Step step)
     {

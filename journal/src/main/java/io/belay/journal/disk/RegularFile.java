@@ -8,7 +8,8 @@ import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 
 /**
- * Reads what should be a file, and says which one is not: a directory in its place, or a pipe, that would be waited for.
+ * Checks that a path is a regular file before it is read. A directory at that path gets a clear error, and a named pipe cannot
+ * block the caller.
  */
 public final class RegularFile
 {
@@ -16,17 +17,17 @@ public final class RegularFile
     {
     }
 
-    /** Throws when something else stands there, and {@link NoSuchFileException} when nothing does. */
+    /** Throws {@link IOException} if the path is not a regular file, and {@link NoSuchFileException} if it does not exist. */
     public static void require(final Path path) throws IOException
     {
-        // Not Files.isRegularFile, which answers no when it may not look.
+        // Files.isRegularFile would hide a permission error by returning false.
         if (!Files.readAttributes(path, BasicFileAttributes.class).isRegularFile())
         {
             throw new IOException(path + " is not a file: move away what stands in its place");
         }
     }
 
-    /** All bytes of a small file; of one that is longer than it can be, one more than that. */
+    /** Reads a small file. Returns at most {@code bytesMax + 1} bytes, so that the caller can detect a file that is too long. */
     public static byte[] read(final Path path, final int bytesMax) throws IOException
     {
         require(path);

@@ -14,16 +14,16 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 
 /**
- * An existing file whose every write is on the disk when it returns. Of one thread.
+ * An existing file opened with {@code O_DSYNC}, so that every write is durable when it returns. Not thread-safe.
  * <p>
- * Where the file system can do that, writes go past the page cache, without a copy: then they are whole blocks of its own
- * size at multiples of that, from memory that is aligned so too. Readers that have mapped the file see them.
+ * Where the file system supports it, writes use direct I/O and bypass the page cache. Their length, file offset and memory
+ * address must then be multiples of the block size. Readers that have mapped the file see these writes.
  */
 public final class ThroughFile implements AutoCloseable
 {
-    /** Least length of a write in bytes: what most file systems, and all disks of today, take as one. */
+    /** Minimum length of a write in bytes: the block size of most file systems, which all current disks accept. */
     public static final int BLOCK_MIN = 4096;
-    /** Longest block that is written past the page cache: a sync of a few bytes writes one. */
+    /** Largest block size for which direct I/O is used, because committing even a few bytes writes a whole block. */
     public static final int BLOCK_MAX = 64 << 10;
 
     private static final int HUGE_PAGE_BYTES = 2 << 20;
@@ -38,7 +38,7 @@ public final class ThroughFile implements AutoCloseable
         this.isDirect = isDirect;
     }
 
-    /** Memory that may be written from. */
+    /** Allocates a buffer that is aligned for direct I/O. */
     public static ByteBuffer alignedBuffer(final int length, final int blockBytes)
     {
         return ByteBuffer.allocateDirect(length + blockBytes).alignedSlice(blockBytes).limit(length).slice();
@@ -46,7 +46,7 @@ public final class ThroughFile implements AutoCloseable
 
     /**
      * Returns an aligned buffer whose start the kernel can back with a transparent huge page. A direct write from it is then one
-     * segment for the device instead of one per page, which saved a tenth of a small write's time on a virtual disk.
+     * segment for the device instead of one per page, which saves a tenth of a small write's time on a virtual disk.
      */
     public static ByteBuffer contiguousBuffer(final int length)
     {
@@ -54,11 +54,11 @@ public final class ThroughFile implements AutoCloseable
     }
 
     /**
-     * Finds out in which blocks a file can be read and written past the page cache, by doing it: not every file system can,
-     * nor says what it needs.
+     * Determines a file's direct I/O block size by trying reads. Not every file system supports direct I/O or reports the
+     * alignment that it requires.
      *
-     * @param path of a file of twice {@link #BLOCK_MAX} bytes or more.
-     * @return length and alignment of the blocks, 0 when there is none that is short enough.
+     * @param path a file of at least twice {@link #BLOCK_MAX} bytes.
+     * @return the block size and alignment in bytes, or 0 if no size up to {@link #BLOCK_MAX} works.
      */
     public static int directBytes(final Path path)
     {
@@ -74,7 +74,7 @@ public final class ThroughFile implements AutoCloseable
         }
         catch (final IOException | UnsupportedOperationException ignore)
         {
-            // Then through the page cache. When the file itself is the reason, whoever opens it next hears that.
+            // Fall back to the page cache. If the file itself is the problem, the next attempt to open it reports that.
         }
 
         return 0;
@@ -93,7 +93,9 @@ public final class ThroughFile implements AutoCloseable
     }
 
     /**
-     * @param isDirect whether writes go past the page cache.
+     * Opens an existing file for synchronous writes.
+     *
+     * @param isDirect whether to use direct I/O.
      */
     public static ThroughFile open(final Path path, final boolean isDirect) throws IOException
     {
@@ -103,7 +105,7 @@ public final class ThroughFile implements AutoCloseable
         return file;
     }
 
-    /** Gives the file another name. */
+    /** Renames the file atomically, leaving it open. */
     public void moveTo(final Path target) throws IOException
     {
         Files.move(path, target, StandardCopyOption.ATOMIC_MOVE);
@@ -122,7 +124,7 @@ public final class ThroughFile implements AutoCloseable
         return path;
     }
 
-    /** Returns when the bytes are on the disk; then none is left. */
+    /** Writes all remaining bytes of the buffer, and blocks until they are durable. */
     void write(final ByteBuffer bytes, final long offset) throws IOException
     {
         final int begin = bytes.position();
@@ -137,8 +139,8 @@ public final class ThroughFile implements AutoCloseable
                 }
                 catch (final ClosedByInterruptException ex)
                 {
-                    // So a channel takes an interrupt of its thread, as at the end of an agent. The disk has nothing
-                    // to do with it, and writing the same bytes again does no harm.
+                    // An interrupt, as when an agent is stopped, closes the channel. This is not a disk failure, and writing the
+                    // same bytes again is harmless.
                     wasInterrupted |= Thread.interrupted();
                     bytes.position(begin);
                     reopen();

@@ -1,19 +1,18 @@
 /**
- * Bytes that have to reach a disk. This room knows no entry and no journal, and uses no other room.
+ * Durable file I/O. This package knows nothing about entries or journals, and depends on no other package of the journal. Begin
+ * reading at {@code Disk}.
  * <p>
- * {@code Disk} is the one way to write and to force, so that tests can cut the power, refuse a call or fill the disk at
- * any of them. {@code ThroughFile} writes whole blocks past the page cache, without a copy, where the file system can
- * do that.
+ * All writes and fsyncs go through {@code Disk}, so that tests can inject a power failure, an I/O error or a full disk at any of
+ * them. {@link ThroughFile} writes whole blocks with direct I/O where the file system supports it.
  * <p>
- * What always holds:
+ * Invariants:
  * <ul>
- * <li>Whatever is replaced is written beside its old file, forced, and only then renamed; the directory is forced after
- * that. So a file is there wholly or not at all.</li>
- * <li>A force of entries that failed is final: nobody knows what the kernel has kept. All else that a disk refuses
- * holds nothing that was promised, so it is tried again a moment later, whatever the words of the refusal
- * ({@code Refusal}).</li>
- * <li>Background work gives way every few dozen microseconds ({@code BackgroundThread}), and goes only as fast as it
- * must ({@code Pace}): each of its reads and writes stands in the disk's queue before somebody's sync.</li>
+ * <li>A file is replaced atomically: the new content is written to a temporary file, fsynced and renamed, and then the directory
+ *     is fsynced.</li>
+ * <li>A failed fsync of journal entries is fatal, because it is unknown which data the kernel has kept. All other I/O involves no
+ *     acknowledged data, so it is retried after a short delay, whatever the error ({@link Refusal}).</li>
+ * <li>Background work yields the CPU every few dozen microseconds ({@code BackgroundThread}), and runs only as fast as necessary
+ *     ({@link Pace}), because each of its reads and writes can delay an fsync in the disk's queue.</li>
  * </ul>
  */
 package io.belay.journal.disk;

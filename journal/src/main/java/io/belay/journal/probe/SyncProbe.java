@@ -21,16 +21,16 @@ import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.SystemNanoClock;
 
 /**
- * Times syncs as a journal makes them: of one short entry after the other, into a file whose blocks were written before. The file
- * loses its name before it takes room, so a probe that is killed leaves nothing.
+ * Measures fsync latency with the journal's write pattern: one short entry at a time, into a file whose blocks are already
+ * initialized. The file is unlinked before it is filled, so a killed probe leaves no disk space in use.
  */
 public final class SyncProbe
 {
-    /** Of the room that it takes while it runs. */
+    /** Disk space that the probe uses while it runs. */
     public static final int FILE_BYTES = 8 << 20;
 
     private static final int ENTRY_BYTES = 256;
-    /** Between the beginnings of two syncs, so that a disk that takes no time gives no more figures than memory holds. */
+    /** Minimum time between the starts of two fsyncs, which bounds the number of samples on a very fast disk. */
     private static final long INTERVAL_NS = TimeUnit.MICROSECONDS.toNanos(200);
 
     private final Disk disk;
@@ -43,7 +43,7 @@ public final class SyncProbe
         void writeEntryAt(int offset) throws IOException;
     }
 
-    /** Of this machine. */
+    /** Creates a probe that uses the real disk and clock. */
     public SyncProbe()
     {
         this(new KernelDisk(), SystemNanoClock.INSTANCE);
@@ -56,11 +56,13 @@ public final class SyncProbe
     }
 
     /**
-     * @param directory  that is there.
-     * @param mode       of the journal.
-     * @param durationNs after which no further sync begins.
-     * @return the times of at least one sync.
-     * @throws IOException when the file cannot be made, or the disk refuses.
+     * Runs the probe, and blocks for about {@code durationNs}.
+     *
+     * @param directory  an existing directory on the disk to measure.
+     * @param mode       the journal write mode to imitate.
+     * @param durationNs time after which no further fsync is started.
+     * @return the latencies of at least one fsync.
+     * @throws IOException if the file cannot be created, or a write or fsync fails.
      */
     public SyncTimes run(final Path directory, final WriteMode mode, final long durationNs) throws IOException
     {
@@ -101,7 +103,8 @@ public final class SyncProbe
         final ByteBuffer page = ByteBuffer.allocate(ThroughFile.BLOCK_MIN);
         for (int offset = 0; offset < FILE_BYTES; offset += page.capacity())
         {
-            disk.write(path, channel, page.clear(), offset); // Longer writes make longer pages, each synced as a whole.
+            // Longer writes would create large page-cache folios, each of which is fsynced in full.
+            disk.write(path, channel, page.clear(), offset);
         }
 
         disk.forceFile(path, channel);
@@ -127,7 +130,7 @@ public final class SyncProbe
         int offset = 0;
         do
         {
-            random.nextBytes(entry); // Some disks store zeros without writing.
+            random.nextBytes(entry); // Some disks optimize away writes of zeros.
             final long beginNs = clock.nanoTime();
             sync.writeEntryAt(offset);
             final long tookNs = clock.nanoTime() - beginNs;

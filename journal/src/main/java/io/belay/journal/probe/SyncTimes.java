@@ -1,13 +1,13 @@
 package io.belay.journal.probe;
 
 /**
- * What a probe has found.
+ * The result of a {@link SyncProbe}.
  *
- * @param count       of its syncs.
- * @param medianNs    of their times.
- * @param p99Ns       of their times.
- * @param longestNs   of their times.
- * @param directBytes of the blocks that were written past the page cache; 0 when they went through it.
+ * @param count       number of fsyncs measured.
+ * @param medianNs    median latency.
+ * @param p99Ns       99th percentile latency.
+ * @param longestNs   maximum latency.
+ * @param directBytes direct I/O block size in bytes, or 0 if the writes went through the page cache.
  */
 public record SyncTimes(int count, long medianNs, long p99Ns, long longestNs, int directBytes)
 {

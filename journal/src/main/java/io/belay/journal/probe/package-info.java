@@ -1,2 +1,2 @@
-/** Tries a disk the way a journal would use it. */
+/** Measures the fsync latency of a disk with the journal's write pattern. */
 package io.belay.journal.probe;

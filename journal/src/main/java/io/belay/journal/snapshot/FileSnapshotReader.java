@@ -11,7 +11,7 @@ import org.agrona.CloseHelper;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * Reads the file of a snapshot, which stays while this is open.
+ * Reads a snapshot file, which is not deleted while the reader is open.
  */
 public final class FileSnapshotReader implements SnapshotReader
 {

@@ -10,7 +10,7 @@ import io.belay.wire.MarketId;
 import org.agrona.DirectBuffer;
 
 /**
- * Writes the bytes of another node's snapshot as they come, and counts their digests.
+ * Writes a snapshot received from another node to a partial file, computing its digests as the bytes arrive.
  */
 public final class FileSnapshotReceipt implements SnapshotReceipt
 {
@@ -93,7 +93,7 @@ public final class FileSnapshotReceipt implements SnapshotReceipt
         lookAtHead();
     }
 
-    /** As soon as the head is there, so that nothing is brought behind a wrong one. */
+    /** Validates the header as soon as it is complete, so that no data is transferred after a corrupt header. */
     private void lookAtHead()
     {
         if (null != head || digestedLength < part.headLength())
@@ -174,7 +174,7 @@ public final class FileSnapshotReceipt implements SnapshotReceipt
 
         if (isDamaged || file.isForceFailed())
         {
-            drop(); // What a force has lost would only be found out after the last byte.
+            drop(); // Data lost by a failed fsync would otherwise be detected only at the end of the transfer.
         }
         else
         {

@@ -11,7 +11,7 @@ import io.belay.journal.StoredSnapshot;
 import org.agrona.DirectBuffer;
 
 /**
- * Writes the application's bytes behind the room for their head, which is written last.
+ * Writes an application's snapshot data to a temporary file, after the space reserved for the header, which is written last.
  */
 public final class FileSnapshotWriter implements SnapshotWriter
 {

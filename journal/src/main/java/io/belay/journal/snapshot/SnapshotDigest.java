@@ -5,7 +5,7 @@ import java.nio.ByteBuffer;
 import io.belay.journal.Sha256;
 
 /**
- * The two digests of a snapshot, of its head and of the application's bytes behind it, counted as the bytes come.
+ * Incrementally computes the two SHA-256 digests of a snapshot: one of the header and one of the application's data.
  */
 final class SnapshotDigest
 {
@@ -20,7 +20,7 @@ final class SnapshotDigest
         this.headLength = headLength;
     }
 
-    /** Takes the bytes from the position to the limit, which stand at an offset of the whole. */
+    /** Digests the remaining bytes of a buffer, which start at {@code offset} in the snapshot file. */
     void update(final ByteBuffer part, final long offset)
     {
         final ByteBuffer slice = part.duplicate();
@@ -34,13 +34,13 @@ final class SnapshotDigest
         bytes.update(slice);
     }
 
-    /** Of the head; once. */
+    /** Returns the digest of the header. May be called only once. */
     Sha256 endOfHead()
     {
         return head.end(NOTHING.duplicate());
     }
 
-    /** Of the application's bytes; once. */
+    /** Returns the digest of the application's data. May be called only once. */
     Sha256 endOfBytes()
     {
         return bytes.end(NOTHING.duplicate());

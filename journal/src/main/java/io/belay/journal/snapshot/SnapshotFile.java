@@ -14,9 +14,9 @@ import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 
 /**
- * A file that grows piece by piece until it is a snapshot, with bounded memory whatever its length.
+ * A snapshot file that is being written incrementally. Memory use is bounded, whatever the file's length.
  * <p>
- * It is forced every few megabytes, so that no sync of a journal on the same disk waits behind gigabytes.
+ * The file is fsynced every few megabytes, so that a journal's fsync on the same disk never waits behind gigabytes of data.
  */
 public final class SnapshotFile implements AutoCloseable
 {
@@ -40,7 +40,7 @@ public final class SnapshotFile implements AutoCloseable
         this.channel = channel;
     }
 
-    /** A new file for which there is room, and whose first bytes are left out and written last. */
+    /** Creates a file if there is free space for {@code length} bytes. The start of the file is skipped, to be written last. */
     public static SnapshotFile create(
         final Path path, final SnapshotConfig config, final Disk disk, final int leftOutLength, final long length)
     {
@@ -52,7 +52,7 @@ public final class SnapshotFile implements AutoCloseable
         return file;
     }
 
-    /** A file that an earlier life has left. */
+    /** Opens a partial file left by an earlier transfer or process. */
     public static SnapshotFile resume(final Path path, final SnapshotConfig config, final Disk disk)
     {
         final SnapshotFile file = open(path, config, disk, StandardOpenOption.READ);
@@ -93,13 +93,13 @@ public final class SnapshotFile implements AutoCloseable
         return length;
     }
 
-    /** Whether what was written before may be lost though the disk does not say so any more. */
+    /** Returns whether an fsync has failed. Written data may then be lost even if a later fsync succeeds. */
     boolean isForceFailed()
     {
         return isForceFailed;
     }
 
-    /** Refuses what would take the room that is kept for the journal. */
+    /** Throws if writing more bytes would use the free space that is reserved for the journal. */
     private void requireRoom(final long moreBytes)
     {
         final long usableBytes;
@@ -150,7 +150,7 @@ public final class SnapshotFile implements AutoCloseable
         }
     }
 
-    /** Counts bytes that are there already. */
+    /** Digests bytes that are already in the file. */
     void digest(final long fromOffset, final int count, final SnapshotDigest digest)
     {
         for (int done = 0; done < count;)
@@ -171,7 +171,7 @@ public final class SnapshotFile implements AutoCloseable
         return bytes.array();
     }
 
-    /** Fills a buffer. */
+    /** Fills the rest of a buffer from a file offset, and throws if the file is too short. */
     public static void read(final FileChannel channel, final Path path, final long fromOffset, final ByteBuffer target)
     {
         final int begin = target.position();

@@ -24,7 +24,8 @@ import io.belay.wire.MarketId;
 import org.agrona.ErrorHandler;
 
 /**
- * The snapshots of one market: which there are, which are being read, and which may go. Of any thread.
+ * The snapshot directory of one market. Tracks the stored snapshots and their readers, and deletes the oldest snapshots beyond
+ * the configured count. Thread-safe.
  */
 public final class SnapshotFolder
 {
@@ -33,7 +34,7 @@ public final class SnapshotFolder
     private final SnapshotConfig config;
     private final Disk disk;
     private final ErrorHandler errorHandler;
-    private final List<StoredSnapshot> stored = new ArrayList<>(); // The newest first.
+    private final List<StoredSnapshot> stored = new ArrayList<>(); // Newest first.
     private final Map<StoredSnapshot, Integer> readerCounts = new HashMap<>();
     private long nextGeneration = 1;
     private long nextTemporary = 1;
@@ -52,7 +53,7 @@ public final class SnapshotFolder
         this.errorHandler = errorHandler;
     }
 
-    /** Finds what is whole, and deletes what an earlier life has left of what is not. */
+    /** Loads the stored snapshots, and deletes temporary files left by an earlier process. */
     public synchronized void load() throws IOException
     {
         for (final Path file : files(SnapshotName.TEMPORARY_SUFFIX))
@@ -72,13 +73,13 @@ public final class SnapshotFolder
         prune();
     }
 
-    /** No later snapshot gets the name of one that is there, or was set aside. */
+    /** Ensures that no later snapshot reuses the generation of a stored or superseded one. */
     private void reserve(final Path file)
     {
         nextGeneration = Math.max(nextGeneration, SnapshotName.generation(SnapshotName.of(file)) + 1);
     }
 
-    /** One that cannot be read does not keep the others from being used. */
+    /** Loads one snapshot. An unreadable file is reported and skipped, so that the others remain usable. */
     private void load(final Path found)
     {
         Path file = found;
@@ -103,7 +104,10 @@ public final class SnapshotFolder
         }
     }
 
-    /** One that was named in other digits may have the number of another one, since such names were not counted on. */
+    /**
+     * Renames a file whose name has non-ASCII digits (see {@link SnapshotName#of}). Such names were not counted when generations
+     * were assigned, so the file gets a new generation if its ASCII name is taken.
+     */
     private Path underOwnName(final Path file) throws IOException
     {
         final String name = SnapshotName.of(file);
@@ -121,7 +125,7 @@ public final class SnapshotFolder
         return target;
     }
 
-    /** What a file holds, null when it is none of this market that is whole. */
+    /** Reads a snapshot's header. Returns null if the header or the file's length is invalid, or the market differs. */
     public static StoredSnapshot read(final long marketId, final Path file) throws IOException
     {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ))
@@ -139,7 +143,7 @@ public final class SnapshotFolder
         }
     }
 
-    /** The head of a file by the lengths that it states, null when these make no sense. */
+    /** Reads the header's bytes, using the lengths that it declares. Returns null if those are invalid. */
     private static byte[] readHead(final FileChannel channel, final Path file) throws IOException
     {
         if (channel.size() < SnapshotHeadCodec.FIXED_LENGTH)
@@ -174,7 +178,7 @@ public final class SnapshotFolder
         return List.copyOf(stored.subList(0, Math.min(stored.size(), config.keptCount())));
     }
 
-    /** Opens a file that is not deleted before it is released. */
+    /** Opens a snapshot, and protects it from deletion until {@link #release} is called. */
     synchronized FileChannel open(final StoredSnapshot snapshot)
     {
         if (stored.contains(snapshot))
@@ -203,7 +207,7 @@ public final class SnapshotFolder
         prune();
     }
 
-    /** Gives a file that is whole and forced its name, and returns when that is on the disk. */
+    /** Renames a complete, fsynced file to its final name, and blocks until the directory is fsynced. */
     synchronized StoredSnapshot publish(
         final Path file, final SnapshotHead head, final int headLength, final Sha256 headSha256)
     {
@@ -227,7 +231,7 @@ public final class SnapshotFolder
         return snapshot;
     }
 
-    /** Readers that have it open go on. */
+    /** Renames a snapshot of a discarded history so that it is not used again. Open readers can continue. */
     public synchronized Path setAside(final StoredSnapshot snapshot)
     {
         final Path target = path.resolve(SnapshotName.superseded(snapshot.txid(), snapshot.generation()));
@@ -246,7 +250,7 @@ public final class SnapshotFolder
         return target;
     }
 
-    /** A name that may not be on the disk must not be seen either. */
+    /** Deletes a file, reporting a failure to the error handler. Also hides a new name whose durability is unknown. */
     private void withdraw(final Path target)
     {
         try
@@ -266,7 +270,7 @@ public final class SnapshotFolder
         return path.resolve(SnapshotName.temporary(nextTemporary++));
     }
 
-    /** Where a copy goes; an earlier one is deleted. */
+    /** Returns the path for an incoming transfer, after deleting any earlier partial files. */
     public synchronized Path part(final SnapshotName.Part part) throws IOException
     {
         disk.createDirectory(path);
@@ -278,7 +282,7 @@ public final class SnapshotFolder
         return path.resolve(SnapshotName.part(part));
     }
 
-    /** The copy that was written last, null when there is none that makes sense. */
+    /** Returns the most recently modified partial file that is valid, or null if there is none. */
     public synchronized Path lastPart() throws IOException
     {
         Path last = null;

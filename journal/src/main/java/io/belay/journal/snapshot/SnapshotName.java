@@ -11,12 +11,12 @@ import io.belay.journal.Sha256;
 import io.belay.journal.SnapshotHeadCodec;
 
 /**
- * Names of the files in a market's folder of snapshots.
+ * The file names in a market's snapshot directory.
  * <pre>
- *   0000000000000001042-000007.snapshot          as of txid 1042, the seventh that was stored here
- *   0000000000000001042-000007.superseded        the same once its history was given up: of no use but to people
- *   (64 hexadecimal digits)-(head)-(whole).part  a copy that has begun: its name, length of head and of the whole
- *   000008.tmp                                   what an application has begun to hand over
+ *   0000000000000001042-000007.snapshot     snapshot as of txid 1042, the seventh stored on this node (its generation)
+ *   0000000000000001042-000007.superseded   the same after its history was discarded; kept only for operators
+ *   (digest)-(header)-(total).part          partial transfer: the header's SHA-256 in hex, header length, total length
+ *   000008.tmp                              snapshot that an application is still writing
  * </pre>
  */
 public final class SnapshotName
@@ -61,8 +61,9 @@ public final class SnapshotName
     }
 
     /**
-     * The name of a file in the digits of this class. Nodes of the first release wrote those of the machine's language,
-     * such as Arabic ones, and whoever reads them may have a character set without them: a URI has the bytes.
+     * Returns a file's name with all digits converted to ASCII. Nodes of the first release wrote names in the digits of the
+     * default locale, such as Arabic-Indic ones. The name is taken from the file's URI, which preserves the bytes even if this
+     * process's character set cannot represent them.
      */
     public static String of(final Path file)
     {
@@ -76,7 +77,7 @@ public final class SnapshotName
         return name.toString();
     }
 
-    /** The generation in a name, 0 when it is none of a snapshot that is or was stored. */
+    /** Returns the generation in the name of a stored or superseded snapshot, or 0 for any other name. */
     public static long generation(final String name)
     {
         final Matcher matcher = STORED.matcher(name);
@@ -84,13 +85,13 @@ public final class SnapshotName
         return matcher.matches() ? Long.parseLong(matcher.group(2)) : 0;
     }
 
-    /** The txid in the name of a snapshot that is or was stored, in digits. */
+    /** Returns the txid digits in the name of a stored or superseded snapshot. */
     public static String txid(final String name)
     {
         return name.substring(0, TXID_LENGTH);
     }
 
-    /** What the name of a part says, null when it is none. */
+    /** Parses the name of a partial file. Returns null for any other name. */
     public static Part part(final String name)
     {
         final Matcher matcher = PART.matcher(name);
@@ -99,7 +100,7 @@ public final class SnapshotName
             new Sha256(matcher.group(1)), Integer.parseInt(matcher.group(2)), Long.parseLong(matcher.group(3))) : null;
     }
 
-    /** What a copy is to become. */
+    /** Identifies the snapshot that a partial file will hold when it is complete. */
     public record Part(Sha256 headSha256, int headLength, long totalLength)
     {
         public boolean isSound()

@@ -1,13 +1,13 @@
 /**
- * The files of snapshots. {@link io.belay.journal.FileSnapshotStore} puts the parts together, and
- * {@link io.belay.journal.SnapshotFiles} reads them where no node runs.
+ * Snapshot files. Begin reading at {@link io.belay.journal.FileSnapshotStore}, which assembles these classes.
+ * {@link io.belay.journal.SnapshotFiles} reads snapshots without a running node.
  * <p>
- * A snapshot is one file: a head ({@link io.belay.journal.SnapshotHead}) with all that a replica without entries must
- * know of the market's history, and the application's bytes behind it. Two files would each need the other to be
- * trusted. The head holds the digest of the bytes, so the head's own digest names the whole; the file travels byte for
- * byte, and a copy that broke off goes on at its length.
+ * A snapshot is one file: a header ({@link io.belay.journal.SnapshotHead}) followed by the application's data. The header holds
+ * everything that a replica without entries must know about the market's history. With two files, neither could be trusted
+ * without the other. The header contains the digest of the data, so the header's own digest identifies the whole snapshot. The
+ * file is transferred byte for byte, and an interrupted transfer resumes at the length already received.
  * <p>
- * What always holds: a file has its final name only when it is whole and on the disk. A snapshot of a history that was
- * given up is set aside under another name, and never deleted for that.
+ * Invariants: a file gets its final name only when it is complete and fsynced. A snapshot of a discarded history is renamed with
+ * the suffix {@code .superseded} instead of being deleted.
  */
 package io.belay.journal.snapshot;

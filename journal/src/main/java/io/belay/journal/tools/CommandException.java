@@ -1,7 +1,7 @@
 package io.belay.journal.tools;
 
 /**
- * Ends a command with a message for people and an exit code for shells.
+ * Ends a command with an error message and an exit status. Each command's {@code --help} lists its exit statuses.
  */
 public final class CommandException extends Exception
 {
@@ -10,8 +10,10 @@ public final class CommandException extends Exception
     private final int exitCode;
 
     /**
-     * @param exitCode for the shell.
-     * @param message  for people, or null when there is nothing to tell.
+     * Creates an exception without a cause.
+     *
+     * @param exitCode exit status of the command.
+     * @param message  error message for the user, or null to print none.
      */
     public CommandException(final int exitCode, final String message)
     {
@@ -20,9 +22,11 @@ public final class CommandException extends Exception
     }
 
     /**
-     * @param exitCode for the shell.
-     * @param message  for people.
-     * @param cause    of the end.
+     * Creates an exception with a cause.
+     *
+     * @param exitCode exit status of the command.
+     * @param message  error message for the user.
+     * @param cause    the underlying failure.
      */
     public CommandException(final int exitCode, final String message, final Throwable cause)
     {
@@ -30,6 +34,11 @@ public final class CommandException extends Exception
         this.exitCode = exitCode;
     }
 
+    /**
+     * Returns the exit status of the command.
+     *
+     * @return the exit status.
+     */
     public int exitCode()
     {
         return exitCode;

@@ -3,62 +3,91 @@ package io.belay.journal.tools;
 import org.agrona.DirectBuffer;
 
 /**
- * A frame that is replayed, as it lies in its file. Valid until the call that hands it over returns.
+ * A read-only view of a frame that is being replayed. No method blocks or allocates.
+ * <p>
+ * Not thread-safe. The object and its buffer are reused, and are valid only until {@link ReplayTarget#onFrame} returns. Copy any
+ * bytes that are needed later:
+ * <pre>{@code
+ * byte[] payload = new byte[frame.payloadLength()];
+ * frame.buffer().getBytes(frame.payloadOffset(), payload);
+ * }</pre>
  */
 public interface ReplayFrame
 {
     /**
-     * @return its number in the journal.
+     * Returns the frame's sequence number, which counts the entries of all markets in one journal.
+     *
+     * @return the sequence, from 1. The same frame may have a different sequence in another node's journal.
      */
     long sequence();
 
     /**
-     * @return the market that it belongs to.
+     * Returns the id of the frame's market.
+     *
+     * @return the market id, see {@link io.belay.wire.MarketId}.
      */
     long marketId();
 
     /**
-     * @return the epoch in which it was made.
+     * Returns the epoch in which the frame was appended.
+     *
+     * @return the epoch, see {@link io.belay.wire.Epoch}.
      */
     long epoch();
 
     /**
-     * @return its number in the market's history.
+     * Returns the frame's position, which counts all entries of its market, including control entries.
+     *
+     * @return the position.
      */
     long position();
 
     /**
-     * @return its number among the market's frames.
+     * Returns the frame's txid, which counts only the frames of its market.
+     *
+     * @return the txid, from 1.
      */
     long txid();
 
     /**
-     * @return its hybrid logical timestamp.
+     * Returns the frame's hybrid logical clock timestamp.
+     *
+     * @return Unix time in milliseconds in the high 48 bits, and a logical counter in the low 16 bits.
      */
     long hlc();
 
     /**
-     * @return what holds it; only to be read.
+     * Returns the buffer that contains the frame.
+     *
+     * @return a buffer that the replay owns. It must not be modified, nor used after {@link ReplayTarget#onFrame} returns.
      */
     DirectBuffer buffer();
 
     /**
-     * @return where the whole SBE message begins.
+     * Returns the offset of the whole SBE message, including its message header.
+     *
+     * @return the offset in {@link #buffer()}.
      */
     int offset();
 
     /**
-     * @return length of the whole SBE message in bytes.
+     * Returns the length of the whole SBE message.
+     *
+     * @return the length in bytes.
      */
     int length();
 
     /**
-     * @return where the bytes begin that the client appended.
+     * Returns the offset of the payload, which is the bytes that the client appended.
+     *
+     * @return the offset in {@link #buffer()}.
      */
     int payloadOffset();
 
     /**
-     * @return how many bytes the client appended.
+     * Returns the length of the payload.
+     *
+     * @return the length in bytes.
      */
     int payloadLength();
 }

@@ -5,14 +5,15 @@ import java.util.function.Consumer;
 import io.belay.wire.MarketNames;
 
 /**
- * What the target of a replay must know.
+ * The options of {@code belay replay} that a {@link ReplayTargetProvider} needs to open a target. Use {@code names} and
+ * {@code notes} only on the replay thread.
  *
- * @param name           as given with {@code --target}.
- * @param streamId       of an Aeron stream.
- * @param aeronDirectory of the media driver, or null for Aeron's own default.
- * @param isWhole        whether whole SBE frames are wanted, and not only the bytes in them.
- * @param names          of markets.
- * @param notes          takes what people should know while it runs.
+ * @param name           the value of {@code --target}.
+ * @param streamId       the value of {@code --stream}: the Aeron stream id, by default 1001.
+ * @param aeronDirectory the value of {@code --aeron-dir}: the media driver's directory, or null for Aeron's default.
+ * @param isWhole        whether {@code --whole} was given, which requests whole SBE messages instead of only their payloads.
+ * @param names          the known market names.
+ * @param notes          prints a message for the user to standard error during the replay.
  */
 public record ReplayOrder(
     String name, int streamId, String aeronDirectory, boolean isWhole, MarketNames names, Consumer<String> notes)

@@ -1,7 +1,7 @@
 /**
- * The interface through which programs add targets to {@code belay replay}: see {@link
- * io.belay.journal.tools.ReplayTargetProvider}, which the {@link java.util.ServiceLoader} finds.
+ * The service provider interface for adding targets to {@code belay replay}. Begin reading at
+ * {@link io.belay.journal.tools.ReplayTargetProvider}, whose implementations are found by {@link java.util.ServiceLoader}.
  * <p>
- * The subpackages read and verify a journal without a node, and never write to it.
+ * The subpackages read and verify a journal without a running node, and never write to it.
  */
 package io.belay.journal.tools;

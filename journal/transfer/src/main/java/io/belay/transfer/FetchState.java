@@ -1,24 +1,24 @@
 package io.belay.transfer;
 
-/** How far a fetch has come. */
+/** The state of a {@link FileReceiver}. */
 public enum FetchState
 {
-    /** Nothing is fetched. */
+    /** No fetch is in progress. */
     IDLE,
-    /** What an earlier life has left is read back. */
+    /** The partial file of an earlier attempt is being read to recompute its digest. */
     COUNTING,
-    /** Chunks are asked for and taken. */
+    /** Chunks are being requested and received. */
     FETCHING,
-    /** All is there; the disk is waited for. */
+    /** All bytes have been received, but the file is not yet verified and fsynced. */
     COMPLETE,
-    /** The file is stored here. */
+    /** The file is verified and durably stored. */
     STORED,
-    /** There is no file, and none is needed. */
+    /** The sender has no file to send, and the receiver needs none. */
     CAUGHT_UP,
-    /** It did not come, for the reason in the words. */
+    /** The fetch failed; {@link FileReceiver#words()} gives the reason. */
     GIVEN_UP;
 
-    /** Whether nothing more happens by itself. */
+    /** Returns whether no fetch is active, so that the state changes only when a new fetch is started. */
     public boolean isEnd()
     {
         return this == IDLE || this == STORED || this == CAUGHT_UP || this == GIVEN_UP;

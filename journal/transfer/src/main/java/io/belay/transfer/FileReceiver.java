@@ -4,20 +4,20 @@ import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 
 /**
- * Fetches one file at a time from whoever has it: goes on where it was broken off, also by a restart, and shows nothing
- * before all of it was compared and is durable.
+ * Fetches one file at a time from a {@link FileSender}. Resumes an interrupted transfer, even after a restart, and exposes the
+ * file only once it is complete, verified and fsynced.
  * <p>
- * Pure: it is told what comes and the time, and acts on a file and by questions. Of one thread, which waits for the
- * disk, so not of one that an ack waits for.
+ * This class is deterministic: the caller supplies the responses and the time, and its only effects are file writes and requests.
+ * Not thread-safe. It blocks on disk I/O, so it must not run on a thread on the acknowledgement path.
  *
- * @param <F> takes the bytes.
+ * @param <F> type of the file being received.
  */
 public abstract class FileReceiver<F extends IncomingFile>
 {
     protected final ReceiverConfig config;
-    /** Null while there is none. */
+    /** The file being received, or null if none is open. */
     protected F file;
-    /** Of the present question and its answers. */
+    /** Identifies the current request and its responses. */
     protected long session;
     private FetchState state = FetchState.IDLE;
     private String source;
@@ -32,29 +32,29 @@ public abstract class FileReceiver<F extends IncomingFile>
     private long askedNs;
     private long retryNs;
 
-    /** The first session is any number that an earlier life has hardly used. */
+    /** Creates a receiver. The first session must be a number that an earlier process is unlikely to have used. */
     protected FileReceiver(final ReceiverConfig config, final long firstSession)
     {
         this.config = config;
         session = firstSession;
     }
 
-    /** What an earlier life has left, null when there is nothing to go on with. */
+    /** Opens the partial file of an earlier attempt, or returns null if there is none to resume. */
     protected abstract F resume();
 
-    /** An empty file, when the first bytes are there. */
+    /** Creates an empty file. Called when the first chunk arrives. */
     protected abstract F create();
 
-    /** Asks for what follows an offset, or tells that this is all; false when there is no room for the question. */
+    /** Requests the bytes from an offset onward, which also acknowledges those before it. Returns false on back pressure. */
     protected abstract boolean ask(long offset);
 
-    /** All is there: compares it, makes it durable, and becomes {@link FetchState#STORED}. */
+    /** Verifies and fsyncs the fully received file, and changes the state to {@link FetchState#STORED}. */
     protected abstract void complete();
 
-    /** Whether what the file has thrown would only be thrown again; throws what is not the file's. */
+    /** Returns whether a failure of the file is permanent, so that a retry is pointless. Rethrows any other kind of exception. */
     protected abstract boolean isFinal(RuntimeException failure);
 
-    /** Begins to fetch, and gives up what was fetched before. */
+    /** Starts a fetch, abandoning the previous one. */
     protected final void begin(final String from, final long nowNs)
     {
         close();
@@ -75,13 +75,13 @@ public abstract class FileReceiver<F extends IncomingFile>
         });
     }
 
-    /** Whether an answer is to the present question. */
+    /** Returns whether a response belongs to the current request. */
     protected final boolean isAwaited(final long answeredSession)
     {
         return FetchState.FETCHING == state && session == answeredSession;
     }
 
-    /** Takes the next bytes. All others are passed over, and asked for again when some are missing. */
+    /** Appends a chunk if it is the next one, and ignores it otherwise. A gap causes a new request. */
     protected final void onChunk(
         final long chunkOffset, final DirectBuffer buffer, final int offset, final int length, final long nowNs)
     {
@@ -93,7 +93,7 @@ public abstract class FileReceiver<F extends IncomingFile>
         final long nextOffset = receivedLength();
         if (chunkOffset > nextOffset && hasTakenSinceAsked)
         {
-            askAnew(nowNs); // At once, but only once for all that follows the gap.
+            askAnew(nowNs); // Request retransmission immediately, but only once per gap.
         }
         else if (chunkOffset == nextOffset && (length > 0 || 0 == file.totalLength()))
         {
@@ -107,12 +107,12 @@ public abstract class FileReceiver<F extends IncomingFile>
             else if (file.length() - askedOffset >= config.windowLength() / 2)
             {
                 askedOffset = file.length();
-                isAskingOwed = true; // The same session: the window moves on.
+                isAskingOwed = true; // A request in the same session advances the window.
             }
         }
     }
 
-    /** The source says that the request makes no sense. */
+    /** Handles the sender's response that the request is invalid. */
     protected final void onBadRequest(final long nowNs)
     {
         badRequestCount++;
@@ -127,7 +127,7 @@ public abstract class FileReceiver<F extends IncomingFile>
         }
     }
 
-    /** The source says that it cannot read the file. */
+    /** Handles the sender's response that it cannot read the file. */
     protected final void onFailure(final long nowNs)
     {
         trouble = "; " + source + " failed to read it: its log says why";
@@ -141,7 +141,7 @@ public abstract class FileReceiver<F extends IncomingFile>
         retryNs = config.retryNs();
     }
 
-    /** The next asking is twice as long away as the last one. */
+    /** Doubles the retry interval, up to its maximum. */
     private void backOff(final long nowNs)
     {
         askedNs = nowNs;
@@ -157,7 +157,7 @@ public abstract class FileReceiver<F extends IncomingFile>
         askedNs = nowNs;
     }
 
-    /** Asks, asks again, reads back or completes, whatever is due. */
+    /** Runs one duty cycle: sends or retries a request, digests a partial file, or completes the file. */
     public final int doWork(final long nowNs)
     {
         return switch (state)
@@ -216,7 +216,9 @@ public abstract class FileReceiver<F extends IncomingFile>
         return 0;
     }
 
-    /** What the disk cannot take is begun again, a few times, unless it would only happen again. */
+    /**
+     * Runs a step that accesses the file. After a failure that is not permanent, restarts the transfer a limited number of times.
+     */
     protected final int guarded(final long nowNs, final Runnable step)
     {
         try
@@ -253,7 +255,7 @@ public abstract class FileReceiver<F extends IncomingFile>
         become(FetchState.GIVEN_UP);
     }
 
-    /** Deletes what has come. */
+    /** Deletes the partial file. */
     protected final void drop()
     {
         final F dropped = file;
@@ -285,7 +287,7 @@ public abstract class FileReceiver<F extends IncomingFile>
         return state;
     }
 
-    /** Why it was given up, else empty. */
+    /** Returns the reason why the fetch failed, or an empty string. */
     public final String words()
     {
         return words;
@@ -296,7 +298,7 @@ public abstract class FileReceiver<F extends IncomingFile>
         return null == file ? 0 : file.length();
     }
 
-    /** Stops; what has come is kept, to be gone on with. Idempotent. */
+    /** Stops the fetch, keeping the partial file so that it can be resumed. Idempotent. */
     public final void close()
     {
         release();

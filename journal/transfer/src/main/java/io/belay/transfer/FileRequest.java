@@ -1,24 +1,24 @@
 package io.belay.transfer;
 
 /**
- * Asks for a file, or for more of one.
+ * A receiver's request for a file, or for the next part of one.
  */
 public interface FileRequest
 {
-    /** Whether another request is of the same asker, and may be for the same file. */
+    /** Returns whether another request belongs to the same transfer: it has the same receiver, and may be for the same file. */
     boolean isLike(FileRequest other);
 
-    /** Of the asker: a new one begins anew at the offset, the same one moves the window. */
+    /** Returns the receiver's session. A new session restarts sending at the offset; the same session advances the window. */
     long session();
 
-    /** All before it is there. */
+    /** Returns the offset before which the receiver has all bytes. */
     long offset();
 
     long chunkLengthMax();
 
-    /** How many bytes may be sent from the offset on. */
+    /** Returns the number of bytes that may be sent from the offset onward. */
     long windowLength();
 
-    /** Whether any answer but a refusal could follow. */
+    /** Returns whether the request is well-formed. An invalid request is rejected. */
     boolean makesSense();
 }

@@ -6,11 +6,13 @@ import java.util.List;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Answers those who ask for files: a window of chunks to each, in turn, with the memory of one chunk in all.
+ * Serves files to several {@link FileReceiver}s. Sends chunks round-robin, within each receiver's window, and uses one chunk
+ * buffer for all of them.
  * <p>
- * Pure: it is told requests and the time. Of one thread, which reads the disk, so not of one that an ack waits for.
+ * This class is deterministic: the caller supplies the requests and the time. Not thread-safe. It blocks on disk reads, so it
+ * must not run on a thread on the acknowledgement path.
  *
- * @param <Q> what is asked.
+ * @param <Q> type of the requests.
  */
 public abstract class FileSender<Q extends FileRequest>
 {
@@ -28,10 +30,10 @@ public abstract class FileSender<Q extends FileRequest>
         chunk = new UnsafeBuffer(new byte[config.chunkLengthMax()]);
     }
 
-    /** For an asker that is new. */
+    /** Creates the transfer for a new receiver. */
     protected abstract FileTransfer<Q> newTransfer();
 
-    /** Takes a request; what it leads to leaves with the next duty cycles. */
+    /** Handles a request. The response is sent by later calls to {@link #doWork}. */
     public void onRequest(final Q request, final long nowNs)
     {
         FileTransfer<Q> transfer =
@@ -40,7 +42,7 @@ public abstract class FileSender<Q extends FileRequest>
         {
             if (!hasRoom())
             {
-                return; // It asks again.
+                return; // The receiver will retry.
             }
 
             transfer = newTransfer();
@@ -64,7 +66,10 @@ public abstract class FileSender<Q extends FileRequest>
         }
     }
 
-    /** Who was answered is kept only in case the answer was lost. */
+    /**
+     * Returns whether another transfer can start. At the limit, evicts a transfer whose response has been sent, since it is kept
+     * only in case that response was lost.
+     */
     private boolean hasRoom()
     {
         if (transfers.size() == config.transfersMax())
@@ -76,7 +81,7 @@ public abstract class FileSender<Q extends FileRequest>
         return transfers.size() < config.transfersMax();
     }
 
-    /** What fails is the asker's to know and the sender's to survive. */
+    /** Starts a transfer. A failure is reported to the receiver, and does not stop the sender. */
     private void begin(final FileTransfer<Q> transfer)
     {
         stagedTransfer = null;
@@ -101,11 +106,11 @@ public abstract class FileSender<Q extends FileRequest>
     {
         if (0 == transfer.totalLength)
         {
-            transfer.isAnswerOwed = true; // It may not have arrived.
+            transfer.isAnswerOwed = true; // The previous response may have been lost.
         }
         else if (offset > Math.min(transfer.nextOffset, transfer.totalLength))
         {
-            transfer.refuse(null); // It cannot have what was not sent.
+            transfer.refuse(null); // The receiver acknowledged bytes that were never sent.
         }
         else if (offset == transfer.totalLength)
         {
@@ -118,7 +123,7 @@ public abstract class FileSender<Q extends FileRequest>
         }
     }
 
-    /** Sends what is owed, as far as there is room, and forgets who has been silent for too long. */
+    /** Expires transfers whose receivers have timed out, and sends pending chunks and responses until back pressure occurs. */
     public final int doWork(final long nowNs)
     {
         int sent = 0;
@@ -164,7 +169,7 @@ public abstract class FileSender<Q extends FileRequest>
         return isSent;
     }
 
-    /** Reads the next chunk, unless it is the one that there was no room for a moment ago. */
+    /** Reads the next chunk, unless the buffer still holds it from a send that was back-pressured. */
     private void stage(final FileTransfer<Q> transfer)
     {
         final long lengthMax =
@@ -186,13 +191,13 @@ public abstract class FileSender<Q extends FileRequest>
         transfers.remove(transfer);
     }
 
-    /** How many askers are being sent to, or were answered a short time ago. */
+    /** Returns the number of transfers that are active or were answered recently. */
     public final int transferCount()
     {
         return transfers.size();
     }
 
-    /** Closes what is being read. Idempotent. */
+    /** Closes all transfers. Idempotent. */
     public final void close()
     {
         while (!transfers.isEmpty())

@@ -4,13 +4,13 @@ import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * The way of one asker through one file, or to an answer without one.
+ * The sender's state for one receiver: its progress through a file, or a pending response without a file.
  *
- * @param <Q> what is asked.
+ * @param <Q> type of the requests.
  */
 public abstract class FileTransfer<Q extends FileRequest> implements AutoCloseable
 {
-    /** The asker's last one. */
+    /** The receiver's latest request. */
     protected Q request;
     long totalLength;
     long nextOffset;
@@ -18,13 +18,13 @@ public abstract class FileTransfer<Q extends FileRequest> implements AutoCloseab
     long heardNs;
     boolean isAnswerOwed;
 
-    /** Finds what is asked for, and {@link #reply replies}; false when the asker has all of it. */
+    /** Finds the requested file and calls {@link #reply}. Returns false if the receiver already has the whole file. */
     protected abstract boolean begin();
 
-    /** Replies that the file cannot be read, or without a cause that the request makes no sense. */
+    /** Prepares an error response: the file cannot be read or, if the cause is null, the request is invalid. */
     protected abstract void refuse(RuntimeException cause);
 
-    /** A file is open, and is of use from an offset on; or there is only an answer, and both are 0. */
+    /** Starts sending an open file of the given length from an offset. If both are 0, only a response without data is sent. */
     protected final void reply(final long fromOffset, final long length)
     {
         totalLength = length;
@@ -35,10 +35,10 @@ public abstract class FileTransfer<Q extends FileRequest> implements AutoCloseab
 
     protected abstract void read(long offset, MutableDirectBuffer target, int length);
 
-    /** Sends a chunk, or the answer; false when there is no room. */
+    /** Sends a chunk, or the response without data. Returns false on back pressure. */
     protected abstract boolean send(long offset, DirectBuffer chunk, int length);
 
-    /** Longest chunk that can be sent. */
+    /** Returns the maximum length of a chunk in bytes. */
     protected abstract int chunkLengthMax();
 
     @Override

@@ -3,29 +3,47 @@ package io.belay.transfer;
 import org.agrona.DirectBuffer;
 
 /**
- * Takes a copy of a file, in order; a part survives a restart. Of one thread.
+ * A file that is being received sequentially. The partial file survives a restart. Not thread-safe; methods may block on disk
+ * I/O.
  */
 public interface IncomingFile extends AutoCloseable
 {
-    /** Of the whole, in bytes. */
+    /**
+     * Returns the length of the complete file.
+     *
+     * @return the length in bytes.
+     */
     long totalLength();
 
-    /** How many bytes are there: the next ones begin at this offset. */
+    /**
+     * Returns the length received so far, which is the offset of the next chunk.
+     *
+     * @return the length in bytes.
+     */
     long length();
 
     /**
-     * Reads back a piece of what an earlier life has left, since digests are of all bytes, and says how many bytes are
-     * still to be read. At 0 the next ones can be taken.
+     * Reads and digests the next part of a resumed file, because the digests must cover all bytes. Appending is allowed once this
+     * method returns 0.
+     *
+     * @param lengthMax maximum number of bytes to read in this call.
+     * @return the number of bytes that remain to be digested.
      */
     long rehash(int lengthMax);
 
-    /** Takes the next bytes. They are not durable on return. */
+    /**
+     * Appends the next bytes. They are not necessarily fsynced on return.
+     *
+     * @param buffer contains the bytes; not retained after the call.
+     * @param offset offset of the bytes in the buffer.
+     * @param length number of bytes.
+     */
     void append(DirectBuffer buffer, int offset, int length);
 
-    /** Deletes what is there. */
+    /** Deletes the partial file. */
     void drop();
 
-    /** Leaves what is there, to be gone on with, unless it is damaged. Idempotent. */
+    /** Closes the file. Keeps the partial file for resumption, unless it is corrupt. Idempotent. */
     @Override
     void close();
 }

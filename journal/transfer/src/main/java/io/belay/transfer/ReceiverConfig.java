@@ -1,15 +1,15 @@
 package io.belay.transfer;
 
 /**
- * How files are fetched.
+ * The settings of a {@link FileReceiver}.
  *
- * @param chunkLengthMax longest chunk, in bytes.
- * @param windowLength   how many bytes may be on their way.
- * @param countedAtOnce  how many bytes of a copy that an earlier life has begun are read back in one duty cycle.
- * @param retryNs        silence after which is asked again; it doubles each time.
- * @param retryMaxNs     up to which it doubles.
- * @param giveUpNs       without any progress after which the fetch is given up.
- * @param damagedMax     how often all may be begun again because it was damaged, or could not be stored.
+ * @param chunkLengthMax maximum length of a chunk in bytes.
+ * @param windowLength   maximum number of bytes in flight.
+ * @param countedAtOnce  number of bytes of a resumed file to digest in one duty cycle.
+ * @param retryNs        time without a response after which a request is retried; doubles with each retry.
+ * @param retryMaxNs     upper limit of the retry interval.
+ * @param giveUpNs       time without progress after which the fetch fails.
+ * @param damagedMax     maximum number of restarts after the file was corrupt or could not be stored.
  */
 public record ReceiverConfig(
     int chunkLengthMax,
@@ -20,7 +20,7 @@ public record ReceiverConfig(
     long giveUpNs,
     int damagedMax)
 {
-    /** Gives up soon: another file may be waited for, and what has come is kept. */
+    /** The defaults. The timeout is short, because other files may be waiting and the partial file is kept. */
     public static final ReceiverConfig DEFAULT = new ReceiverConfig(
         64 << 10, 1 << 20, 1 << 20, 500_000_000L, 10_000_000_000L, 20_000_000_000L, 3);
 

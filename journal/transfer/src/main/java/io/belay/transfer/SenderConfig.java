@@ -1,18 +1,18 @@
 package io.belay.transfer;
 
 /**
- * How files are sent.
+ * The settings of a {@link FileSender}.
  *
- * @param chunkLengthMax  longest chunk, in bytes.
- * @param windowLengthMax most bytes on their way to one asker.
- * @param transfersMax    most files that are sent at once; further askers get no answer, and ask again.
- * @param chunksPerCycle  most chunks that are sent in one duty cycle.
- * @param silenceNs       after which an asker is taken to be gone.
+ * @param chunkLengthMax  maximum length of a chunk in bytes.
+ * @param windowLengthMax maximum number of bytes in flight to one receiver.
+ * @param transfersMax    maximum number of concurrent transfers. Further receivers get no response, and retry.
+ * @param chunksPerCycle  maximum number of chunks sent in one duty cycle.
+ * @param silenceNs       time without a request after which a transfer expires.
  */
 public record SenderConfig(
     int chunkLengthMax, long windowLengthMax, int transfersMax, int chunksPerCycle, long silenceNs)
 {
-    /** Chunks of 64 KiB, 4 MiB on their way to each of 8, half a minute. */
+    /** The defaults: chunks of 64 KiB, a window of 4 MiB, 8 transfers, 8 chunks per duty cycle, and a timeout of 30 s. */
     public static final SenderConfig DEFAULT = new SenderConfig(64 << 10, 4 << 20, 8, 8, 30_000_000_000L);
 
     public SenderConfig

@@ -1,8 +1,9 @@
 /**
- * Moves files from one process to another, in pieces that are sent again when they are lost. It knows neither what is in a
- * file nor the messages: whoever uses it gives both a meaning, as {@code replication} does for snapshots.
+ * Resumable file transfer between processes, in chunks that are retransmitted when lost. This package defines neither the file
+ * contents nor the messages; subclasses supply both, as {@code replication} does for snapshots.
  * <p>
- * {@link io.belay.transfer.FileReceiver} asks for a window of pieces at a time, and {@link io.belay.transfer.FileSender}
- * answers. The receiver alone remembers how far it has come, so either side may be restarted at any time.
+ * Begin reading at {@link io.belay.transfer.FileReceiver}, which requests a window of chunks at a time from a
+ * {@link io.belay.transfer.FileSender}. Only the receiver keeps a durable record of progress, so either side may be restarted at
+ * any time.
  */
 package io.belay.transfer;

@@ -9,7 +9,7 @@ import java.util.List;
 import org.agrona.DirectBuffer;
 
 /**
- * The layouts of a schema's messages, as told by its intermediate representation.
+ * The message layouts of a schema, parsed from SBE's intermediate representation.
  * <pre>
  *   0           4            8                12
  *  +-----------+------------+----------------+---------+-----------+----------+- - - - - -
@@ -27,11 +27,11 @@ import org.agrona.DirectBuffer;
  *  strings: name, constant, min, max, null, character set, epoch, time unit, semantic type, description,
  *           referenced name, package; each a 16-bit length and its bytes
  * </pre>
- * All numbers are little-endian. The first tokens describe the message header; then comes message after message.
+ * All numbers are little-endian. The first tokens describe the message header, and the tokens of each message follow.
  *
- * @param schemaId      as in the header of its messages.
- * @param schemaVersion the newest one that it describes.
- * @param messages      the tokens of each, from its begin to its end.
+ * @param schemaId      the schema id that appears in message headers.
+ * @param schemaVersion the newest schema version described.
+ * @param messages      the tokens of each message, from its begin token to its end token.
  */
 public record Ir(int schemaId, int schemaVersion, List<List<IrToken>> messages)
 {
@@ -41,14 +41,14 @@ public record Ir(int schemaId, int schemaVersion, List<List<IrToken>> messages)
     private static final IrType[] TYPES = IrType.values();
 
     /**
-     * The layouts that this program was built with.
+     * Loads one of this build's schemas from the class path.
      *
-     * @param schema {@code wal} for {@code belay-wal.xml}, and so on.
-     * @return those of that schema.
+     * @param schema the short name, such as {@code wal} for {@code belay-wal.xml}.
+     * @return the parsed schema.
      */
     public static Ir ofThisBuild(final String schema)
     {
-        // Not with +, whose first use in a process costs many milliseconds.
+        // Avoids the + operator, whose first use in a process costs many milliseconds.
         final String resource = "/belay/belay-".concat(schema).concat(".sbeir");
         try (InputStream in = Ir.class.getResourceAsStream(resource))
         {
@@ -66,11 +66,11 @@ public record Ir(int schemaId, int schemaVersion, List<List<IrToken>> messages)
     }
 
     /**
-     * Reads an intermediate representation.
+     * Parses an intermediate representation.
      *
-     * @param bytes that hold nothing else, and do not change afterwards.
-     * @return the layouts.
-     * @throws IllegalArgumentException when it is cut short or is of a form that is not known.
+     * @param bytes exactly the representation. The result refers to this array, so it must not be modified afterwards.
+     * @return the parsed schema.
+     * @throws IllegalArgumentException if the representation is truncated or has an unknown format.
      */
     public static Ir parse(final byte[] bytes)
     {

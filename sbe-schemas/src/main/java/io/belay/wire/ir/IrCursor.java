@@ -6,8 +6,8 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Walks over the fields of an intermediate representation, and never past its end. It reads a plain array, since it runs
- * before anything is compiled, where each call into a buffer counts.
+ * Reads the fields of an intermediate representation with bounds checks. Uses a plain array, because this code runs at startup in
+ * the interpreter, where calls into a buffer are slow.
  */
 final class IrCursor
 {

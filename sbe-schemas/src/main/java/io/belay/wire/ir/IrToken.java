@@ -3,22 +3,22 @@ package io.belay.wire.ir;
 import org.agrona.DirectBuffer;
 
 /**
- * One token of an intermediate representation: where a field or a part of it begins or ends.
+ * One token of an intermediate representation. A token describes a value, or the beginning or end of a message, field or type.
  *
- * @param offset       of the value in its block or composite, in bytes.
- * @param size         of the value, block or composite in bytes.
- * @param id           of the field; template id of a message.
- * @param sinceVersion schema version that brought it.
- * @param spanTokens   how many tokens it spans, itself and its end included.
- * @param signal       what it says.
- * @param type         of the value.
- * @param bigEndian    whether the value's high byte comes first.
- * @param presence     whether the value must, may or cannot be in the message.
- * @param name         of the field, message, composite or enumerator.
- * @param isText       whether the bytes are characters.
- * @param constant     value that is not in the message, little-endian; of no length when there is none.
- * @param maxValue     declared highest value, little-endian; of no length when it is the type's own.
- * @param nullValue    declared value that stands for none, little-endian; of no length when it is the type's own.
+ * @param offset       byte offset of the value in its block or composite.
+ * @param size         size of the value, block or composite in bytes.
+ * @param id           field id, or the template id of a message.
+ * @param sinceVersion schema version that introduced the element.
+ * @param spanTokens   number of tokens that the element spans, including this token and its end token.
+ * @param signal       kind of token.
+ * @param type         primitive type of the value.
+ * @param bigEndian    whether the value is big-endian.
+ * @param presence     whether the value is required, optional or constant.
+ * @param name         name of the field, message, composite or enum value.
+ * @param isText       whether the value has a character encoding.
+ * @param constant     the constant value, little-endian; empty if there is none.
+ * @param maxValue     the declared maximum, little-endian; empty if the type's default applies.
+ * @param nullValue    the declared null value, little-endian; empty if the type's default applies.
  */
 public record IrToken(
     int offset,
@@ -36,7 +36,7 @@ public record IrToken(
     DirectBuffer maxValue,
     DirectBuffer nullValue)
 {
-    /** What a token says. In the order of the codes in the file, which begin with 1. */
+    /** The kind of a token. The order matches the encoded values, which start at 1. */
     public enum Signal
     {
         BEGIN_MESSAGE,
@@ -58,7 +58,7 @@ public record IrToken(
         ENCODING
     }
 
-    /** Whether a value is in the message. In the order of the codes in the file, which begin with 0. */
+    /** Whether a value is present in the message. The order matches the encoded values, which start at 0. */
     public enum Presence
     {
         REQUIRED,

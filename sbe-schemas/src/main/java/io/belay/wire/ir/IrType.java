@@ -8,7 +8,7 @@ import java.nio.ByteOrder;
 import org.agrona.DirectBuffer;
 
 /**
- * A primitive type of an intermediate representation. In the order of the codes in the file, which begin with 0.
+ * A primitive type of an intermediate representation. The order matches the encoded values, which start at 0.
  */
 public enum IrType
 {
@@ -35,7 +35,7 @@ public enum IrType
     }
 
     /**
-     * @return length of one value in bytes.
+     * Returns the length of one value in bytes.
      */
     public int size()
     {
@@ -43,7 +43,7 @@ public enum IrType
     }
 
     /**
-     * @return the value that means none in an optional field, when the schema names no other.
+     * Returns the null value of an optional field, unless the schema declares another.
      */
     public long nullValue()
     {
@@ -61,7 +61,7 @@ public enum IrType
     }
 
     /**
-     * @return the value; of UINT64 its 64 bits.
+     * Reads an integer of this type. A UINT64 is returned as its raw 64 bits.
      */
     public long integer(final DirectBuffer buffer, final int index, final boolean bigEndian)
     {

@@ -1,5 +1,5 @@
 /**
- * Reads the intermediate representation (IR) that SBE makes of a schema: for the check of received messages, and for the
- * tools that print entries of any version. Begin with {@code Ir}. Not for users.
+ * Parses SBE's intermediate representation (IR) of a schema. It is used to validate received messages, and by the tools that
+ * print entries of any version. Begin reading at {@code Ir}. This package is not public API.
  */
 package io.belay.wire.ir;

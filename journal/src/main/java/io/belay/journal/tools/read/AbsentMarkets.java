@@ -13,8 +13,8 @@ import io.belay.journal.cycle.SummaryFile;
 import org.agrona.collections.LongHashSet;
 
 /**
- * Finds out which of some markets a journal has no entry of, since a name with a slip in it must not pass for a market
- * that is quiet. Of one thread.
+ * Finds the requested markets that have no entry in a journal, so that a misspelled name is not mistaken for an idle market. Not
+ * thread-safe.
  */
 public final class AbsentMarkets
 {
@@ -28,12 +28,12 @@ public final class AbsentMarkets
     }
 
     /**
-     * Looks into the newest file first, and into no more than it needs; in a sealed file the summary says it.
+     * Searches the files newest first, and stops once all markets are found. For a sealed file, only the summary is read.
      *
-     * @param files     of the journal.
-     * @param marketIds to look for.
-     * @return those of which there is no entry, dead or alive, as far as the files can be read.
-     * @throws IOException when a file cannot be read.
+     * @param files     the journal's files.
+     * @param marketIds the markets to search for.
+     * @return the markets that have no entry, live or superseded, in the readable part of the journal.
+     * @throws IOException if a file cannot be read.
      */
     public static LongHashSet of(final JournalFiles files, final LongHashSet marketIds) throws IOException
     {

@@ -9,17 +9,17 @@ import io.belay.journal.HlcText;
 /**
  * One end of a range of entries.
  *
- * @param unit what is counted.
- * @param low  the first value that the text can mean.
- * @param high the last value that the text can mean: a time stands for the whole of its millisecond, a date for its day.
+ * @param unit what the values count.
+ * @param low  the lowest value that the text denotes.
+ * @param high the highest value that the text denotes: a time covers its whole millisecond, and a date its whole day.
  */
 public record Bound(Unit unit, long low, long high)
 {
-    /** The forms, for messages and help. */
+    /** The accepted formats, for error messages and help. */
     public static final String FORMS = "1234 or seq:1234, position:7, txid:5, a time as 2026-11-21T09:30:00Z, " +
         "'2026-11-21 09:30' or 2026-11-21 (UTC, unless a zone as +01:00 follows), -1h or -90s for so long ago, or hlc:NUMBER";
 
-    /** What a bound counts. */
+    /** The unit of a bound's values. */
     public enum Unit
     {
         SEQUENCE,
@@ -27,7 +27,7 @@ public record Bound(Unit unit, long low, long high)
         TXID,
         HLC;
 
-        /** Whether each market counts for itself. */
+        /** Returns whether values of this unit are counted separately in each market. */
         public boolean isOfOneMarket()
         {
             return POSITION == this || TXID == this;
@@ -35,11 +35,11 @@ public record Bound(Unit unit, long low, long high)
     }
 
     /**
-     * Reads a bound that is typed now.
+     * Parses a bound, resolving a relative time against the current time.
      *
-     * @param text in one of the {@link #FORMS}.
+     * @param text a value in one of the {@link #FORMS}.
      * @return the bound.
-     * @throws IllegalArgumentException when it has another form.
+     * @throws IllegalArgumentException if the text has none of these formats.
      */
     public static Bound parse(final String text)
     {
@@ -47,12 +47,12 @@ public record Bound(Unit unit, long low, long high)
     }
 
     /**
-     * Reads a bound.
+     * Parses a bound.
      *
-     * @param text in one of the {@link #FORMS}.
-     * @param now  for those that are so long ago.
+     * @param text a value in one of the {@link #FORMS}.
+     * @param now  the reference for a relative time.
      * @return the bound.
-     * @throws IllegalArgumentException when it has another form.
+     * @throws IllegalArgumentException if the text has none of these formats.
      */
     static Bound parse(final String text, final Instant now)
     {
@@ -110,10 +110,12 @@ public record Bound(Unit unit, long low, long high)
     }
 
     /**
-     * @param text   that was typed for it.
-     * @param isLast whether the range ends with it.
-     * @param here   zone of whoever has typed it.
-     * @return how a time without a zone was understood; null for all else.
+     * Explains how a relative time, or a time without a zone, was interpreted.
+     *
+     * @param text   the text from which this bound was parsed.
+     * @param isLast whether this is the upper bound of the range.
+     * @param here   the user's time zone.
+     * @return the explanation, or null for any other kind of bound.
      */
     public String reading(final String text, final boolean isLast, final ZoneId here)
     {

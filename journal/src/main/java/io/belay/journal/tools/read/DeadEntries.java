@@ -12,7 +12,7 @@ import io.belay.journal.tools.ReplayFrame;
 import org.agrona.collections.Long2ObjectHashMap;
 
 /**
- * Knows which entries were ended by a later one. Of one thread.
+ * Identifies the entries that a later entry has superseded. Not thread-safe.
  */
 public final class DeadEntries
 {
@@ -25,13 +25,13 @@ public final class DeadEntries
     private long nextSequence;
 
     /**
-     * Reads a journal for the entries that end others: what is dead is only known at its end. A finished file whose
-     * summary shows that nothing in it went back is not read.
+     * Reads a journal to its end to find the entries that supersede others. Skips each sealed file whose summary shows that it
+     * has no such entry.
      *
-     * @param files        of the journal.
-     * @param fromSequence first sequence that matters.
-     * @return what is dead, as of the journal's {@link #nextSequence()}.
-     * @throws IOException when a file cannot be read.
+     * @param files        the journal's files.
+     * @param fromSequence first sequence of interest.
+     * @return the superseded entries, as of {@link #nextSequence()}.
+     * @throws IOException if a file cannot be read.
      */
     public static DeadEntries find(final JournalFiles files, final long fromSequence) throws IOException
     {
@@ -73,8 +73,9 @@ public final class DeadEntries
     }
 
     /**
-     * Each entry takes the next position, but for one that ends others: it takes none, and what comes behind it takes
-     * positions anew. So only without it there are as many entries as positions.
+     * Returns whether a market's positions only advanced in a file. Every entry takes the next position, except a superseding
+     * entry, which takes none and causes positions to be reused. So the numbers of entries and positions are equal only if there
+     * is no such entry.
      */
     private static boolean onlyWentOn(final CycleSummary.Market market)
     {
@@ -83,8 +84,8 @@ public final class DeadEntries
     }
 
     /**
-     * @return the sequence behind the last entry that was there. What a running node has appended since may end the
-     * life of what comes before it, so it is left to a later look.
+     * Returns the sequence after the last entry that was read. Entries that a running node has appended since then may supersede
+     * earlier ones, so they are left to a later pass.
      */
     public long nextSequence()
     {
@@ -92,9 +93,7 @@ public final class DeadEntries
     }
 
     /**
-     * Takes in an entry; only the superseding ones count.
-     *
-     * @param entry of the journal, in order.
+     * Records an entry if it supersedes others. Must be called in journal order.
      */
     void onEntry(final EntryView entry)
     {
@@ -106,13 +105,12 @@ public final class DeadEntries
         else if (entry.hasPrefix() && entry.isHistoryBase() && !entry.isBaseOfEntries())
         {
             byMarketId.computeIfAbsent(entry.marketId(), ignore -> new ArrayList<>())
-                .add(new Tail(entry.sequence(), 1)); // A snapshot covers all that came before.
+                .add(new Tail(entry.sequence(), 1)); // The snapshot replaces all earlier entries.
         }
     }
 
     /**
-     * @param entry of the journal.
-     * @return whether a later entry ended its life.
+     * Returns whether a later entry has superseded this entry, which may be of any kind.
      */
     public boolean contains(final EntryView entry)
     {
@@ -120,15 +118,14 @@ public final class DeadEntries
     }
 
     /**
-     * @param entry with a place in its market's history.
-     * @return whether a later entry ended its life.
+     * Returns whether a later entry has superseded this entry, which must take a position in its market.
      */
     public boolean contains(final ReplayFrame entry)
     {
         final List<Tail> tails = byMarketId.get(entry.marketId());
         if (null != tails)
         {
-            for (int i = 0, size = tails.size(); i < size; i++) // An iterator would be garbage of each entry.
+            for (int i = 0, size = tails.size(); i < size; i++) // An iterator would allocate for each entry.
             {
                 final Tail tail = tails.get(i);
                 if (tail.bySequence() > entry.sequence() &&

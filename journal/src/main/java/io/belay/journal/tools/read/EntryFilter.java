@@ -4,17 +4,16 @@ import io.belay.journal.JournalFiles;
 import org.agrona.collections.LongHashSet;
 
 /**
- * Which entries were asked for.
+ * Selects entries by market and range.
  *
- * @param marketIds of the markets wanted; of none when all are.
- * @param from      first entry wanted, or null.
- * @param to        last entry wanted, or null.
+ * @param marketIds the markets to select; empty selects all.
+ * @param from      inclusive lower bound, or null.
+ * @param to        inclusive upper bound, or null.
  */
 public record EntryFilter(LongHashSet marketIds, Bound from, Bound to)
 {
     /**
-     * @param entry of the journal.
-     * @return whether it was asked for. One without a market, txid or time is only found by its sequence.
+     * Returns whether an entry is selected. An entry without a market, txid and timestamp can be selected only by sequence.
      */
     public boolean matches(final EntryView entry)
     {
@@ -22,8 +21,7 @@ public record EntryFilter(LongHashSet marketIds, Bound from, Bound to)
     }
 
     /**
-     * @param entry of the journal.
-     * @return whether it is of a market that was asked for, and not before the first entry wanted.
+     * Returns whether an entry belongs to a selected market and is not before the lower bound.
      */
     public boolean begins(final EntryView entry)
     {
@@ -31,9 +29,8 @@ public record EntryFilter(LongHashSet marketIds, Bound from, Bound to)
     }
 
     /**
-     * @param entry of the journal, from the first one wanted on.
-     * @return whether it was asked for by a reader that began already: since then a market may have gone back, and what
-     * follows belongs to its history.
+     * Returns whether an entry is selected for a reader that has already passed the lower bound. That bound is ignored, because a
+     * superseded tail may have rewound the market, and the entries that follow are part of its history.
      */
     public boolean goesOn(final EntryView entry)
     {
@@ -41,9 +38,8 @@ public record EntryFilter(LongHashSet marketIds, Bound from, Bound to)
     }
 
     /**
-     * @param entry of the journal.
-     * @return whether a reader that follows the journal has reached the last entry wanted. Never with a time and
-     * several markets, of which any may still have an earlier one.
+     * Returns whether a reader that follows the journal has reached the upper bound. Always false for a time bound with several
+     * markets, because any of them may still append an earlier timestamp.
      */
     public boolean ends(final EntryView entry)
     {
@@ -69,9 +65,8 @@ public record EntryFilter(LongHashSet marketIds, Bound from, Bound to)
     }
 
     /**
-     * @param entry of the journal.
-     * @return whether no entry behind it can match: sequences rise through the whole journal; txids and times rise in
-     * one market only, and fall when a tail is superseded.
+     * Returns whether neither this nor any later entry can match. Only a sequence bound can show this: txids and timestamps
+     * increase only within a market, and go back when a tail is superseded.
      */
     public boolean isBehindAll(final EntryView entry)
     {
@@ -80,7 +75,7 @@ public record EntryFilter(LongHashSet marketIds, Bound from, Bound to)
     }
 
     /**
-     * @return a sequence before which nothing matches.
+     * Returns a sequence before which no entry matches.
      */
     public long firstSequence()
     {
@@ -88,7 +83,7 @@ public record EntryFilter(LongHashSet marketIds, Bound from, Bound to)
     }
 
     /**
-     * @return whether a bound is a place in one journal only.
+     * Returns whether either bound is a sequence, which is meaningful in only one journal.
      */
     public boolean hasSequence()
     {
@@ -96,7 +91,7 @@ public record EntryFilter(LongHashSet marketIds, Bound from, Bound to)
     }
 
     /**
-     * @return the last sequence that can match.
+     * Returns the last sequence that can match.
      */
     public long lastSequence()
     {
@@ -104,8 +99,7 @@ public record EntryFilter(LongHashSet marketIds, Bound from, Bound to)
     }
 
     /**
-     * @param files of the journal.
-     * @return a sequence before which no live entry matches.
+     * Returns a sequence before which no live entry matches.
      */
     public long firstLiveSequence(final JournalFiles files)
     {

@@ -10,8 +10,8 @@ import io.belay.wire.Entry;
 import org.agrona.DirectBuffer;
 
 /**
- * One entry of a journal, seen through the layouts that its own file carries. Of one thread; valid as long as the
- * memory that it was wrapped around.
+ * A flyweight over one journal entry, interpreted with the schema embedded in the entry's file. Not thread-safe, and valid only
+ * as long as the wrapped buffer.
  */
 public final class EntryView implements ReplayFrame
 {
@@ -27,14 +27,14 @@ public final class EntryView implements ReplayFrame
     private boolean hasPrefix;
 
     /**
-     * Looks at the next entry.
+     * Points this view at an entry.
      *
-     * @param layouts  of the file that holds it.
-     * @param sequence of it.
-     * @param buffer   that holds it.
-     * @param offset   where it begins.
-     * @param length   of it in bytes.
-     * @return this.
+     * @param layouts  schema of the file that contains the entry.
+     * @param sequence the entry's sequence.
+     * @param buffer   buffer that contains the entry.
+     * @param offset   offset of the entry in the buffer.
+     * @param length   length of the entry in bytes.
+     * @return this view.
      */
     public EntryView wrap(
         final SchemaIr layouts,
@@ -87,7 +87,7 @@ public final class EntryView implements ReplayFrame
     }
 
     /**
-     * @return template id, or 0 when this is no message of the schema.
+     * Returns the template id, or 0 if the entry is not a message of the file's schema.
      */
     public int templateId()
     {
@@ -95,7 +95,7 @@ public final class EntryView implements ReplayFrame
     }
 
     /**
-     * @return whether market, position and the like can be read.
+     * Returns whether the entry has the common {@link Entry} prefix, so that its market id, position and txid can be read.
      */
     public boolean hasPrefix()
     {
@@ -103,7 +103,7 @@ public final class EntryView implements ReplayFrame
     }
 
     /**
-     * @return whether its meaning is known to this program, also when a newer version added fields.
+     * Returns whether this version knows the entry's template, even if a newer version has added fields to it.
      */
     public boolean isKnown()
     {
@@ -126,7 +126,7 @@ public final class EntryView implements ReplayFrame
     }
 
     /**
-     * @return whether a history goes on behind it from a snapshot.
+     * Returns whether this is a HistoryBase, after which the market's history continues from a snapshot.
      */
     public boolean isHistoryBase()
     {
@@ -134,7 +134,7 @@ public final class EntryView implements ReplayFrame
     }
 
     /**
-     * @return whether it has a place of its own in its market's history.
+     * Returns whether the entry has its own position in its market's history.
      */
     public boolean takesPosition()
     {
@@ -177,11 +177,11 @@ public final class EntryView implements ReplayFrame
     }
 
     /**
-     * A control entry whose owner's clock has reached its ceiling counts on from the timestamp before, and so may stand there
-     * hours later. Only the first count of a millisecond is certainly the clock's. What takes no position repeats another
-     * entry's timestamp.
-     *
-     * @return whether its timestamp says when it was made.
+     * Returns whether the timestamp shows when the entry was created.
+     * <p>
+     * Once the owner's clock has reached its ceiling, a control entry only increments the previous timestamp, which may be hours
+     * old. Only a logical counter of 0 proves that such a timestamp came from the clock. An entry that takes no position repeats
+     * another entry's timestamp.
      */
     public boolean hasTime()
     {
@@ -189,7 +189,7 @@ public final class EntryView implements ReplayFrame
     }
 
     /**
-     * @return whether this is a frame whose bytes lie within it.
+     * Returns whether this is a frame whose declared payload fits within the entry.
      */
     public boolean hasPayload()
     {
@@ -197,7 +197,7 @@ public final class EntryView implements ReplayFrame
             payloadLength() <= length - (payloadOffset() - offset);
     }
 
-    /** A newer version may have put fields before the bytes, never behind what counts them. */
+    /** Uses the block length in the message header, because a newer version may have added fields before the payload's length. */
     @Override
     public int payloadOffset()
     {
@@ -211,7 +211,7 @@ public final class EntryView implements ReplayFrame
     }
 
     /**
-     * @return the ceiling of the clock in milliseconds that this entry sets, 0 when it sets none.
+     * Returns the clock ceiling that this entry sets, in Unix milliseconds, or 0 if it sets none.
      */
     public long ceilingMs()
     {
@@ -224,8 +224,7 @@ public final class EntryView implements ReplayFrame
     }
 
     /**
-     * @return whether the journal lacked only control entries when the history went on behind this base: the frames
-     *     before it are live.
+     * Returns whether this HistoryBase skips only control entries, so that the frames before it remain live.
      */
     boolean isBaseOfEntries()
     {
@@ -237,7 +236,7 @@ public final class EntryView implements ReplayFrame
     }
 
     /**
-     * @return the last position that a superseding entry ends.
+     * Returns the last position that a Superseded entry supersedes.
      */
     public long lastSupersededPosition()
     {
@@ -245,7 +244,7 @@ public final class EntryView implements ReplayFrame
     }
 
     /**
-     * @return the last txid that a superseding entry ends.
+     * Returns the last txid that a Superseded entry supersedes.
      */
     public long lastSupersededTxid()
     {

@@ -10,24 +10,25 @@ import io.belay.journal.CycleSummary;
 import io.belay.journal.JournalFiles;
 
 /**
- * Walks the entries of a journal from file to file, in order, as far as they are written. Of one thread.
+ * Iterates over the entries of a journal in order, across files, up to the last one written. Never modifies the journal. Not
+ * thread-safe.
  * <p>
- * The journal may be that of a running node: at its end it may be asked again. Nothing is ever written.
+ * A running node may be appending to the journal, so {@link #next()} may be called again after {@link Step#END}.
  */
 public final class EntryWalk implements AutoCloseable
 {
-    /** What {@link #next()} came upon. */
+    /** The result of {@link #next()}. */
     public enum Step
     {
         /** A file was opened. */
         FILE,
-        /** An entry, in {@link #entry()}. */
+        /** An entry is available from {@link #entry()}. */
         ENTRY,
-        /** The end of a file that another one follows. It is still open. */
+        /** The end of a file that is followed by another. The file is still open. */
         FILE_END,
-        /** The end of what is written now. */
+        /** The end of the data written so far. */
         END,
-        /** A {@link #finding()}. What lies behind it cannot be reached. */
+        /** Unreadable data, described by {@link #finding()}. The walk cannot continue past it. */
         DEFECT
     }
 
@@ -48,7 +49,7 @@ public final class EntryWalk implements AutoCloseable
     private Finding finding;
 
     /**
-     * @param files of the journal; the walk begins before the first one.
+     * Creates a walk that is positioned before the journal's first file.
      */
     public EntryWalk(final JournalFiles files)
     {
@@ -56,11 +57,11 @@ public final class EntryWalk implements AutoCloseable
     }
 
     /**
-     * Begins anew with the file in which a sequence stands, or with the first one when that was deleted already. The
-     * entries before it in its file are walked over too.
+     * Restarts the walk at the beginning of the file that contains a sequence, or at the first file if retention has deleted that
+     * one. The walk also returns the entries that precede the sequence in that file.
      *
-     * @param sequence wanted.
-     * @throws IOException when a file cannot be read.
+     * @param sequence the sequence of interest.
+     * @throws IOException if a file cannot be read.
      */
     public void startNear(final long sequence) throws IOException
     {
@@ -86,10 +87,10 @@ public final class EntryWalk implements AutoCloseable
     }
 
     /**
-     * Goes on to the next entry and checks its envelope.
+     * Advances one step, verifying the entry's envelope.
      *
      * @return what was found.
-     * @throws IOException when a file cannot be read.
+     * @throws IOException if a file cannot be read.
      */
     public Step next() throws IOException
     {
@@ -97,10 +98,10 @@ public final class EntryWalk implements AutoCloseable
     }
 
     /**
-     * Goes on to the next entry without a look at its checksum.
+     * Advances one step without verifying the entry's checksum.
      *
      * @return what was found.
-     * @throws IOException when a file cannot be read.
+     * @throws IOException if a file cannot be read.
      */
     public Step skip() throws IOException
     {
@@ -108,9 +109,7 @@ public final class EntryWalk implements AutoCloseable
     }
 
     /**
-     * Passes over all entries of the file that was just opened, on the word of its summary.
-     *
-     * @param summary of the file.
+     * Skips all entries of the file that was just opened, trusting its summary.
      */
     void passFile(final CycleSummary summary)
     {
@@ -138,7 +137,7 @@ public final class EntryWalk implements AutoCloseable
             return onLastStep(CycleCursor.Step.DEFECT == step ? lookAgain() : step);
         }
 
-        // A file was finished before the next one was begun, so a second look is final.
+        // The writer finishes a file before it starts the next one, so a second read is conclusive.
         return onFinishedStep(checkBytes ? cursor.next() : cursor.skip(), successor);
     }
 
@@ -156,7 +155,7 @@ public final class EntryWalk implements AutoCloseable
         return CycleDefect.INCOMPLETE == cursor.defect() ? CycleCursor.Step.DEFECT : order.lookAgain(cursor);
     }
 
-    /** In the last file, what was begun and not ended is not there yet. */
+    /** Handles a step in the last file, where an incomplete entry counts as not yet written. */
     private Step onLastStep(final CycleCursor.Step step)
     {
         if (CycleCursor.Step.ENTRY == step)
@@ -187,7 +186,7 @@ public final class EntryWalk implements AutoCloseable
         final Path path = file.path();
         final String words = cursor.defect().words();
 
-        // No writer cuts a file that others can see, so this is no rest of one that died.
+        // No writer truncates a visible file, so truncation cannot be the result of a crash.
         return found(CycleDefect.CUT_SHORT == cursor.defect() ?
             Finding.damage(path, cursor.offset(), cursor.nextSequence(), words) :
             Finding.hole(path, cursor.offset(), cursor.nextSequence(), words));
@@ -200,7 +199,7 @@ public final class EntryWalk implements AutoCloseable
         return Step.DEFECT;
     }
 
-    /** Opens the next file that holds anything. */
+    /** Opens the next file, unless it is the last one and has no valid header yet. */
     private Step openNext() throws IOException
     {
         for (final Path path : order.paths())
@@ -216,7 +215,7 @@ public final class EntryWalk implements AutoCloseable
             final CycleFile candidate = FileOrder.open(path);
             if (null == candidate)
             {
-                return openNext(); // It was deleted or moved since it was listed.
+                return openNext(); // The file was deleted or moved after it was listed.
             }
 
             if (CycleDefect.NONE == candidate.defect())
@@ -227,7 +226,7 @@ public final class EntryWalk implements AutoCloseable
             candidate.close();
             if (isLast && CycleDefect.NEWER_FORMAT != candidate.defect() && !order.isSettled(path))
             {
-                return Step.END; // Being made, or left half made: there is nothing in it yet.
+                return Step.END; // The file is being created, or its creation was interrupted, so it has no entries.
             }
 
             return found(headerFinding(candidate));
@@ -267,7 +266,7 @@ public final class EntryWalk implements AutoCloseable
                 candidate.close();
                 if (!candidate.path().equals(order.successor(file.path())))
                 {
-                    return openNext(); // A recovery was moving the file in between while it was listed.
+                    return openNext(); // A recovery was moving the intervening file while the files were listed.
                 }
 
                 return found(gap(candidate.path(), first));
@@ -286,7 +285,7 @@ public final class EntryWalk implements AutoCloseable
         return Step.FILE;
     }
 
-    /** Between an end mark and the next file nothing can be that was not promised. */
+    /** Describes a sequence gap between two files. After an end-of-file marker, a gap is always data loss. */
     private Finding gap(final Path path, final long first)
     {
         final String words = "the file begins with sequence " + Long.toUnsignedString(first) + ", the one before it " +
@@ -298,7 +297,7 @@ public final class EntryWalk implements AutoCloseable
     }
 
     /**
-     * @return the entry, valid until the next call.
+     * Returns the current entry, which is valid until the next step.
      */
     public EntryView entry()
     {
@@ -306,7 +305,7 @@ public final class EntryWalk implements AutoCloseable
     }
 
     /**
-     * @return the file that is open.
+     * Returns the open file.
      */
     public CycleFile file()
     {
@@ -314,7 +313,7 @@ public final class EntryWalk implements AutoCloseable
     }
 
     /**
-     * @return the place in the open file.
+     * Returns the cursor in the open file.
      */
     public CycleCursor cursor()
     {
@@ -322,7 +321,7 @@ public final class EntryWalk implements AutoCloseable
     }
 
     /**
-     * @return whether {@link Step#FILE_END} was told of the open file, and the next one could not be opened yet.
+     * Returns whether {@link Step#FILE_END} was returned for the open file, and the next file has not been opened yet.
      */
     public boolean isBetweenFiles()
     {
@@ -330,7 +329,7 @@ public final class EntryWalk implements AutoCloseable
     }
 
     /**
-     * @return offset in the open file behind its last entry, and behind its end mark if it has one.
+     * Returns the offset after the last entry of the open file, and after its end-of-file marker if it has one.
      */
     int endOffset()
     {
@@ -338,7 +337,7 @@ public final class EntryWalk implements AutoCloseable
     }
 
     /**
-     * @return whether the open file ends with the queue's end mark, after {@link Step#FILE_END} or {@link Step#END}.
+     * Returns whether the open file ends with the end-of-file marker. Valid after {@link Step#FILE_END} or {@link Step#END}.
      */
     public boolean isMarked()
     {
@@ -346,7 +345,7 @@ public final class EntryWalk implements AutoCloseable
     }
 
     /**
-     * @return sequence of the next entry, 0 before the first file.
+     * Returns the sequence of the next entry, or 0 before the first file.
      */
     public long nextSequence()
     {
@@ -354,11 +353,11 @@ public final class EntryWalk implements AutoCloseable
     }
 
     /**
-     * Looks whether the journal that was begun with is gone and another one stands in its place, as when a node was
-     * filled again on an empty directory: its sequences count anew.
+     * Checks whether a different journal has replaced the one that this walk started in, as when a node is resynchronised into an
+     * empty directory. The new journal's sequences start again from 1.
      *
-     * @return whether it is so. Never before the first file.
-     * @throws IOException when the journal's mark cannot be read.
+     * @return true if the journal was replaced; always false before the first file.
+     * @throws IOException if the journal's identity file cannot be read.
      */
     public boolean isReplaced() throws IOException
     {
@@ -373,7 +372,7 @@ public final class EntryWalk implements AutoCloseable
     }
 
     /**
-     * @return how many entries retention deleted before they could be read.
+     * Returns the number of entries that retention deleted before they could be read.
      */
     public long retiredEntries()
     {

@@ -11,8 +11,8 @@ import io.belay.journal.CycleFile;
 import io.belay.journal.JournalFiles;
 
 /**
- * Which cycle file follows which, as of now: a running node begins files, deletes them, and moves them from one folder
- * of the journal to the other. Their names say the order.
+ * Determines the current order of a journal's cycle files from their names. A running node may concurrently create files, delete
+ * them, and move them between the journal's two directories.
  */
 public final class FileOrder
 {
@@ -35,19 +35,19 @@ public final class FileOrder
         return !paths.isEmpty() && path.equals(paths.get(0));
     }
 
-    /** Whether a file was whole when it came where it lies. */
+    /** Returns whether a recovery has validated or repaired the file. */
     boolean isSettled(final Path path)
     {
         return files.isSettled(path);
     }
 
-    /** The journal's id by its own mark, or 0. */
+    /** Returns the journal id from the identity file, or 0 if there is none. */
     long journalId() throws IOException
     {
         return files.journalId();
     }
 
-    /** The file that follows, or null when there is none yet. */
+    /** Returns the file that follows the given one, or null if there is none yet. */
     Path successor(final Path path) throws IOException
     {
         for (final Path candidate : files.paths())
@@ -61,7 +61,7 @@ public final class FileOrder
         return null;
     }
 
-    /** Looks again where the last file looks damaged, see {@link JournalFiles#lookAgain}. */
+    /** Reads an invalid record in the last file again, since a write may be in progress. See {@link JournalFiles#lookAgain}. */
     CycleCursor.Step lookAgain(final CycleCursor cursor)
     {
         return files.lookAgain(cursor);
@@ -72,7 +72,7 @@ public final class FileOrder
         return left.getFileName().compareTo(right.getFileName());
     }
 
-    /** The file, or null when it was deleted or moved since it was listed. */
+    /** Opens a file. Returns null if it was deleted or moved after it was listed. */
     public static CycleFile open(final Path path) throws IOException
     {
         try
@@ -85,7 +85,10 @@ public final class FileOrder
         }
     }
 
-    /** Whether a file says itself that nothing is missing before it: then only rests lie at the end of the last one. */
+    /**
+     * Returns whether a file starts with the expected sequence. If so, invalid data at the end of the previous file is only an
+     * unacknowledged leftover.
+     */
     static boolean doesBegin(final Path path, final long sequence) throws IOException
     {
         try (CycleFile candidate = open(path))

@@ -6,25 +6,25 @@ import io.belay.journal.cycle.Advice;
 import io.belay.support.text.Line;
 
 /**
- * The place where a journal cannot be read on.
+ * A problem that prevents reading further in a journal, with its location.
  *
- * @param kind     of it.
- * @param file     in which it is.
- * @param offset   in the file, in bytes.
- * @param sequence of the entry that is, or should be, there; 0 when none could be read before.
- * @param what     is wrong.
- * @param advice   what to do about it.
+ * @param kind     the kind of problem.
+ * @param file     the file that has the problem.
+ * @param offset   byte offset in the file.
+ * @param sequence sequence of the entry that is, or should be, at that offset; 0 if no earlier entry could be read.
+ * @param what     description of the problem.
+ * @param advice   the remedy.
  */
 public record Finding(Kind kind, Path file, long offset, long sequence, String what, String advice)
 {
-    /** What a finding means. */
+    /** The kind of problem. */
     public enum Kind
     {
-        /** Something is missing or torn; whether it was ever promised is yet to be judged. */
+        /** Data is missing or torn, and it is not yet known whether it was ever fsynced. */
         HOLE,
-        /** Data is lost or wrong. */
+        /** Data is lost or corrupt. */
         DAMAGE,
-        /** Nothing is wrong, but this program is too old. */
+        /** The file's format is newer than this version supports. */
         NEWER_FORMAT
     }
 
@@ -45,7 +45,7 @@ public record Finding(Kind kind, Path file, long offset, long sequence, String w
         return new Finding(Kind.NEWER_FORMAT, file, offset, sequence, what, UPGRADE);
     }
 
-    /** The same place, proven to be a loss. */
+    /** Returns a finding at the same location that is proven to be data loss. */
     Finding proven(final String proof)
     {
         return damage(file, offset, sequence, what + "; " + proof);

@@ -9,23 +9,23 @@ import io.belay.journal.cycle.CycleTail;
 import io.belay.journal.cycle.LostEntry;
 
 /**
- * The place where a journal cannot be read on, judged: either an entry is lost there that was once on the disk, or what
- * lies behind was never promised to anybody.
+ * The classification of the point at which reading a journal stopped: either an fsynced entry is lost there, or the data that
+ * follows is an unacknowledged tail.
  *
- * @param finding   the loss, or null when nothing was promised.
- * @param tailBytes how many bytes lie behind the last valid entry, from there to the last one that is not zero.
+ * @param finding   the data loss, or null if there is none.
+ * @param tailBytes number of bytes after the last valid entry, through the last non-zero byte.
  */
 public record Hole(Finding finding, long tailBytes)
 {
     private static final Hole NONE = new Hole(null, 0);
 
     /**
-     * Judges a place at which reading ended.
+     * Classifies the point at which reading stopped.
      *
-     * @param files of the journal.
-     * @param place what was found there.
-     * @return the verdict.
-     * @throws IOException when a file cannot be read.
+     * @param files the journal's files.
+     * @param place the problem found at that point.
+     * @return the classification.
+     * @throws IOException if a file cannot be read.
      */
     public static Hole judge(final JournalFiles files, final Finding place) throws IOException
     {
@@ -40,12 +40,12 @@ public record Hole(Finding finding, long tailBytes)
     }
 
     /**
-     * Judges the end of what was read: a writer may have gone on meanwhile, and then there is no hole.
+     * Classifies the end of a walk. If a writer has appended in the meantime, there is neither a loss nor a tail.
      *
-     * @param files of the journal.
-     * @param walk  that has come to an end, and may go on by one step.
-     * @return the verdict.
-     * @throws IOException when a file cannot be read.
+     * @param files the journal's files.
+     * @param walk  a walk that has reached its end. This method advances it by one step.
+     * @return the classification.
+     * @throws IOException if a file cannot be read.
      */
     public static Hole judgeEnd(final JournalFiles files, final EntryWalk walk) throws IOException
     {
@@ -84,7 +84,7 @@ public record Hole(Finding finding, long tailBytes)
     }
 
     /**
-     * @return the tail in words.
+     * Returns a description of the tail for the user.
      */
     public String tailWords()
     {

@@ -6,7 +6,8 @@ import io.belay.journal.CycleFile;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * The layouts that the last opened cycle file carries, read anew only when they are not those of the file before.
+ * The SBE schema embedded in the most recently opened cycle file. It is parsed again only if it differs from that of the previous
+ * file.
  */
 public final class LayoutCache
 {
@@ -23,7 +24,7 @@ public final class LayoutCache
         }
     }
 
-    /** A file that a program without layouts wrote is decoded as this build would. */
+    /** Parses an embedded schema, falling back to this build's schema if the file has no valid one. */
     private static SchemaIr parse(final byte[] carried)
     {
         try

@@ -6,8 +6,8 @@ import java.nio.file.Path;
 import io.belay.journal.JournalFiles;
 
 /**
- * Walks over those entries of a journal that were asked for, that have a place in their market's history and that no
- * later entry has ended, unless those are wanted too. Of one thread.
+ * Iterates over the entries that match a filter and take a position in their market. Superseded entries are skipped unless they
+ * are requested. Not thread-safe.
  */
 public final class LiveWalk implements AutoCloseable
 {
@@ -19,9 +19,11 @@ public final class LiveWalk implements AutoCloseable
     private boolean isAtEnd;
 
     /**
-     * @param files  of the journal.
-     * @param filter of the entries.
-     * @param dead   entries of the journal; those behind what it has seen are left out, too.
+     * Creates a walk that skips superseded entries.
+     *
+     * @param files  the journal's files.
+     * @param filter selects the entries.
+     * @param dead   the journal's superseded entries. The walk stops at {@link DeadEntries#nextSequence()}.
      */
     public LiveWalk(final JournalFiles files, final EntryFilter filter, final DeadEntries dead)
     {
@@ -29,10 +31,12 @@ public final class LiveWalk implements AutoCloseable
     }
 
     /**
-     * @param files        of the journal.
-     * @param filter       of the entries.
-     * @param dead         entries of the journal; those behind what it has seen are left out in any case.
-     * @param isDeadWanted whether entries that a later one ended are not left out.
+     * Creates a walk.
+     *
+     * @param files        the journal's files.
+     * @param filter       selects the entries.
+     * @param dead         the journal's superseded entries. The walk stops at {@link DeadEntries#nextSequence()}.
+     * @param isDeadWanted whether to include superseded entries.
      */
     public LiveWalk(
         final JournalFiles files, final EntryFilter filter, final DeadEntries dead, final boolean isDeadWanted)
@@ -44,10 +48,10 @@ public final class LiveWalk implements AutoCloseable
     }
 
     /**
-     * Begins in the file that holds a sequence, or earlier.
+     * Starts at the beginning of the file that contains a sequence, or earlier.
      *
-     * @param sequence from which on entries are wanted.
-     * @throws IOException when a file cannot be read.
+     * @param sequence the first sequence of interest.
+     * @throws IOException if a file cannot be read.
      */
     public void startNear(final long sequence) throws IOException
     {
@@ -55,11 +59,11 @@ public final class LiveWalk implements AutoCloseable
     }
 
     /**
-     * Goes on to the next entry.
+     * Advances to the next matching entry.
      *
-     * @param checkBytes whether its checksum matters.
-     * @return whether there is one.
-     * @throws IOException when a file cannot be read.
+     * @param checkBytes whether to verify checksums.
+     * @return false if there are no more entries.
+     * @throws IOException if a file cannot be read.
      */
     public boolean next(final boolean checkBytes) throws IOException
     {
@@ -94,7 +98,7 @@ public final class LiveWalk implements AutoCloseable
     }
 
     /**
-     * @return how many frames that were asked for were left out, since a later entry ended them.
+     * Returns the number of matching frames that were skipped because they are superseded.
      */
     public long framesLeft()
     {
@@ -102,7 +106,7 @@ public final class LiveWalk implements AutoCloseable
     }
 
     /**
-     * @return whether it came to the end of what can be read, and not of what was asked for.
+     * Returns whether the walk stopped at the end of the readable data, rather than at the end of the requested range.
      */
     public boolean isAtEnd()
     {
@@ -110,18 +114,18 @@ public final class LiveWalk implements AutoCloseable
     }
 
     /**
-     * Judges the end that it came to.
+     * Classifies the point at which the walk stopped.
      *
-     * @param files of the journal.
-     * @return what is there.
-     * @throws IOException when a file cannot be read.
+     * @param files the journal's files.
+     * @return the data loss or unacknowledged tail at that point, if any.
+     * @throws IOException if a file cannot be read.
      */
     public Hole judgeEnd(final JournalFiles files) throws IOException
     {
         return null == walk.finding() ? Hole.judgeEnd(files, walk) : Hole.judge(files, walk.finding());
     }
 
-    /** Damage in the present entry that no checksum shows. */
+    /** Creates a finding for corruption in the current entry that its checksum did not reveal. */
     public Finding finding(final String what)
     {
         return Finding.damage(file(), offset(), walk.entry().sequence(), what);
@@ -133,7 +137,7 @@ public final class LiveWalk implements AutoCloseable
     }
 
     /**
-     * @return offset of the entry in its file.
+     * Returns the offset of the current entry in its file.
      */
     public long offset()
     {

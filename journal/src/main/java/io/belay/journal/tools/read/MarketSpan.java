@@ -1,7 +1,7 @@
 package io.belay.journal.tools.read;
 
 /**
- * Which positions of a market a journal holds.
+ * The range of a market's positions that a journal contains.
  */
 public final class MarketSpan
 {

@@ -10,7 +10,7 @@ import org.agrona.collections.Int2ObjectHashMap;
 import org.agrona.collections.IntHashSet;
 
 /**
- * The layouts of a journal's entries by their templates, as the {@link Ir} of some version tells them.
+ * The message layouts of a journal's entries by template id, taken from the {@link Ir} of any version of the WAL's schema.
  */
 public final class SchemaIr
 {
@@ -39,9 +39,7 @@ public final class SchemaIr
     }
 
     /**
-     * The layouts that this program was built with.
-     *
-     * @return those of the WAL's entries.
+     * Returns the WAL's schema as of this build.
      */
     public static SchemaIr ofThisBuild()
     {
@@ -49,11 +47,11 @@ public final class SchemaIr
     }
 
     /**
-     * Reads an intermediate representation.
+     * Parses an SBE intermediate representation.
      *
-     * @param buffer that holds nothing else.
-     * @return the layouts.
-     * @throws IllegalArgumentException when it is cut short or is of a form that is not known.
+     * @param buffer a buffer that contains exactly the representation.
+     * @return the schema.
+     * @throws IllegalArgumentException if the representation is truncated or has an unknown format.
      */
     public static SchemaIr parse(final DirectBuffer buffer)
     {
@@ -74,11 +72,8 @@ public final class SchemaIr
     }
 
     /**
-     * Whether a message begins with the prefix that {@link Entry} reads. Only then may its market, position and the
-     * like be read there.
-     *
-     * @param templateId of a message.
-     * @return true when the schema says so.
+     * Returns whether, according to this schema, a template starts with the common {@link Entry} prefix. Only then may fields
+     * such as the market id and position be read through {@link Entry}.
      */
     boolean hasEntryPrefix(final int templateId)
     {
@@ -101,8 +96,7 @@ public final class SchemaIr
     }
 
     /**
-     * @param templateId of a message.
-     * @return its tokens from begin to end, or null when the schema has no such message.
+     * Returns the tokens of a message from its begin token to its end token, or null if the schema has no such template.
      */
     public List<IrToken> message(final int templateId)
     {

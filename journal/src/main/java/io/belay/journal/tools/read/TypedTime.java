@@ -15,10 +15,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A time as people type it: with a T or a blank before the hours, as a date alone, or as so long ago.
+ * A time entered by a user: a date and time separated by {@code T} or a space, a date alone, or a relative time such as
+ * {@code -1h}.
  *
- * @param firstMs that it can mean, since 1970.
- * @param lastMs  that it can mean: a date stands for its whole day.
+ * @param firstMs the first Unix millisecond that the text denotes.
+ * @param lastMs  the last Unix millisecond that the text denotes. A date covers its whole day.
  */
 record TypedTime(long firstMs, long lastMs)
 {
@@ -27,10 +28,12 @@ record TypedTime(long firstMs, long lastMs)
         "(\\d{4}-\\d\\d-\\d\\d)(?:[Tt ]+(\\d\\d:\\d\\d(?::\\d\\d(?:[.,]\\d{1,9})?)?))? *([A-Za-z+-][\\w:+/-]*)?");
 
     /**
-     * @param text that may be one.
-     * @param now  for those that are so long ago.
-     * @return the time, or null when it has another form.
-     * @throws DateTimeException when there is no such time.
+     * Parses a time.
+     *
+     * @param text the text to parse.
+     * @param now  the reference for a relative time.
+     * @return the time, or null if the text is not in a time format.
+     * @throws DateTimeException if the format is right but the date, time or zone is invalid.
      */
     static TypedTime parse(final String text, final Instant now)
     {
@@ -73,12 +76,12 @@ record TypedTime(long firstMs, long lastMs)
     }
 
     /**
-     * Says how a time without a zone was understood, to those who think of the one on their wall.
+     * Explains how a relative time, or a time without a zone, was interpreted, for users who expect local time.
      *
-     * @param text   as typed.
-     * @param ms     that it was taken for.
-     * @param here   zone of whoever typed it.
-     * @return words, or null where there is no doubt.
+     * @param text the text that the user entered.
+     * @param ms   the Unix time in milliseconds to which it was resolved.
+     * @param here the user's time zone.
+     * @return the explanation, or null if the text is unambiguous.
      */
     static String reading(final String text, final long ms, final ZoneId here)
     {

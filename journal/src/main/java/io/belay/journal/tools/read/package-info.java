@@ -1,12 +1,13 @@
 /**
- * Walks the entries of a journal for the commands, straight from its mapped files, and says which of them live.
+ * Reads a journal's entries directly from its memory-mapped files for the command-line tools, and determines which entries are
+ * live, that is, not superseded. Begin reading at {@code EntryWalk}.
  * <p>
- * {@code EntryWalk} goes through all entries in the order of their sequences and stops at damage with a
- * {@code Finding}. {@code LiveWalk} leaves out what a later owner has superseded. What is dead is only known at the end
- * of a journal, so {@code DeadEntries} looks there first; files whose summary shows as many positions as entries went
- * only forward, and are not read for that.
+ * {@code EntryWalk} iterates over all entries in sequence order, and stops at corruption with a {@code Finding}. {@code LiveWalk}
+ * omits the entries that a later owner has superseded. These are known only at the end of the journal, so
+ * {@link io.belay.journal.tools.read.DeadEntries} makes a first pass to find them. That pass skips files whose summary shows as
+ * many positions as entries, because nothing was superseded in them.
  * <p>
- * Each cycle file carries the description of its messages. {@code SchemaIr} reads that, so that entries of another
- * version are shown with the fields that they have.
+ * Each cycle file embeds the SBE schema of its messages. {@code SchemaIr} reads that schema, so that entries written by another
+ * version are printed with the fields that they actually have.
  */
 package io.belay.journal.tools.read;

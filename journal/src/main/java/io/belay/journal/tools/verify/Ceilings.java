@@ -1,11 +1,11 @@
 package io.belay.journal.tools.verify;
 
 /**
- * The ceilings of one market's clock in its live history, so that a check can go back when a tail is superseded. Of one
- * thread.
+ * The clock ceilings (timestamp upper bounds) in one market's live history, kept so that verification can roll back when a tail
+ * is superseded. Not thread-safe.
  * <p>
- * Of those that are too old to be among the last {@link #HELD_MAX} only the highest is kept, so a check that goes back
- * beyond them is too mild, and never too strict.
+ * Only the last {@link #HELD_MAX} ceilings are stored individually; of the older ones, only the highest is kept. After a rollback
+ * beyond the stored ones, the check may therefore be too lenient, but never too strict.
  */
 final class Ceilings
 {
@@ -18,9 +18,9 @@ final class Ceilings
     private boolean isComplete;
 
     /**
-     * From here on the ceiling in force is known.
+     * Marks the ceiling in force as known from this point on.
      *
-     * @param ceilingMs that entries before have set, 0 when none has.
+     * @param ceilingMs the ceiling set by earlier entries, or 0 if there is none.
      */
     void complete(final long ceilingMs)
     {
@@ -36,10 +36,10 @@ final class Ceilings
     }
 
     /**
-     * An entry set a ceiling.
+     * Records the ceiling that an entry sets.
      *
-     * @param position  of the entry.
-     * @param ceilingMs that it set, 0 for none.
+     * @param position  the entry's position.
+     * @param ceilingMs the ceiling in Unix milliseconds, or 0 if the entry sets none.
      */
     void add(final long position, final long ceilingMs)
     {
@@ -61,9 +61,9 @@ final class Ceilings
     }
 
     /**
-     * Drops the ceilings that were set from a position on.
+     * Discards the ceilings set by superseded entries.
      *
-     * @param position first one that is dead.
+     * @param position the first superseded position.
      */
     void truncateFrom(final long position)
     {
@@ -74,7 +74,7 @@ final class Ceilings
     }
 
     /**
-     * @return the last millisecond that may be issued; {@link Long#MAX_VALUE} when none was set, or it is not known.
+     * Returns the last Unix millisecond that a timestamp may have, or {@link Long#MAX_VALUE} if no ceiling is set or known.
      */
     long inForceMs()
     {

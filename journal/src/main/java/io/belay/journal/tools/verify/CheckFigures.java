@@ -1,32 +1,32 @@
 package io.belay.journal.tools.verify;
 
 /**
- * What a check has seen.
+ * The counts collected by a {@link JournalCheck}.
  */
 public final class CheckFigures
 {
-    /** Cycle files with a header. */
+    /** Cycle files with a valid header. */
     public long cycles;
-    /** Entries of the markets checked, of whatever kind. */
+    /** Entries of any kind in the checked markets. */
     public long entries;
     /** Entries that are frames. */
     public long frames;
-    /** Entries of kinds that only a newer version knows: of them the envelope was checked, and the checksum. */
+    /** Entries of kinds known only to a newer version. Only their envelopes and checksums were verified. */
     public long unknown;
-    /** Bytes of the files that were read, from their beginnings. */
+    /** Bytes read, counted from the start of each file. */
     public long bytes;
-    /** Summaries that were compared, SHA-256 included. */
+    /** Summaries that were verified, including their SHA-256. */
     public long summaries;
-    /** Finished files that have no whole summary yet. */
+    /** Finished files that have no intact summary yet. */
     public long unsummarized;
-    /** Files that say what markets remember of their clients, and were compared. */
+    /** Deduplication table files ({@code .clients}) that were verified. */
     public long clients;
-    /** Entries of the markets checked that a later one ended. */
+    /** Superseded entries in the checked markets. */
     public long superseded;
-    /** Bytes behind the last valid entry that nobody was promised. */
+    /** Unacknowledged bytes after the last valid entry. */
     public long tailBytes;
-    /** The first sequence that is there, 0 when there is none. */
+    /** The journal's first sequence, or 0 if it has none. */
     public long firstSequence;
-    /** The last sequence that is there, 0 when there is none. */
+    /** The journal's last sequence, or 0 if it has none. */
     public long lastSequence;
 }

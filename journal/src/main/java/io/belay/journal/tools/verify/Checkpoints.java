@@ -3,14 +3,14 @@ package io.belay.journal.tools.verify;
 import org.agrona.collections.LongArrayList;
 
 /**
- * Notes on a market's live history, so that a check can go back when a tail is superseded: where an epoch began, and the
- * timestamps, of the last positions each one, of those before some. Of one thread.
+ * The epochs and timestamps of a market's live history, kept so that verification can roll back when a tail is superseded.
+ * Records the start of every epoch, the timestamp of every recent position, and a sample of older timestamps. Not thread-safe.
  */
 final class Checkpoints
 {
-    /** How many positions lie between two notes at the least, when no epoch begins between them. */
+    /** Minimum number of positions between two checkpoints of the same epoch. */
     static final int INTERVAL = 256;
-    /** Of how many of the last positions each timestamp is known: more than are in flight at once unless configured. */
+    /** Number of recent positions whose timestamps are all stored. Exceeds the default limit on entries in flight. */
     static final int RECENT_MAX = 16_384;
 
     private final LongArrayList positions = new LongArrayList();
@@ -21,11 +21,7 @@ final class Checkpoints
     private long recentEnd;
 
     /**
-     * Takes note of a live entry, when it is time for one.
-     *
-     * @param position of the entry.
-     * @param epoch    of the entry.
-     * @param hlc      of the entry.
+     * Records a live entry's timestamp, and adds a checkpoint if one is due.
      */
     void onEntry(final long position, final long epoch, final long hlc)
     {
@@ -44,7 +40,7 @@ final class Checkpoints
     {
         if (position != recentEnd)
         {
-            recentFirst = position; // After a kind of entry that is not known here.
+            recentFirst = position; // Positions were skipped, such as by an entry of an unknown kind.
         }
         else if (position - recentFirst == recent.length)
         {
@@ -74,9 +70,9 @@ final class Checkpoints
     }
 
     /**
-     * Drops what was noted from a position on.
+     * Discards the records of superseded entries.
      *
-     * @param position first one that is dead.
+     * @param position the first superseded position.
      */
     void truncateFrom(final long position)
     {
@@ -98,7 +94,7 @@ final class Checkpoints
     }
 
     /**
-     * @return the epoch of the last live entry.
+     * Returns the epoch of the last live entry.
      */
     long epoch()
     {
@@ -106,7 +102,7 @@ final class Checkpoints
     }
 
     /**
-     * @return the timestamp of the last live entry, or one not above it when so many died that it is not known.
+     * Returns the timestamp of the last live entry, or a lower bound if all recent positions were superseded.
      */
     long hlc()
     {

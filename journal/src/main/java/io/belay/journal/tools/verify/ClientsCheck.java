@@ -19,10 +19,9 @@ import org.agrona.collections.Long2LongHashMap;
 import org.agrona.collections.Long2ObjectHashMap;
 
 /**
- * Compares what markets remember of their clients, in the file beside the newest sealed cycle, with their entries. Of
- * one thread.
+ * Verifies the deduplication tables in a {@code .clients} file against the journal's entries. Not thread-safe.
  * <p>
- * A node that runs may take the file away, but never before a later one is there.
+ * A running node may delete that file concurrently, but only after it has written a newer one.
  */
 final class ClientsCheck
 {
@@ -32,9 +31,7 @@ final class ClientsCheck
     private long checked;
 
     /**
-     * Takes in the next entry.
-     *
-     * @param entry of a market.
+     * Records the next entry, which must belong to a market.
      */
     void onEntry(final EntryView entry)
     {
@@ -49,14 +46,14 @@ final class ClientsCheck
     }
 
     /**
-     * Compares at the end of a cycle.
+     * Verifies the tables at the end of a cycle, if that cycle has any.
      *
-     * @param cycleFile          of it.
-     * @param summary            of it.
-     * @param markets            as the entries make them, up to there.
-     * @param isFromTheBeginning whether these are all entries that there ever were.
-     * @return what differs, or null.
-     * @throws IOException when the file cannot be read.
+     * @param cycleFile          path of the cycle file.
+     * @param summary            summary of the cycle.
+     * @param markets            state of the markets, computed from the entries up to the end of the cycle.
+     * @param isFromTheBeginning whether those entries start at sequence 1.
+     * @return a description of the first difference, or null if there is none.
+     * @throws IOException if the file cannot be read.
      */
     String check(
         final Path cycleFile, final CycleSummary summary, final Markets markets, final boolean isFromTheBeginning)
@@ -85,9 +82,12 @@ final class ClientsCheck
     }
 
     /**
-     * @param files of a journal of which retention deleted entries.
-     * @return whether nothing is left that says what markets remember of clients that appended only there.
-     * @throws IOException when the files cannot be read.
+     * Checks whether a journal has no intact {@code .clients} file. The deduplication state of entries deleted by retention is
+     * then lost.
+     *
+     * @param files the files of a journal from which retention has deleted entries.
+     * @return true if no intact file exists.
+     * @throws IOException if the files cannot be read.
      */
     static boolean isLost(final JournalFiles files) throws IOException
     {
@@ -109,7 +109,7 @@ final class ClientsCheck
     }
 
     /**
-     * @return how many files were compared.
+     * Returns the number of files that were verified.
      */
     long checked()
     {

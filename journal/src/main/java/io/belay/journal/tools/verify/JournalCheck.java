@@ -20,7 +20,7 @@ import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.collections.LongHashSet;
 
 /**
- * Reads a whole journal and checks everything that can be checked without another replica. Of one thread.
+ * Reads a whole journal, and verifies everything that can be verified without another replica. Not thread-safe.
  */
 public final class JournalCheck
 {
@@ -41,10 +41,12 @@ public final class JournalCheck
     private long read;
 
     /**
-     * @param files        of the journal.
-     * @param marketIds    of the markets whose histories are checked; of none when all are.
-     * @param names        to call markets by.
-     * @param onSuperseded told each entry that ends others.
+     * Creates a check.
+     *
+     * @param files        the journal's files.
+     * @param marketIds    the markets whose histories to verify; empty selects all.
+     * @param names        market names for use in messages.
+     * @param onSuperseded called with each Superseded entry.
      */
     public JournalCheck(
         final JournalFiles files,
@@ -60,11 +62,11 @@ public final class JournalCheck
     }
 
     /**
-     * Reads and checks until the end or the first bad place.
+     * Verifies the journal up to its end or its first problem.
      *
-     * @param onBytes told now and then how many bytes were read.
-     * @return the first bad place, or null.
-     * @throws IOException when a file cannot be read.
+     * @param onBytes called periodically with the number of bytes read so far.
+     * @return the first problem, or null if there is none.
+     * @throws IOException if a file cannot be read.
      */
     public Finding run(final LongConsumer onBytes) throws IOException
     {
@@ -121,7 +123,7 @@ public final class JournalCheck
         return null == loss ? null : Finding.damage(first, 0, walk.nextSequence(), loss);
     }
 
-    /** All files may be of one journal, and the folder of another. */
+    /** Checks the first file against the identity file, since all cycle files might have come from a different journal. */
     private String stranger() throws IOException
     {
         final long expected = files.journalId();
@@ -206,7 +208,7 @@ public final class JournalCheck
         return null == defect ? null : "market " + names.show(entry.marketId()) + ": " + defect;
     }
 
-    /** Where entries came before that are gone, ceilings may have been set in them: the first summary knows. */
+    /** Creates the check for a market. Entries deleted by retention may have set its ceiling, which the first summary records. */
     private MarketCheck newMarket(final long marketId)
     {
         final MarketCheck market = new MarketCheck();
@@ -284,7 +286,10 @@ public final class JournalCheck
         return null == loss ? missingBase() : loss;
     }
 
-    /** What retention deleted must live on in a summary. While it deletes, there is nothing to say. */
+    /**
+     * Checks that a summary and deduplication tables preserve the state of the entries that retention deleted. The check for a
+     * summary is skipped if retention has deleted the first file in the meantime.
+     */
     private Finding missingBase() throws IOException
     {
         final boolean isMissing = figures.firstSequence > 1 && 0 == figures.summaries && files.isJournal() &&
@@ -325,7 +330,7 @@ public final class JournalCheck
     }
 
     /**
-     * @return ids of the markets that were asked for and have no entry here.
+     * Returns the ids of the requested markets that have no entry in this journal.
      */
     public LongHashSet absentMarkets()
     {

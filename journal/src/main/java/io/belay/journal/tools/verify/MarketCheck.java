@@ -5,10 +5,10 @@ import io.belay.journal.tools.read.EntryView;
 import io.belay.wire.Epoch;
 
 /**
- * Checks that the live history of one market has neither hole nor repetition: positions and txids count on, epochs do
- * not fall, timestamps grow and stay below the ceiling of the clock. Of one thread.
+ * Verifies that the live history of one market has no gaps or duplicates: positions and txids are consecutive, epochs never
+ * decrease, and timestamps increase without exceeding the clock ceiling. Not thread-safe.
  * <p>
- * It may begin anywhere, since retention deletes from the front.
+ * The history may start at any position, because retention deletes the oldest entries.
  */
 final class MarketCheck
 {
@@ -24,17 +24,17 @@ final class MarketCheck
     private long superseded;
 
     /**
-     * Takes in the market's next entry.
+     * Verifies the market's next entry.
      *
-     * @param entry of a kind that is known.
-     * @return what is wrong with it, or null.
+     * @param entry an entry of a known kind.
+     * @return a description of the problem, or null if the entry is valid.
      */
     String onEntry(final EntryView entry)
     {
         return entry.isSuperseded() ? onSuperseded(entry) : entry.isHistoryBase() ? onBase(entry) : onLiveEntry(entry);
     }
 
-    /** From here on the history is that behind a snapshot, which covers more than the entries before it. */
+    /** Continues the history from a snapshot, which must cover more than the preceding entries. */
     private String onBase(final EntryView entry)
     {
         if (isBegun && entry.position() <= lastPosition)
@@ -57,9 +57,9 @@ final class MarketCheck
     }
 
     /**
-     * Takes in an entry whose meaning is not known to this program: when it has the next position, it counts.
+     * Handles an entry of a kind that this version does not know. It is counted if it has the next position.
      *
-     * @param entry with the shared prefix.
+     * @param entry an entry with the common prefix.
      */
     void onUnknownEntry(final EntryView entry)
     {
@@ -117,7 +117,7 @@ final class MarketCheck
                 " never began";
         }
 
-        // A control entry may share the timestamp of the one before it; no two events may.
+        // A control entry may repeat the previous timestamp, but a frame may not.
         final int order = Long.compareUnsigned(entry.hlc(), lastHlc);
         if (order < 0 || (0 == order && entry.isFrame()))
         {
@@ -127,7 +127,9 @@ final class MarketCheck
         return null;
     }
 
-    /** The start of an epoch brings the ceiling below which it is stamped; anything else needs one that came before. */
+    /**
+     * Checks the timestamp against the ceiling set by earlier entries. An EpochStart may instead use the ceiling that it sets.
+     */
     private String ceilingDefect(final EntryView entry)
     {
         final long ms = entry.hlc() >>> HlcText.LOGICAL_BITS;
@@ -150,7 +152,7 @@ final class MarketCheck
             unsigned(lastTxid);
     }
 
-    /** Goes back to the last entry that lives on. */
+    /** Rolls back to the last entry that remains live. */
     private String onSuperseded(final EntryView entry)
     {
         final long first = entry.position();
@@ -187,9 +189,9 @@ final class MarketCheck
     }
 
     /**
-     * From here on the ceiling of the clock is known.
+     * Marks the clock ceiling as known from this point on.
      *
-     * @param ceilingMs that earlier entries have set, 0 when none has.
+     * @param ceilingMs the ceiling set by earlier entries, or 0 if there is none.
      */
     void onCeilingKnown(final long ceilingMs)
     {
@@ -197,7 +199,7 @@ final class MarketCheck
     }
 
     /**
-     * @return how many entries were ended by a later one.
+     * Returns the number of superseded entries.
      */
     long superseded()
     {

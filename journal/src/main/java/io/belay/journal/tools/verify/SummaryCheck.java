@@ -13,14 +13,14 @@ import io.belay.wire.MarketId;
 import org.agrona.collections.Long2ObjectHashMap;
 
 /**
- * Compares the summary of a sealed file with what the file holds. Of one thread.
+ * Verifies the summary of a sealed file against the file's contents. Not thread-safe.
  * <p>
- * What a market was before the first entry that is still there is unknown after retention, so its highest timestamp
- * and its committed txid may then be above what was read.
+ * After retention, a market's state before the first remaining entry is unknown. The summary's highest timestamp and committed
+ * txid may then be higher than those read from the entries.
  */
 final class SummaryCheck
 {
-    /** What the open file holds of one market. */
+    /** Statistics of one market's entries in the open file. */
     private static final class InFile
     {
         private long entries;
@@ -33,9 +33,7 @@ final class SummaryCheck
     private boolean isFromTheBeginning;
 
     /**
-     * The next file begins.
-     *
-     * @param firstSequence of it.
+     * Starts the next file, given its first sequence.
      */
     void onFile(final long firstSequence)
     {
@@ -44,9 +42,7 @@ final class SummaryCheck
     }
 
     /**
-     * Takes in the next entry.
-     *
-     * @param entry that was found to be in order, at least as long as the prefix of entries.
+     * Records the next entry, which must be valid and at least as long as the common prefix.
      */
     void onEntry(final EntryView entry)
     {
@@ -70,12 +66,12 @@ final class SummaryCheck
     }
 
     /**
-     * Compares.
+     * Compares a summary with its file.
      *
-     * @param summary that lies beside the file.
-     * @param file    that was read to its end.
-     * @param cursor  at its end mark.
-     * @return what differs, or null.
+     * @param summary the file's summary.
+     * @param file    the file, which has been read to its end.
+     * @param cursor  a cursor at the file's end-of-file marker.
+     * @return a description of the first difference, or null if there is none.
      */
     String check(final CycleSummary summary, final CycleFile file, final CycleCursor cursor)
     {
@@ -109,7 +105,7 @@ final class SummaryCheck
     }
 
     /**
-     * @return the markets as the entries make them, up to where they were read.
+     * Returns the state of the markets, computed from the entries read so far.
      */
     Markets markets()
     {
@@ -117,7 +113,7 @@ final class SummaryCheck
     }
 
     /**
-     * @return whether these are all entries that there ever were.
+     * Returns whether the entries read start at sequence 1, so that retention has deleted none.
      */
     boolean isFromTheBeginning()
     {
@@ -187,7 +183,7 @@ final class SummaryCheck
             return inFileDifference;
         }
 
-        // Before the first frame that is still there, the txid is not known.
+        // The txid is unknown until the first remaining frame has been read.
         final boolean isTxidKnown = isFromTheBeginning || 0 != history.lastTxid();
         final String lastDifference = firstDifference(
             "last position", market.lastPosition(), history.lastPosition(),
@@ -219,7 +215,10 @@ final class SummaryCheck
             "ceiling", market.ceilingMs(), history.ceilingMs());
     }
 
-    /** What files that are gone may have raised may be higher than what is found. */
+    /**
+     * Compares two pairs of values. After retention the summary's values may be higher, because deleted entries may have raised
+     * them.
+     */
     private String higher(
         final String name, final long said, final long found,
         final String otherName, final long otherSaid, final long otherFound)

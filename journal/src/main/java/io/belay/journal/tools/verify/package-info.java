@@ -1,8 +1,9 @@
 /**
- * Checks a whole journal: every entry, every summary, what is remembered of clients, and the history of each market.
+ * Verifies a whole journal for {@code belay verify}: every entry, every summary, the deduplication tables, and the history of
+ * each market. Begin reading at {@code JournalCheck}.
  * <p>
- * What keeps a node from starting is refused here too, with the same reason, and more is found than at a start. What
- * nobody can see from one journal: that its last file is gone when housekeeping had not yet summed up the one before,
- * or that a disk lost the last batch that it promised.
+ * Every problem that prevents a node from starting is reported here for the same reason, along with problems that a start does
+ * not check for. Two losses cannot be detected from one journal alone: the last file is missing and the file before it has no
+ * summary yet, or the disk lost the last batch that it reported as fsynced.
  */
 package io.belay.journal.tools.verify;
