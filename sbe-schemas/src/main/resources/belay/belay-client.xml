@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8" standalone="yes"?>
-<!-- Between a trading process and a node, mostly the one on its machine. -->
+<!-- Messages between a client and a node, which is usually on the same host. -->
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
                    package="io.belay.sbe.client" id="3" version="0" semanticVersion="1.0"
                    description="Belay: client messages" byteOrder="littleEndian">
@@ -81,15 +81,15 @@
     <type name="Sha256" primitiveType="uint8" length="32"/>
   </types>
   <!-- 0xA050 -->
-  <sbe:message name="OpenSession" id="41040" description="Client to node">
+  <sbe:message name="OpenSession" id="41040" description="Client to node: opens a session">
     <field name="correlationId" id="1" type="uint64"/>
     <field name="clientId" id="2" type="uint64"/>
     <field name="responseStreamId" id="3" type="int32"/>
-    <field name="newClient" id="4" type="BooleanType" description="This process has drawn the id: no other one has used it before"/>
+    <field name="newClient" id="4" type="BooleanType" description="Whether this process generated the client id, so that no other process has used it"/>
     <data name="name" id="20" type="textEncoding"/>
   </sbe:message>
   <!-- 0xA051 -->
-  <sbe:message name="SessionOpened" id="41041" description="Node to client">
+  <sbe:message name="SessionOpened" id="41041" description="Node to client: the response to OpenSession">
     <field name="code" id="1" type="RefusalCode"/>
     <field name="correlationId" id="2" type="uint64"/>
     <field name="clientSession" id="3" type="uint64"/>
@@ -100,15 +100,15 @@
     <data name="nodeName" id="20" type="textEncoding"/>
   </sbe:message>
   <!-- 0xA052 -->
-  <sbe:message name="OpenMarket" id="41042" description="Client to node">
+  <sbe:message name="OpenMarket" id="41042" description="Client to node: opens a market in a session">
     <field name="correlationId" id="1" type="uint64"/>
     <field name="clientSession" id="2" type="uint64"/>
     <field name="marketId" id="3" type="uint64"/>
-    <field name="incarnation" id="4" type="uint64" description="That this client was given before; 0: it begins a new one"/>
+    <field name="incarnation" id="4" type="uint64" description="The incarnation previously assigned to this client; 0: start a new one"/>
     <data name="name" id="20" type="textEncoding"/>
   </sbe:message>
   <!-- 0xA053 -->
-  <sbe:message name="MarketOpened" id="41043" description="Node to client">
+  <sbe:message name="MarketOpened" id="41043" description="Node to client: the response to OpenMarket">
     <field name="code" id="1" type="RefusalCode"/>
     <field name="correlationId" id="2" type="uint64"/>
     <field name="marketId" id="3" type="uint64"/>
@@ -116,22 +116,22 @@
     <field name="w" id="5" type="uint8"/>
     <field name="ownerNodeId" id="6" type="uint16"/>
     <field name="incarnation" id="7" type="uint64"/>
-    <field name="lastSequence" id="8" type="uint64" description="Highest client sequence of this client that the market holds; 0: none"/>
+    <field name="lastSequence" id="8" type="uint64" description="Highest sequence of this client in the market's log; 0: none"/>
     <data name="ownerName" id="20" type="textEncoding"/>
   </sbe:message>
   <!-- 0xA054 -->
-  <sbe:message name="Append" id="41044" description="Client to node: one event">
+  <sbe:message name="Append" id="41044" description="Client to node: appends one event">
     <field name="clientSession" id="1" type="uint64"/>
     <field name="marketId" id="2" type="uint64"/>
     <field name="clientSequence" id="3" type="uint64"/>
-    <field name="sendTimeNs" id="4" type="int64" description="By the client's monotonic clock; -1: sent again by the process that has made it"/>
-    <field name="incarnation" id="5" type="uint64" description="That MarketOpened gave to this client; 0: none"/>
-    <field name="refusalsSeen" id="6" type="uint32" description="Outcomes other than DURABLE of this session and market that the client had before; null: it may overtake others"/>
-    <field name="again" id="7" type="BooleanType" description="Whether the market may hold it from an earlier attempt; else its sequence must be new there"/>
+    <field name="sendTimeNs" id="4" type="int64" description="Send time on the client's monotonic clock; -1: a retry by the process that created the append"/>
+    <field name="incarnation" id="5" type="uint64" description="The incarnation from MarketOpened; 0: none"/>
+    <field name="refusalsSeen" id="6" type="uint32" description="Number of outcomes other than DURABLE that the client has received for this session and market; null: the append may overtake earlier ones"/>
+    <field name="again" id="7" type="BooleanType" description="Whether an earlier attempt may already be in the log; if not, the sequence must be new"/>
     <data name="bytes" id="20" type="bytesEncoding"/>
   </sbe:message>
   <!-- 0xA055 -->
-  <sbe:message name="Outcome" id="41045" description="Node to client: how one append ended; times are of the monotonic clock of the machine">
+  <sbe:message name="Outcome" id="41045" description="Node to client: the result of one append; times are on the machine's monotonic clock">
     <field name="kind" id="1" type="OutcomeKind"/>
     <field name="code" id="2" type="RefusalCode"/>
     <field name="w" id="3" type="uint8"/>
@@ -145,19 +145,19 @@
     <field name="journalTimeNs" id="11" type="int64"/>
     <field name="standbyTimeNs" id="12" type="int64"/>
     <field name="outcomeTimeNs" id="13" type="int64"/>
-    <field name="repeated" id="14" type="BooleanType" description="Answered for an earlier attempt, and not appended again"/>
+    <field name="repeated" id="14" type="BooleanType" description="Whether this is the result of an earlier attempt, so that nothing was appended again"/>
   </sbe:message>
   <!-- 0xA056 -->
-  <sbe:message name="CloseSession" id="41046" description="Client to node">
+  <sbe:message name="CloseSession" id="41046" description="Client to node: closes a session">
     <field name="clientSession" id="1" type="uint64"/>
   </sbe:message>
   <!-- 0xA057 -->
-  <sbe:message name="SessionClosed" id="41047" description="Node to client">
+  <sbe:message name="SessionClosed" id="41047" description="Node to client: the session is closed">
     <field name="code" id="1" type="RefusalCode"/>
     <field name="clientSession" id="2" type="uint64"/>
   </sbe:message>
   <!-- 0xA058 -->
-  <sbe:message name="CommandRequest" id="41048" description="Client to node: an operator's command">
+  <sbe:message name="CommandRequest" id="41048" description="Client to node: an operator command">
     <field name="clientSession" id="1" type="uint64"/>
     <field name="correlationId" id="2" type="uint64"/>
     <field name="marketId" id="3" type="uint64"/>
@@ -167,7 +167,7 @@
     <data name="nodeName" id="20" type="textEncoding"/>
   </sbe:message>
   <!-- 0xA059 -->
-  <sbe:message name="CommandAnswer" id="41049" description="Node to client: how a command ended">
+  <sbe:message name="CommandAnswer" id="41049" description="Node to client: the result of an operator command">
     <field name="code" id="1" type="CommandCode"/>
     <field name="correlationId" id="2" type="uint64"/>
     <field name="marketId" id="3" type="uint64"/>
@@ -179,18 +179,18 @@
     <data name="standbyName" id="22" type="textEncoding"/>
   </sbe:message>
   <!-- 0xA05A -->
-  <sbe:message name="SnapshotPut" id="41050" description="Client to node: a part of a snapshot of the application">
+  <sbe:message name="SnapshotPut" id="41050" description="Client to node: one chunk of an application snapshot">
     <field name="clientSession" id="1" type="uint64"/>
     <field name="correlationId" id="2" type="uint64"/>
     <field name="marketId" id="3" type="uint64"/>
-    <field name="txid" id="4" type="uint64" description="The last one whose effect is in the snapshot"/>
+    <field name="txid" id="4" type="uint64" description="Last txid whose effect the snapshot includes"/>
     <field name="chunkOffset" id="5" type="uint64"/>
     <field name="totalLength" id="6" type="uint64"/>
-    <field name="sha256" id="7" type="Sha256" description="Of all bytes; zeros in all chunks but the last"/>
+    <field name="sha256" id="7" type="Sha256" description="Digest of the whole snapshot; zeros in all chunks but the last"/>
     <data name="bytes" id="20" type="bytesEncoding"/>
   </sbe:message>
   <!-- 0xA05B -->
-  <sbe:message name="SnapshotPutAnswer" id="41051" description="Node to client: how far a snapshot has come, or how it ended">
+  <sbe:message name="SnapshotPutAnswer" id="41051" description="Node to client: the progress or the result of storing a snapshot">
     <field name="code" id="1" type="SnapshotCode"/>
     <field name="correlationId" id="2" type="uint64"/>
     <field name="marketId" id="3" type="uint64"/>
@@ -199,28 +199,28 @@
     <data name="text" id="20" type="textEncoding"/>
   </sbe:message>
   <!-- 0xA05C -->
-  <sbe:message name="OpenRemoteSession" id="41052" description="Client to a node of another machine; answered as OpenSession">
+  <sbe:message name="OpenRemoteSession" id="41052" description="Client to a node on another host: opens a session; the response is SessionOpened">
     <field name="correlationId" id="1" type="uint64"/>
     <field name="clientId" id="2" type="uint64"/>
-    <field name="newClient" id="3" type="BooleanType" description="This process has drawn the id: no other one has used it before"/>
-    <data name="endpoint" id="20" type="textEncoding" description="Address and port where the client hears answers"/>
+    <field name="newClient" id="3" type="BooleanType" description="Whether this process generated the client id, so that no other process has used it"/>
+    <data name="endpoint" id="20" type="textEncoding" description="Address and port at which the client receives responses"/>
     <data name="name" id="21" type="textEncoding"/>
   </sbe:message>
   <!-- 0xA05D -->
-  <sbe:message name="HeldRequest" id="41053" description="Client to node: tell me of each append as soon as both machines hold it">
+  <sbe:message name="HeldRequest" id="41053" description="Client to node: requests an early acknowledgement (Held) for each append">
     <field name="clientSession" id="1" type="uint64"/>
   </sbe:message>
   <!-- 0xA05E -->
-  <sbe:message name="Held" id="41054" description="Node to client: both journals have the append, and are about to sync it">
+  <sbe:message name="Held" id="41054" description="Node to client: early acknowledgement; both nodes have received the append but not yet fsynced it">
     <field name="marketId" id="1" type="uint64"/>
     <field name="clientSequence" id="2" type="uint64"/>
     <field name="epoch" id="3" type="uint64"/>
     <field name="txid" id="4" type="uint64"/>
   </sbe:message>
   <!-- 0xA0A0 -->
-  <sbe:message name="AppendBatch" id="41120" description="Client to node: first attempts with consecutive sequences">
+  <sbe:message name="AppendBatch" id="41120" description="Client to node: first attempts of appends with consecutive sequences">
     <field name="clientSession" id="1" type="uint64"/>
-    <field name="clientSequence" id="2" type="uint64" description="Of the first append"/>
+    <field name="clientSequence" id="2" type="uint64" description="Sequence of the first append"/>
     <group name="runs" id="10" dimensionType="groupSizeEncoding" description="Consecutive appends to one market">
       <field name="marketId" id="11" type="uint64"/>
       <field name="incarnation" id="12" type="uint64"/>
@@ -248,7 +248,7 @@
     <field name="appendCount" id="15" type="uint16"/>
   </sbe:message>
   <!-- 0xA0A2 -->
-  <sbe:message name="SessionFeatures" id="41122" description="Node to client in answer to a feature probe, and then client to node">
+  <sbe:message name="SessionFeatures" id="41122" description="Node to client in response to a feature probe, and then client to node">
     <field name="clientSession" id="1" type="uint64"/>
     <field name="features" id="2" type="uint64" description="Bit set of the protocol features that the sender supports"/>
   </sbe:message>

@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8" standalone="yes"?>
-<!-- The key-value store: the frames of a shard, what its clients ask, and what a copy keeps. -->
+<!-- The key-value store: the frames of a shard, client requests and their responses, and the state that a replica stores. -->
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
                    package="io.belay.sbe.kv" id="7" version="0" semanticVersion="1.0"
                    description="Belay: key-value store" byteOrder="littleEndian">
@@ -60,102 +60,102 @@
     </enum>
   </types>
   <!-- 0xA090 -->
-  <sbe:message name="KvCommand" id="41104" description="The bytes of a frame in a shard: one transaction">
-    <field name="session" id="1" type="int64" description="That is answered"/>
-    <field name="ticket" id="2" type="int64" description="Of the session; comes back in the answer"/>
-    <field name="client" id="3" type="int64" description="With sequence and start the id of the command"/>
+  <sbe:message name="KvCommand" id="41104" description="Payload of a frame in a shard: one transaction">
+    <field name="session" id="1" type="int64" description="Session that receives the response"/>
+    <field name="ticket" id="2" type="int64" description="Request id within the session, repeated in the response"/>
+    <field name="client" id="3" type="int64" description="Identifies the command, together with sequence and start"/>
     <field name="sequence" id="4" type="int64"/>
-    <field name="start" id="5" type="int64" description="Timestamp at which its ranges were read"/>
+    <field name="start" id="5" type="int64" description="Timestamp at which the transaction's ranges were read"/>
     <group name="ops" id="20" dimensionType="groupSizeEncoding">
-      <field name="number" id="21" type="int64" description="EXPECT: timestamp of the version, 0 for none; else ms to live"/>
-      <field name="valueLength" id="22" type="uint32" description="Of a range: of its end, 0 for none"/>
+      <field name="number" id="21" type="int64" description="EXPECT: timestamp of the expected version, 0 for none; otherwise time to live in milliseconds"/>
+      <field name="valueLength" id="22" type="uint32" description="Length of the value; for a range, length of its end key, 0 for none"/>
       <field name="keyLength" id="23" type="uint16"/>
       <field name="kind" id="24" type="OpKind"/>
     </group>
-    <data name="bytes" id="30" type="bytesEncoding" description="Key and value of each op"/>
+    <data name="bytes" id="30" type="bytesEncoding" description="Key and value of each operation"/>
   </sbe:message>
   <!-- 0xA091 -->
-  <sbe:message name="KvUpkeep" id="41105" description="The bytes of a frame in a shard that may be applied twice">
+  <sbe:message name="KvUpkeep" id="41105" description="Payload of a frame in a shard: a maintenance command, which is safe to apply twice">
     <field name="session" id="1" type="int64"/>
     <field name="ticket" id="2" type="int64"/>
-    <field name="number" id="3" type="int64" description="COMPACT: the limit; CAPACITY: bytes"/>
+    <field name="number" id="3" type="int64" description="COMPACT: the compaction limit; CAPACITY: the capacity in bytes"/>
     <field name="kind" id="4" type="UpkeepKind"/>
   </sbe:message>
   <!-- 0xA092 -->
-  <sbe:message name="KvAnswer" id="41106" description="What became of a frame">
+  <sbe:message name="KvAnswer" id="41106" description="The result of applying a frame">
     <field name="ticket" id="1" type="int64"/>
-    <field name="start" id="2" type="int64" description="Of the command, 0 for upkeep"/>
-    <field name="timestamp" id="3" type="int64" description="Of the first attempt; COMPACT: the limit"/>
-    <field name="count" id="4" type="uint32" description="Keys that have changed; COMPACT: entries removed"/>
+    <field name="start" id="2" type="int64" description="Start timestamp of the command; 0 for a KvUpkeep"/>
+    <field name="timestamp" id="3" type="int64" description="Commit timestamp of the first attempt; COMPACT: the compaction limit"/>
+    <field name="count" id="4" type="uint32" description="Number of keys changed; COMPACT: number of entries removed"/>
     <field name="code" id="5" type="KvCode"/>
-    <data name="key" id="30" type="bytesEncoding" description="CONFLICT, TOO_LARGE: where"/>
+    <data name="key" id="30" type="bytesEncoding" description="CONFLICT, TOO_LARGE: the offending key"/>
   </sbe:message>
   <!-- 0xA093 -->
-  <sbe:message name="KvHello" id="41107" description="Begins a session, and asks for a KvStatus">
-    <field name="session" id="1" type="int64" description="Random"/>
-    <field name="streamId" id="2" type="int32" description="Of the answers"/>
-    <field name="follows" id="3" type="BooleanType" description="Whether this copy answers the frames of the session"/>
-    <data name="endpoint" id="30" type="textEncoding" description="Of the answers; empty on the same machine"/>
+  <sbe:message name="KvHello" id="41107" description="Opens a session and requests a KvStatus">
+    <field name="session" id="1" type="int64" description="Random session id"/>
+    <field name="streamId" id="2" type="int32" description="Stream id for responses"/>
+    <field name="follows" id="3" type="BooleanType" description="Whether this replica sends the responses to the session's commands"/>
+    <data name="endpoint" id="30" type="textEncoding" description="Endpoint for responses; empty on the same host"/>
   </sbe:message>
   <!-- 0xA094 -->
-  <sbe:message name="KvStatus" id="41108" description="A copy, and what it has applied">
-    <field name="conflicts" id="1" type="int64" description="Since its process began"/>
-    <field name="snapshotTxid" id="2" type="int64" description="Of the newest snapshot at its node"/>
-    <field name="owner" id="3" type="BooleanType" description="Whether its node owns the shard"/>
-    <field name="ready" id="4" type="BooleanType" description="Whether it serves"/>
-    <data name="state" id="30" type="bytesEncoding" description="A KvState"/>
+  <sbe:message name="KvStatus" id="41108" description="The status of a replica, and what it has applied">
+    <field name="conflicts" id="1" type="int64" description="Number of conflicts since the replica's process started"/>
+    <field name="snapshotTxid" id="2" type="int64" description="Txid of the newest snapshot at the replica's node"/>
+    <field name="owner" id="3" type="BooleanType" description="Whether the replica's node owns the shard"/>
+    <field name="ready" id="4" type="BooleanType" description="Whether the replica is serving requests"/>
+    <data name="state" id="30" type="bytesEncoding" description="An encoded KvState"/>
     <data name="node" id="31" type="textEncoding"/>
     <data name="market" id="32" type="textEncoding"/>
-    <data name="trouble" id="33" type="textEncoding" description="What it waits for"/>
-    <data name="nodes" id="34" type="textEncoding" description="A line each: name, address for appends, address of its store"/>
+    <data name="trouble" id="33" type="textEncoding" description="The condition that blocks the replica, if any"/>
+    <data name="nodes" id="34" type="textEncoding" description="One line for each node: name, address for appends, address of its store replica"/>
   </sbe:message>
   <!-- 0xA095 -->
-  <sbe:message name="KvRead" id="41109" description="Asks for a key, or a page of keys">
+  <sbe:message name="KvRead" id="41109" description="Requests a key, or a page of keys">
     <field name="session" id="1" type="int64"/>
     <field name="ticket" id="2" type="int64"/>
-    <field name="timestamp" id="3" type="int64" description="AT: to read at; else what the copy must have reached"/>
+    <field name="timestamp" id="3" type="int64" description="AT: the timestamp to read at; otherwise the timestamp that the replica must have reached"/>
     <field name="countMax" id="4" type="uint32"/>
-    <field name="valueOffset" id="5" type="uint32" description="GET: of the part that is wanted"/>
+    <field name="valueOffset" id="5" type="uint32" description="GET: offset of the requested part of the value"/>
     <field name="mode" id="6" type="ReadMode"/>
     <field name="kind" id="7" type="ReadKind"/>
     <field name="keysOnly" id="8" type="BooleanType"/>
     <data name="from" id="30" type="bytesEncoding"/>
-    <data name="to" id="31" type="bytesEncoding" description="Behind the last key; empty for no end"/>
+    <data name="to" id="31" type="bytesEncoding" description="Exclusive end of the key range; empty for no end"/>
   </sbe:message>
   <!-- 0xA096 -->
-  <sbe:message name="KvPage" id="41110" description="Answers a KvRead">
+  <sbe:message name="KvPage" id="41110" description="The response to a KvRead">
     <field name="ticket" id="1" type="int64"/>
-    <field name="timestamp" id="2" type="int64" description="That it was read at; COMPACTED: the limit; FUTURE: the clock"/>
+    <field name="timestamp" id="2" type="int64" description="Timestamp of the read; COMPACTED: the compaction limit; FUTURE: the replica's clock"/>
     <field name="code" id="3" type="KvCode"/>
     <group name="items" id="20" dimensionType="groupSizeEncoding">
       <field name="timestamp" id="21" type="int64"/>
       <field name="expiry" id="22" type="int64"/>
-      <field name="valueLength" id="23" type="uint32" description="Of the whole value"/>
-      <field name="partLength" id="24" type="uint32" description="Of what is here"/>
+      <field name="valueLength" id="23" type="uint32" description="Length of the whole value"/>
+      <field name="partLength" id="24" type="uint32" description="Length of the part of the value in this page"/>
       <field name="keyLength" id="25" type="uint16"/>
     </group>
-    <data name="bytes" id="30" type="bytesEncoding" description="Key and part of each item"/>
-    <data name="resume" id="31" type="bytesEncoding" description="The next from, or to in reverse; empty at the end"/>
+    <data name="bytes" id="30" type="bytesEncoding" description="Key and value part of each item"/>
+    <data name="resume" id="31" type="bytesEncoding" description="Start key of the next page, or its end key for a reverse read; empty after the last page"/>
   </sbe:message>
   <!-- 0xA097 -->
-  <sbe:message name="KvState" id="41111" description="Stored with the data of a copy, and at the head of a snapshot">
+  <sbe:message name="KvState" id="41111" description="Stored with a replica's data, and at the start of a snapshot">
     <field name="marketId" id="1" type="int64"/>
-    <field name="epoch" id="2" type="int64" description="Of the last frame that was applied"/>
+    <field name="epoch" id="2" type="int64" description="Epoch of the last applied frame"/>
     <field name="position" id="3" type="int64"/>
     <field name="txid" id="4" type="int64"/>
     <field name="hlc" id="5" type="int64"/>
-    <field name="clock" id="6" type="int64" description="Its commit timestamp"/>
-    <field name="compacted" id="7" type="int64" description="The limit: nothing is read below it"/>
-    <field name="capacity" id="8" type="int64" description="Bytes; 0 before the first CAPACITY"/>
-    <field name="used" id="9" type="int64" description="Bytes"/>
-    <field name="keys" id="10" type="int64" description="Without deleted ones"/>
+    <field name="clock" id="6" type="int64" description="Commit timestamp of the last applied frame"/>
+    <field name="compacted" id="7" type="int64" description="Compaction limit: reads below this timestamp are rejected"/>
+    <field name="capacity" id="8" type="int64" description="Capacity in bytes; 0 before the first CAPACITY command"/>
+    <field name="used" id="9" type="int64" description="Used capacity in bytes"/>
+    <field name="keys" id="10" type="int64" description="Number of keys, excluding deleted ones"/>
     <field name="oldVersions" id="11" type="int64"/>
-    <field name="digest" id="12" type="int64" description="Sum over all entries"/>
-    <field name="foreignCount" id="13" type="int64" description="Frames that were no commands"/>
-    <field name="foreignTxid" id="14" type="int64" description="The last of them"/>
+    <field name="digest" id="12" type="int64" description="Sum of the hashes of all entries"/>
+    <field name="foreignCount" id="13" type="int64" description="Number of frames that were not valid commands"/>
+    <field name="foreignTxid" id="14" type="int64" description="Txid of the last frame that was not a valid command"/>
   </sbe:message>
   <!-- 0xA098 -->
-  <sbe:message name="KvBundle" id="41112" description="The bytes of a frame in a shard: commands that count as a frame each">
+  <sbe:message name="KvBundle" id="41112" description="Payload of a frame in a shard: a batch of commands, each applied as if it were a frame">
     <group name="parts" id="20" dimensionType="groupSizeEncoding">
       <field name="length" id="21" type="uint16"/>
     </group>

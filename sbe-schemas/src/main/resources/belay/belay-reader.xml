@@ -1,8 +1,8 @@
 <?xml version="1.0" encoding="UTF-8" standalone="yes"?>
-<!-- Between a reader and the server that sends it committed frames, which are sent as WalFrame. -->
+<!-- Messages between a remote reader and the server that sends it committed frames. The frames are sent as WalFrame. -->
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
                    package="io.belay.sbe.reader" id="4" version="0" semanticVersion="1.0"
-                   description="Belay: messages of readers" byteOrder="littleEndian">
+                   description="Belay: reader messages" byteOrder="littleEndian">
   <types>
     <composite name="messageHeader">
       <type name="blockLength" primitiveType="uint16"/>
@@ -39,23 +39,23 @@
     </enum>
   </types>
   <!-- 0xA060 -->
-  <sbe:message name="ReadRequest" id="41056" description="Reader to server: where it wants to go on; repeated until it is answered">
-    <field name="session" id="1" type="uint64" description="Random; of this attempt"/>
-    <field name="liveOnly" id="2" type="BooleanType" description="Markets without a place begin with what is committed from now on"/>
-    <field name="all" id="3" type="BooleanType" description="All markets of the node, also those that are not named"/>
-    <field name="whole" id="4" type="BooleanType" description="Control entries, too, and the last entry that it has once more"/>
+  <sbe:message name="ReadRequest" id="41056" description="Reader to server: the positions from which to read; retried until there is a response">
+    <field name="session" id="1" type="uint64" description="Random id of this attempt"/>
+    <field name="liveOnly" id="2" type="BooleanType" description="Whether markets without a position start with the next committed frame"/>
+    <field name="all" id="3" type="BooleanType" description="Whether to read all markets of the node, including those not named"/>
+    <field name="whole" id="4" type="BooleanType" description="Whether to also send control entries, and to resend the reader's last entry"/>
     <group name="positions" id="20" dimensionType="groupSizeEncoding">
       <field name="epoch" id="21" type="uint64"/>
       <field name="position" id="22" type="uint64"/>
       <field name="txid" id="23" type="uint64"/>
-      <field name="known" id="24" type="BooleanType" description="Whether the reader has a place in this market"/>
+      <field name="known" id="24" type="BooleanType" description="Whether the reader has a position in this market"/>
     </group>
     <data name="endpoint" id="30" type="textEncoding"/>
     <data name="name" id="31" type="textEncoding"/>
     <data name="markets" id="32" type="namesEncoding"/>
   </sbe:message>
   <!-- 0xA061 -->
-  <sbe:message name="ReadStart" id="41057" description="Server to reader: the first answer, and where each market goes on">
+  <sbe:message name="ReadStart" id="41057" description="Server to reader: the first response, with the starting position of each market">
     <field name="session" id="1" type="uint64"/>
     <group name="positions" id="20" dimensionType="groupSizeEncoding">
       <field name="epoch" id="21" type="uint64"/>
@@ -66,24 +66,24 @@
     <data name="markets" id="31" type="namesEncoding"/>
   </sbe:message>
   <!-- 0xA062 -->
-  <sbe:message name="ReadEnd" id="41058" description="Server to reader: why it does not go on">
+  <sbe:message name="ReadEnd" id="41058" description="Server to reader: the reason why the session ends">
     <field name="code" id="1" type="ReadCode"/>
     <field name="session" id="2" type="uint64"/>
     <data name="text" id="30" type="textEncoding"/>
   </sbe:message>
   <!-- 0xA063 -->
-  <sbe:message name="ReadAlive" id="41059" description="Each says each 100 ms that it lives">
+  <sbe:message name="ReadAlive" id="41059" description="Heartbeat, sent in both directions every 100 ms">
     <field name="session" id="1" type="uint64"/>
-    <field name="frames" id="2" type="uint64" description="Handled, or sent, in this session"/>
+    <field name="frames" id="2" type="uint64" description="Number of frames that the reader has processed, or the server has sent, in this session"/>
     <data name="nodeName" id="30" type="textEncoding"/>
   </sbe:message>
   <!-- 0xA064 -->
-  <sbe:message name="ReadPlaces" id="41060" description="Reader to server: what it has read last, before a request, or while it reads elsewhere">
-    <field name="session" id="1" type="uint64" description="Of the request that comes next; 0: it reads at another server"/>
+  <sbe:message name="ReadPlaces" id="41060" description="Reader to server: the reader's positions, sent before a ReadRequest or while it reads from another server">
+    <field name="session" id="1" type="uint64" description="Session of the following ReadRequest; 0: the reader is using another server"/>
     <group name="places" id="20" dimensionType="groupSizeEncoding">
       <field name="position" id="21" type="uint64"/>
       <field name="txid" id="22" type="uint64"/>
-      <field name="hlc" id="23" type="uint64" description="Timestamp of the frame; 0: not known"/>
+      <field name="hlc" id="23" type="uint64" description="Timestamp of the frame; 0: unknown"/>
     </group>
     <data name="name" id="30" type="textEncoding"/>
     <data name="markets" id="31" type="namesEncoding"/>

@@ -1,5 +1,9 @@
 <?xml version="1.0" encoding="UTF-8" standalone="yes"?>
-<!-- Between nodes and in journals. A template id is the opcode. Entries (0xA020, 0xA024-0xA029) share one prefix: market, epoch, position, txid, committed txid, HLC, two words, CRC32C. -->
+<!-- Messages between nodes, and the entries stored in journals. The template id is the opcode. Entries (0xA020 and 0xA024 to
+     0xA02A) share a prefix: market id, epoch, position, txid, committed txid, HLC timestamp, two 64-bit words and CRC32C.
+
+     The description attributes are part of this schema's intermediate representation, which is stored in the header of every
+     cycle file. Changing one changes the bytes and offsets of new journal files, so put explanations in comments. -->
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
                    package="io.belay.sbe.wal" id="1" version="0" semanticVersion="1.0"
                    description="Belay: WAL, its acks and control entries" byteOrder="littleEndian">
@@ -67,7 +71,7 @@
     </enum>
     <type name="Sha256" primitiveType="uint8" length="32"/>
   </types>
-  <!-- 0xA020 -->
+  <!-- 0xA020: A frame: one appended event, with the same bytes on the wire and in every journal. -->
   <sbe:message name="WalFrame" id="40992" description="One appended event: the same bytes on the wire and in every journal">
     <field name="marketId" id="1" type="uint64"/>
     <field name="epoch" id="2" type="uint64"/>
@@ -80,7 +84,7 @@
     <field name="crc32c" id="9" type="uint32"/>
     <data name="bytes" id="20" type="bytesEncoding"/>
   </sbe:message>
-  <!-- 0xA021 -->
+  <!-- 0xA021: Replica to owner: cumulative acknowledgement that all entries up to position are fsynced. -->
   <sbe:message name="WalFrameAck" id="40993" description="Cumulative: every entry of the market up to position is durable on this replica">
     <field name="code" id="1" type="ResponseCode"/>
     <field name="marketId" id="2" type="uint64"/>
@@ -90,7 +94,8 @@
     <field name="journalId" id="6" type="uint64"/>
     <field name="session" id="7" type="uint64"/>
   </sbe:message>
-  <!-- 0xA022 -->
+  <!-- 0xA022: Requests a snapshot. A new session restarts at chunkOffset, before which the requester has all bytes. sha256 is the
+       header digest of the partial snapshot to resume, or zeros. -->
   <sbe:message name="SnapshotRequest" id="40994" description="Asks for the newest snapshot at or after a txid, or for more of one">
     <field name="marketId" id="1" type="uint64"/>
     <field name="epoch" id="2" type="uint64"/>
@@ -104,7 +109,8 @@
     <field name="toNodeId" id="10" type="uint16"/>
     <field name="sha256" id="11" type="Sha256" description="Of the head of the snapshot whose beginning is there; zeros: of none"/>
   </sbe:message>
-  <!-- 0xA023 -->
+  <!-- 0xA023: One chunk of a snapshot. framesRetired: retention has deleted the requested frames. totalLength covers header and
+       data. sha256 is the digest of the header, which contains that of the data. -->
   <sbe:message name="SnapshotResponse" id="40995" description="One chunk of a snapshot; no bytes and OK: already caught up">
     <field name="code" id="1" type="ResponseCode"/>
     <field name="marketId" id="2" type="uint64"/>
@@ -123,7 +129,8 @@
     <field name="sha256" id="15" type="Sha256" description="Of the head, which holds that of the bytes of the application"/>
     <data name="bytes" id="20" type="bytesEncoding"/>
   </sbe:message>
-  <!-- 0xA024 -->
+  <!-- 0xA024: Starts an epoch. txid is the first that the epoch may assign. alone: which node may run degraded, at W=1.
+       vouched: an operator confirmed that the disk of the replaced standby is wiped. -->
   <sbe:message name="EpochStart" id="40996" description="Control entry: an ownership term begins; txid is the first that it may number">
     <field name="marketId" id="1" type="uint64"/>
     <field name="epoch" id="2" type="uint64"/>
@@ -149,7 +156,7 @@
       <field name="established" id="24" type="BooleanType"/>
     </group>
   </sbe:message>
-  <!-- 0xA025 -->
+  <!-- 0xA025: Records that the EpochStart is fsynced at W replicas. txid is the last one assigned. -->
   <sbe:message name="EpochEstablished" id="40997" description="Control entry: the epoch start is durable on W replicas; txid is the last numbered one">
     <field name="marketId" id="1" type="uint64"/>
     <field name="epoch" id="2" type="uint64"/>
@@ -161,7 +168,7 @@
     <field name="standbyJournalId" id="8" type="uint64"/>
     <field name="crc32c" id="9" type="uint32"/>
   </sbe:message>
-  <!-- 0xA026 -->
+  <!-- 0xA026: Local to one journal: logically truncates the market's entries from position onward. -->
   <sbe:message name="Superseded" id="40998" description="Of one journal only: its entries of the market from position on are dead">
     <field name="marketId" id="1" type="uint64"/>
     <field name="epoch" id="2" type="uint64"/>
@@ -173,7 +180,7 @@
     <field name="lastTxid" id="8" type="uint64"/>
     <field name="crc32c" id="9" type="uint32"/>
   </sbe:message>
-  <!-- 0xA027 -->
+  <!-- 0xA027: Records that the application has stored a snapshot. txid is the last one assigned. -->
   <sbe:message name="SnapshotMark" id="40999" description="Control entry: the application stored a snapshot of its state; txid is the last numbered one">
     <field name="marketId" id="1" type="uint64"/>
     <field name="epoch" id="2" type="uint64"/>
@@ -188,7 +195,7 @@
     <field name="snapshotEpoch" id="11" type="uint64"/>
     <field name="sha256" id="12" type="Sha256"/>
   </sbe:message>
-  <!-- 0xA028 -->
+  <!-- 0xA028: Raises the clock ceiling, which is the upper bound of timestamps. txid is the last one assigned. -->
   <sbe:message name="CeilingLease" id="41000" description="Control entry: the clock may issue up to a new ceiling; txid is the last numbered one">
     <field name="marketId" id="1" type="uint64"/>
     <field name="epoch" id="2" type="uint64"/>
@@ -200,7 +207,7 @@
     <field name="reserved" id="8" type="uint64"/>
     <field name="crc32c" id="9" type="uint32"/>
   </sbe:message>
-  <!-- 0xA029 -->
+  <!-- 0xA029: Starts a new incarnation of a client. txid is the last one assigned. -->
   <sbe:message name="ClientSession" id="41001" description="Control entry: a client begins an incarnation; txid is the last numbered one">
     <field name="marketId" id="1" type="uint64"/>
     <field name="epoch" id="2" type="uint64"/>
@@ -212,7 +219,7 @@
     <field name="incarnation" id="8" type="uint64"/>
     <field name="crc32c" id="9" type="uint32"/>
   </sbe:message>
-  <!-- 0xA02A -->
+  <!-- 0xA02A: Local to one journal: the market's history continues from a snapshot, after position. -->
   <sbe:message name="HistoryBase" id="41002" description="Of one journal only: the market's history goes on behind position, from a snapshot">
     <field name="marketId" id="1" type="uint64"/>
     <field name="epoch" id="2" type="uint64"/>
@@ -225,7 +232,8 @@
     <field name="crc32c" id="9" type="uint32"/>
     <data name="head" id="20" type="bytesEncoding" description="Head of the snapshot, a SnapshotHead"/>
   </sbe:message>
-  <!-- 0xA030 -->
+  <!-- 0xA030: Opens a replication session. claim: the basis of the sender's ownership. originJournalId: the journal in which the
+       history started, or 0 if unknown. -->
   <sbe:message name="MarketOpen" id="41008" description="Owner to replica: opens a session of one market and states the epoch and the chain of its sender">
     <field name="session" id="1" type="uint64"/>
     <field name="marketId" id="2" type="uint64"/>
@@ -248,7 +256,7 @@
       <field name="established" id="24" type="BooleanType"/>
     </group>
   </sbe:message>
-  <!-- 0xA031 -->
+  <!-- 0xA031: The replica's log status. It never counts as an acknowledgement. -->
   <sbe:message name="ReplicaState" id="41009" description="Replica to owner: what it holds; never an ack">
     <field name="code" id="1" type="ResponseCode"/>
     <field name="marketId" id="2" type="uint64"/>
@@ -276,7 +284,7 @@
       <field name="established" id="24" type="BooleanType"/>
     </group>
   </sbe:message>
-  <!-- 0xA032 -->
+  <!-- 0xA032: The last entry that both logs share. The replica supersedes its entries after that one. -->
   <sbe:message name="Match" id="41010" description="Owner to replica: the longest common point; the replica supersedes what lies behind it">
     <field name="session" id="1" type="uint64"/>
     <field name="marketId" id="2" type="uint64"/>
@@ -285,7 +293,7 @@
     <field name="commonTxid" id="5" type="uint64"/>
     <field name="replicaNodeId" id="6" type="uint16"/>
   </sbe:message>
-  <!-- 0xA033 -->
+  <!-- 0xA033: The owner's heartbeat, with each market's session, epoch, last position and txids. -->
   <sbe:message name="Heartbeat" id="41011" description="Owner to replica: the sender lives; per market its session, epoch and last numbers">
     <field name="ownerInstance" id="1" type="uint64"/>
     <field name="ownerNodeId" id="2" type="uint16"/>
@@ -298,14 +306,14 @@
       <field name="committedTxid" id="26" type="uint64"/>
     </group>
   </sbe:message>
-  <!-- 0xA034 -->
+  <!-- 0xA034: The replica's heartbeat. -->
   <sbe:message name="ReplicaHeartbeat" id="41012" description="Replica to owner: the sender lives">
     <field name="replicaInstance" id="1" type="uint64"/>
     <field name="journalId" id="2" type="uint64"/>
     <field name="ownerInstance" id="3" type="uint64"/>
     <field name="replicaNodeId" id="4" type="uint16"/>
   </sbe:message>
-  <!-- 0xA035 -->
+  <!-- 0xA035: Completes a hand-over: transfers ownership of the market to the receiver. -->
   <sbe:message name="Pass" id="41013" description="Owner to node: the market is yours from here on">
     <field name="handover" id="1" type="uint64"/>
     <field name="marketId" id="2" type="uint64"/>
@@ -316,7 +324,7 @@
     <field name="fromNodeId" id="7" type="uint16"/>
     <field name="toNodeId" id="8" type="uint16"/>
   </sbe:message>
-  <!-- 0xA036 -->
+  <!-- 0xA036: Requests the entries that the replica has and the owner's journal lacks. -->
   <sbe:message name="TailRequest" id="41014" description="Owner to replica: send the entries that the owner's own journal lacks">
     <field name="session" id="1" type="uint64"/>
     <field name="marketId" id="2" type="uint64"/>
@@ -324,7 +332,7 @@
     <field name="fromPosition" id="4" type="uint64"/>
     <field name="replicaNodeId" id="5" type="uint16"/>
   </sbe:message>
-  <!-- 0xA037 -->
+  <!-- 0xA037: The response to a HandoverRequest or a Pass. -->
   <sbe:message name="HandoverAnswer" id="41015" description="Answer to HandoverRequest and to Pass">
     <field name="code" id="1" type="HandoverCode"/>
     <field name="handover" id="2" type="uint64"/>
@@ -333,14 +341,14 @@
     <field name="fromNodeId" id="5" type="uint16"/>
     <field name="toNodeId" id="6" type="uint16"/>
   </sbe:message>
-  <!-- 0xA038 -->
+  <!-- 0xA038: Asks the owner to hand the market over to the sender. -->
   <sbe:message name="HandoverRequest" id="41016" description="Node to owner: hand the market over to me">
     <field name="handover" id="1" type="uint64"/>
     <field name="marketId" id="2" type="uint64"/>
     <field name="fromNodeId" id="3" type="uint16"/>
     <field name="toNodeId" id="4" type="uint16"/>
   </sbe:message>
-  <!-- 0xA039 -->
+  <!-- 0xA039: Tells a node that it is the owner according to the sender's journal, but has opened no replication session. -->
   <sbe:message name="OwnerHello" id="41017" description="Node to node: my journal says that you own the market, and nobody has come for it">
     <field name="marketId" id="1" type="uint64"/>
     <field name="epoch" id="2" type="uint64"/>
@@ -348,14 +356,14 @@
     <field name="toNodeId" id="4" type="uint16"/>
     <field name="originJournalId" id="5" type="uint64" description="Journal in which the sender's history was begun; 0: not told"/>
   </sbe:message>
-  <!-- 0xA03A -->
+  <!-- 0xA03A: Requests the status of the receiver's replica of a market. -->
   <sbe:message name="HoldingRequest" id="41018" description="Node to node: what do you hold of this market?">
     <field name="inquiry" id="1" type="uint64"/>
     <field name="marketId" id="2" type="uint64"/>
     <field name="fromNodeId" id="3" type="uint16"/>
     <field name="toNodeId" id="4" type="uint16"/>
   </sbe:message>
-  <!-- 0xA03B -->
+  <!-- 0xA03B: The response to a HoldingRequest. epoch is the newest one known to be established, or 0. -->
   <sbe:message name="Holding" id="41019" description="Node to node: what is on the disk of the sender">
     <field name="inquiry" id="1" type="uint64"/>
     <field name="marketId" id="2" type="uint64"/>
@@ -365,7 +373,7 @@
     <field name="fromNodeId" id="6" type="uint16"/>
     <field name="toNodeId" id="7" type="uint16"/>
   </sbe:message>
-  <!-- 0xA03C -->
+  <!-- 0xA03C: Cumulative early acknowledgement: all entries up to position are received, but not yet fsynced. -->
   <sbe:message name="WalFrameHeld" id="41020" description="Cumulative: this replica has every entry of the market up to position, and syncs next">
     <field name="marketId" id="1" type="uint64"/>
     <field name="epoch" id="2" type="uint64"/>
