@@ -60,7 +60,7 @@ class FileSnapshotStoreTest
     {
         rig.disk.usableBytes((1 << 20) + 1000);
 
-        assertRefused(SnapshotException.Reason.FULL, "Make room", () -> rig.store(5, new byte[5000]));
+        assertRefused(SnapshotException.Reason.FULL, "Free disk space", () -> rig.store(5, new byte[5000]));
         assertEquals(List.of(), names());
         assertEquals(List.of(), rig.store.list(MARKET_ID));
 
@@ -75,7 +75,7 @@ class FileSnapshotStoreTest
         try (SnapshotWriter writer = rig.store.begin(SnapshotRig.head(5), SnapshotHead.LENGTH_UNKNOWN))
         {
             rig.disk.usableBytes(1 << 19);
-            assertRefused(SnapshotException.Reason.FULL, "kept for the journal", () ->
+            assertRefused(SnapshotException.Reason.FULL, "reserved for the journal", () ->
             {
                 for (int i = 0; i < 10; i++)
                 {
@@ -100,7 +100,7 @@ class FileSnapshotStoreTest
         try (SnapshotWriter writer = rig.store.begin(SnapshotRig.head(5), 1000))
         {
             writer.write(bytes, 0, 1000);
-            assertRefused(SnapshotException.Reason.DAMAGED, "Hand it over again",
+            assertRefused(SnapshotException.Reason.DAMAGED, "Store the snapshot again",
                 () -> writer.commit(SnapshotRig.digest(new byte[1000])));
         }
 
@@ -219,7 +219,7 @@ class FileSnapshotStoreTest
         reader.close();
 
         assertEquals(List.of("0000000000000000004-000004.snapshot", "0000000000000000005-000005.snapshot"), names());
-        assertRefused(SnapshotException.Reason.GONE, "not stored here any more", () -> rig.store.open(first));
+        assertRefused(SnapshotException.Reason.GONE, "no longer stored on this node", () -> rig.store.open(first));
     }
 
     @Test
@@ -240,7 +240,7 @@ class FileSnapshotStoreTest
         final StoredSnapshot givenUp = rig.store(6, new byte[20]);
         final Path file = rig.store.setAside(givenUp);
         assertEquals(List.of(older), rig.store.list(MARKET_ID));
-        assertRefused(SnapshotException.Reason.GONE, "not stored here", () -> rig.store.open(givenUp));
+        assertRefused(SnapshotException.Reason.GONE, "no longer stored", () -> rig.store.open(givenUp));
 
         rig.open();
         assertEquals(List.of(older), rig.store.list(MARKET_ID));
@@ -351,7 +351,7 @@ class FileSnapshotStoreTest
         }
 
         Files.delete(file);
-        assertRefused(SnapshotException.Reason.GONE, "somebody has moved it", () -> rig.store.open(stored));
+        assertRefused(SnapshotException.Reason.GONE, "the file may have been moved or deleted", () -> rig.store.open(stored));
     }
 
     @Test

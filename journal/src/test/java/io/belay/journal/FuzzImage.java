@@ -148,6 +148,6 @@ record FuzzImage(Path root, long firstSequence, long syncedSequence, long lastSe
     {
         final String words = refusal.getMessage();
         assertTrue(words.contains(root.toString()), words);
-        assertTrue(words.matches("(?s).*([Mm]ove|Make room|Delete nothing|use the newer|Look at).*"), words);
+        assertTrue(words.matches("(?s).*([Mm]ove|Free disk space|Delete nothing|use a newer|Check the|Look at).*"), words);
     }
 }

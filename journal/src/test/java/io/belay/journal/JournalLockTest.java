@@ -64,7 +64,7 @@ class JournalLockTest
     private void assertStillHeld() throws IOException
     {
         assertEquals("journal " + directory + " is in use by process " + ProcessHandle.current().pid() +
-            "; stop that process, or give this one a directory of its own", outsider.tryToTake(directory));
+            "; stop that process, or configure a different directory for this one", outsider.tryToTake(directory));
         assertTrue(outsider.seesHolder(directory));
     }
 

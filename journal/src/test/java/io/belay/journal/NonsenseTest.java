@@ -147,6 +147,6 @@ class NonsenseTest
         final Path lock = root.resolve(JournalPaths.LOCK);
         Files.delete(lock);
         Files.createDirectory(lock);
-        assertTrue(refusal().getMessage().contains(lock + " is not a file: move away what stands in its place"));
+        assertTrue(refusal().getMessage().contains(lock + " is not a regular file: move it away"));
     }
 }

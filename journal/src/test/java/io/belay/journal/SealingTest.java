@@ -620,7 +620,7 @@ class SealingTest
         Files.createDirectory(summary);
 
         final String message = assertThrows(RuntimeException.class, () -> open(0).close()).getMessage();
-        assertTrue(message.contains(summary + " is not a file: move away what stands in its place"), message);
+        assertTrue(message.contains(summary + " is not a regular file: move it away"), message);
     }
 
     @Test

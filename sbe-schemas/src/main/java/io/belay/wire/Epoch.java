@@ -54,7 +54,7 @@ public final class Epoch
     {
         if (nodeId < 0 || nodeId > NODE_ID_MAX)
         {
-            throw new IllegalArgumentException("node id " + nodeId + " is not 0 to " + NODE_ID_MAX);
+            throw new IllegalArgumentException("node id " + nodeId + " is not in the range 0 to " + NODE_ID_MAX);
         }
 
         if (counter(known) > COUNTER_MAX - count)

@@ -56,13 +56,13 @@ final class FormReader
         require(
             parts(group, Signal.BEGIN_GROUP).isEmpty() && parts(group, Signal.BEGIN_DATA).isEmpty(),
             group, "has a group or data within a group");
-        require(tokens.get(group).size() > 0, group, "has elements of no length");
+        require(tokens.get(group).size() > 0, group, "has elements of length 0");
 
         final IrToken count = tokens.get(group + 3);
         require(
             2 * Short.BYTES == tokens.get(group + 1).size() && isNumber(tokens.get(group + 2), IrType.UINT16, "blockLength") &&
             isNumber(count, IrType.UINT16, "numInGroup") && MessageForm.GROUP_COUNT_MAX == maxValue(count),
-            group, "has another header than groupSizeEncoding");
+            group, "has a header other than groupSizeEncoding");
 
         return block(group);
     }
@@ -107,7 +107,7 @@ final class FormReader
     private int valueCount(final int field)
     {
         final int type = field + 1;
-        require(IrType.UINT8 == tokens.get(type).type(), field, "is an enum of another type than uint8");
+        require(IrType.UINT8 == tokens.get(type).type(), field, "is an enum of a type other than uint8");
         require(
             Presence.REQUIRED == tokens.get(field).presence() && Presence.REQUIRED == tokens.get(type).presence(),
             field, "is an enum that is optional or constant");
@@ -160,7 +160,8 @@ final class FormReader
         if (!isMet)
         {
             throw new IllegalStateException(
-                tokens.get(MESSAGE).name() + "." + tokens.get(part).name() + " " + otherwise + ": MessageForm cannot check that");
+                tokens.get(MESSAGE).name() + "." + tokens.get(part).name() + " " + otherwise +
+                    ": MessageGuard cannot validate that");
         }
     }
 }

@@ -56,7 +56,8 @@ final class MessageForms
             final int index = message.id() - FIRST_TEMPLATE_ID;
             if (index < 0 || index >= TEMPLATE_ID_COUNT || null != FORMS[index])
             {
-                throw new IllegalStateException(message.name() + " has the id " + message.id() + ", which is no free opcode");
+                throw new IllegalStateException(message.name() + " has the id " + message.id() + ", which is out of range or " +
+                    "already in use");
             }
 
             FORMS[index] = new FormReader(layout).form(ir.schemaId());

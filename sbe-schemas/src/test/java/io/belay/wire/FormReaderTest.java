@@ -34,8 +34,8 @@ class FormReaderTest
     {
         final List<IrToken> field = field(enumOf(IrType.UINT8, 0));
 
-        assertRefused("Some.rows has another header than groupSizeEncoding", group(IrType.UINT8, 4, field));
-        assertRefused("Some.rows has elements of no length", group(IrType.UINT16, 0, List.of()));
+        assertRefused("Some.rows has a header other than groupSizeEncoding", group(IrType.UINT8, 4, field));
+        assertRefused("Some.rows has elements of length 0", group(IrType.UINT16, 0, List.of()));
     }
 
     @Test
@@ -50,7 +50,7 @@ class FormReaderTest
     @Test
     void shouldRefuseAnEnumWiderThanAByte()
     {
-        assertRefused("Some.code is an enum of another type than uint8", field(enumOf(IrType.UINT16, 0, 1)));
+        assertRefused("Some.code is an enum of a type other than uint8", field(enumOf(IrType.UINT16, 0, 1)));
     }
 
     @Test
@@ -89,7 +89,8 @@ class FormReaderTest
     private static void assertRefused(final String words, final List<IrToken> part)
     {
         assertEquals(
-            words + ": MessageForm cannot check that", assertThrows(IllegalStateException.class, () -> form(part)).getMessage());
+            words + ": MessageGuard cannot validate that", assertThrows(IllegalStateException.class, () ->
+                form(part)).getMessage());
     }
 
     private static MessageForm form(final List<IrToken> part)

@@ -244,7 +244,7 @@ class DiskTest
 
             fill(ballast);
             final String refusal = assertThrows(JournalFullException.class, () -> cluster.start(ALPHA)).getMessage();
-            assertTrue(refusal.contains("Make room"), refusal);
+            assertTrue(refusal.contains("Free disk space"), refusal);
             Files.delete(ballast);
             final RunningNode again = cluster.start(ALPHA);
             again.awaitLive(SOLO);

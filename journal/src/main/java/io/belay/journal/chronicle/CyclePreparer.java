@@ -131,7 +131,7 @@ public final class CyclePreparer implements AutoCloseable
     {
         final String words = refusal.words();
 
-        return null == words ? null : "the next file cannot be made: " + words;
+        return null == words ? null : "the next file cannot be created: " + words;
     }
 
     /**
@@ -259,7 +259,7 @@ public final class CyclePreparer implements AutoCloseable
         final long usable = disk.usableBytes(directory);
         if (usable - cycleBytes < reserveBytes)
         {
-            throw new IOException("it needs " + cycleBytes + " bytes and " + reserveBytes +
+            throw new IOException("the file needs " + cycleBytes + " bytes and " + reserveBytes +
                 " are kept in reserve, but only " + usable + " are free");
         }
 

@@ -222,7 +222,7 @@ public final class CycleSealer implements AutoCloseable
         }
         catch (final IOException ex)
         {
-            throw new JournalFailedException(path + " cannot be forced: " + ex, ex);
+            throw new JournalFailedException(path + " cannot be fsynced: " + ex, ex);
         }
     }
 

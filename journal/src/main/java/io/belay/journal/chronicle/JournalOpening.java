@@ -99,8 +99,8 @@ public final class JournalOpening
         {
             CloseHelper.quietCloseAll(opening.writer, opening.preparer, opening.lock);
             throw new JournalFailedException(
-                "journal " + config.directory() + " cannot be opened: " + ex + ". Look at the file that is named, at " +
-                    "its rights and at the disk. Nothing was lost by trying.", ex);
+                "journal " + config.directory() + " cannot be opened: " + ex + ". Check the named file, its permissions and " +
+                    "the disk. This attempt lost no data.", ex);
         }
         catch (final InternalError ex)
         {
@@ -132,12 +132,12 @@ public final class JournalOpening
             "journal " + config.directory() + " cannot be opened: a page of one of its files cannot be ";
         if (config.directory().toFile().getUsableSpace() <= Math.max(config.reserveBytes(), 1 << 20))
         {
-            return new JournalFullException(text + "brought into memory, and the file system is full. Make room, or " +
-                "keep less (retention).", cause);
+            return new JournalFullException(text + "loaded into memory, and the file system is full. Free disk space, or " +
+                "reduce retention.", cause);
         }
 
         return new JournalFailedException(
-            text + "read; the kernel's log says more. Nothing was lost by trying. " + Advice.SAVE, cause);
+            text + "read; see the kernel log for details. This attempt lost no data. " + Advice.SAVE, cause);
     }
 
     private void run() throws IOException
@@ -192,7 +192,7 @@ public final class JournalOpening
         if (!preparer.prepareNow(false))
         {
             throw new JournalFullException("journal " + paths.directory() + " cannot be opened: " +
-                preparer.refusal() + ". Make room, or keep less (retention).");
+                preparer.refusal() + ". Free disk space, or reduce retention.");
         }
 
         cache = preparer.directBytes() > 0 ? new WriteCache(Math.min(WriteCache.CAPACITY_MAX, config.cycleBytes())) : null;

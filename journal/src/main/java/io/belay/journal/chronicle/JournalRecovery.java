@@ -139,8 +139,8 @@ final class JournalRecovery
         final long usable = disk.usableBytes(cycles);
         if (usable < cycle.endOffset() + (long)COPY_BYTES)
         {
-            throw new JournalFullException("no room to recover " + cycle.path() + ": " + cycle.endOffset() +
-                " bytes must be copied and only " + usable + " are free. Make room; nothing was lost by trying.");
+            throw new JournalFullException("not enough free space to recover " + cycle.path() + ": " + cycle.endOffset() +
+                " bytes must be copied and only " + usable + " are free. Free disk space; this attempt lost no data.");
         }
 
         final Path temporary = target.resolveSibling(target.getFileName() + TEMPORARY_SUFFIX);

@@ -92,8 +92,8 @@ public final class JournalScan
         restoreBase();
         if (isBaseMissing)
         {
-            throw new CorruptJournalException("the markets before sequence " + cycles.get(0).firstSequence() +
-                " are unknown: retention deleted their entries and no .summary file that is whole is left in " +
+            throw new CorruptJournalException("the state of the markets before sequence " + cycles.get(0).firstSequence() +
+                " is unknown: retention deleted their entries and no intact .summary file is left in " +
                 files.get(0).getParent() + ". " + Advice.SAVE);
         }
     }
@@ -107,7 +107,8 @@ public final class JournalScan
             if (CycleDefect.NEWER_FORMAT == file.defect())
             {
                 throw new NewerFormatException(path + " has format " + file.formatVersion() +
-                    ", this program knows formats up to " + CycleFile.BATCH_FORMAT_VERSION + "; use the newer program");
+                    ", but this version supports formats up to " + CycleFile.BATCH_FORMAT_VERSION +
+                    "; use a newer version of Belay");
             }
 
             if (CycleDefect.NONE != file.defect())
@@ -167,7 +168,7 @@ public final class JournalScan
         {
             throw new CorruptJournalException(file.path() + " begins with sequence " + file.firstSequence() +
                 ", though " + last().path() + " goes up to sequence " + (nextSequence - 1) +
-                ": one of the two was put there or replaced. " + Advice.SAVE);
+                ": one of the two files was added or replaced. " + Advice.SAVE);
         }
 
         if (last().isSealed())
@@ -179,7 +180,7 @@ public final class JournalScan
             }
 
             throw new CorruptJournalException("sequences " + nextSequence + " to " + (file.firstSequence() - 1) +
-                " are missing: a cycle file between " + last().path() + " and " + file.path() + " is gone. " +
+                " are missing: a cycle file between " + last().path() + " and " + file.path() + " is lost. " +
                 Advice.SAVE);
         }
 

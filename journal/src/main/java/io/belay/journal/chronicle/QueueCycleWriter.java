@@ -121,7 +121,7 @@ final class QueueCycleWriter implements CycleWriter
         final File written = appender.currentFile();
         if (null == written || !written.toPath().toAbsolutePath().equals(path.toAbsolutePath()))
         {
-            throw new IOException("the queue went on in " + written + ", not in " + path);
+            throw new IOException("Chronicle Queue rolled to " + written + " instead of " + path);
         }
 
         current = CycleMap.open(path, cycleBytes, disk);
@@ -151,8 +151,8 @@ final class QueueCycleWriter implements CycleWriter
             if (gap < 0 || (0 != endOffset && gap > CycleName.INDEX_BYTES) ||
                 position + entryLength > allocatedBytes())
             {
-                throw new IOException("the queue would write at " + position + " of cycle " + CycleName.of(cycle) +
-                    ", where " + endOffset + " is the end of what is known");
+                throw new IOException("Chronicle Queue would write at offset " + position + " of cycle " + CycleName.of(cycle) +
+                    ", but the last entry ends at offset " + endOffset);
             }
 
             window.wrap(bytes.addressForWrite(position), entryLength);

@@ -64,7 +64,7 @@ final class SealingWalk implements AutoCloseable
         {
             file.close();
             throw new CorruptJournalException(path + " has " + file.defect().words() + " at offset " +
-                file.defectOffset() + ", though all of it was on the disk. " + Advice.SAVE);
+                file.defectOffset() + ", although the whole file was fsynced. " + Advice.SAVE);
         }
 
         return new SealingWalk(file, cached, before);
@@ -112,7 +112,7 @@ final class SealingWalk implements AutoCloseable
             {
                 throw new CorruptJournalException(file.path() + " has " + cursor.defect().words() + " at offset " +
                     cursor.offset() + ", where sequence " + cursor.nextSequence() +
-                    " or the end mark should be, though all of it was on the disk. " + Advice.SAVE);
+                    " or the end-of-file marker should be, although the whole file was fsynced. " + Advice.SAVE);
             }
 
             onEntry();

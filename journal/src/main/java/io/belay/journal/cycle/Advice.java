@@ -6,16 +6,16 @@ package io.belay.journal.cycle;
 public final class Advice
 {
     /** The remedy when data is known to be missing or corrupt. */
-    public static final String SAVE = "Delete nothing: move the node's directory away and run `belay verify` on it. " +
-        "Run `belay verify` on the other node's journal, too; when that one is whole and ends no earlier (it shows " +
-        "each market's last txid), start this node on an empty directory: it is filled again from there, whether it " +
-        "owns markets or stands by, unless retention has deleted the beginning there. Never empty both: when both " +
-        "are damaged, `belay export` writes what each holds before the damage. A market with w=1 has no second " +
-        "copy: there only a backup of this very journal can take the file's place.";
+    public static final String SAVE = "Delete nothing: move the node's directory away and run `belay verify` on it. Run `belay " +
+        "verify` on the other node's journal too. If that journal is intact and ends no earlier (verify shows each market's " +
+        "last txid), start this node on an empty directory: it resynchronises from the other node, whether it is owner or " +
+        "standby, unless retention has deleted the beginning there. Never empty both: if both journals are corrupt, `belay " +
+        "export` writes the entries before the corruption. A market with w=1 has no second replica: only a backup of this " +
+        "journal can replace the file.";
 
     /** The remedy when a reader outside the node finds unreadable data, which may or may not be data loss. */
-    public static final String JUDGE = "Where a node has died this may be a rest behind its last sync, which was " +
-        "promised to nobody: `belay verify` tells that from a loss, and what to do about one.";
+    public static final String JUDGE = "If the node crashed, this may be an incomplete write after its last fsync, which was " +
+        "never acknowledged: `belay verify` distinguishes that from data loss, and prints the remedy for a loss.";
 
     private Advice()
     {

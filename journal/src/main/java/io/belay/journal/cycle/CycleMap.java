@@ -45,7 +45,7 @@ public final class CycleMap implements AutoCloseable
             if (channel.size() < allocatedBytes)
             {
                 throw new IOException(path + " is " + channel.size() + " bytes long, not the " + allocatedBytes +
-                    " that were prepared: the prepared file was not taken");
+                    " that were preallocated: Chronicle Queue did not use the prepared file");
             }
 
             return new CycleMap(path, disk, channel.map(FileChannel.MapMode.READ_WRITE, 0, allocatedBytes));

@@ -71,7 +71,7 @@ public final class CycleReader implements JournalReader
     {
         if (fromSequence < 1)
         {
-            throw new IllegalArgumentException("sequences begin at 1, not at " + fromSequence);
+            throw new IllegalArgumentException("sequence numbers start at 1, not at " + fromSequence);
         }
 
         this.source = source;
@@ -292,7 +292,7 @@ public final class CycleReader implements JournalReader
         {
             throw new EntryRetiredException("sequence " + nextSequence +
                 " was deleted by retention; the journal begins at " + source.firstSequence() +
-                ". Begin there, or from a snapshot.");
+                ". Start from that sequence, or from a snapshot.");
         }
     }
 

@@ -98,7 +98,7 @@ public final class JournalLock implements AutoCloseable
         {
             final long pid = pidIn(path);
             throw new JournalInUseException("journal " + directory + " is in use by process " +
-                (0 == pid ? "(not known yet)" : pid) + "; stop that process, or give this one a directory of its own");
+                (0 == pid ? "(not known yet)" : pid) + "; stop that process, or configure a different directory for this one");
         }
 
         try

@@ -55,18 +55,18 @@ public record LostEntry(Path file, int offset, long sequence)
         final MarkFile cleanStop = MarkFile.read(paths.cleanStop());
         if (null != cleanStop && cleanStop.second() >= leastSequence())
         {
-            return "the journal was closed in order with sequence " + cleanStop.second();
+            return "the journal was closed cleanly at sequence " + cleanStop.second();
         }
 
         final MarkFile identity = MarkFile.read(paths.identity());
         if (0 == sequence && null != identity)
         {
-            return "the journal was in use once, so a first cycle file was on the disk";
+            return "the journal has been used before, so its first cycle file was fsynced";
         }
 
         if (paths.isSettled(file) && isInside())
         {
-            return "the file was whole when it was put there";
+            return "the file was intact when an earlier recovery stored it";
         }
 
         final long journalId = null == identity ? 0 : identity.first();
@@ -109,8 +109,8 @@ public record LostEntry(Path file, int offset, long sequence)
         final boolean isProof = null != summary && summary.lastSequence() >= leastSequence() - 1 &&
             (0 == journalId || summary.journalId() == journalId);
 
-        return isProof ? CycleName.summary(path) + " was made when sequence " + (summary.lastSequence() + 1) +
-            " was on the disk" : null;
+        return isProof ? CycleName.summary(path) + " was written after sequence " + (summary.lastSequence() + 1) +
+            " was fsynced" : null;
     }
 
     private String proofIn(final Path path, final int fromOffset) throws IOException
@@ -126,7 +126,7 @@ public record LostEntry(Path file, int offset, long sequence)
                 if (0 == sequence ? later > 0 : Envelope.synced(file.buffer(), found) >= sequence)
                 {
                     return "sequence " + later + " at offset " + found + " of " + path +
-                        " was written after it was on the disk";
+                        " was written after the missing entry was fsynced";
                 }
 
                 found = file.findEntry(

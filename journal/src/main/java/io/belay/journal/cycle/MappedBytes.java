@@ -87,7 +87,7 @@ public final class MappedBytes implements CycleBytes
         }
         catch (final IOException ex)
         {
-            throw new UncheckedIOException(path + " does not say how long it is", ex);
+            throw new UncheckedIOException("the length of " + path + " cannot be determined", ex);
         }
     }
 

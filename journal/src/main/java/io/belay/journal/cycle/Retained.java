@@ -51,7 +51,7 @@ public record Retained(long sequence, long journalId)
         }
 
         return "sequences " + from + " to " + (first.firstSequence() - 1) + " are missing: the oldest file is " +
-            first.path() + ", and " + markWords(paths, isOther) + " that older ones were retired";
+            first.path() + ", and " + markWords(paths, isOther) + " that retention deleted older files";
     }
 
     private String markWords(final JournalPaths paths, final boolean isOther)
@@ -59,10 +59,10 @@ public record Retained(long sequence, long journalId)
         final Path mark = paths.retainedFrom();
         if (isOther)
         {
-            return mark + " is of another journal, so nothing says";
+            return mark + " belongs to another journal, so nothing shows";
         }
 
-        return 0 == journalId ? "there is no whole mark " + mark + ", which would say" :
-            "the mark " + mark + " does not say";
+        return 0 == journalId ? "there is no intact retention marker " + mark + " to show" :
+            "the retention marker " + mark + " does not show";
     }
 }

@@ -23,7 +23,7 @@ public final class RegularFile
         // Files.isRegularFile would hide a permission error by returning false.
         if (!Files.readAttributes(path, BasicFileAttributes.class).isRegularFile())
         {
-            throw new IOException(path + " is not a file: move away what stands in its place");
+            throw new IOException(path + " is not a regular file: move it away");
         }
     }
 

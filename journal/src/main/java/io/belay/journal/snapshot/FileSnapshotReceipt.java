@@ -77,8 +77,8 @@ public final class FileSnapshotReceipt implements SnapshotReceipt
         if (digestedLength < file.length() || length > part.totalLength() - file.length())
         {
             throw new SnapshotException(SnapshotException.Reason.OUT_OF_ORDER, "snapshot " + file.path() + " has " +
-                file.length() + " of " + part.totalLength() + " bytes, and " + digestedLength + " of them counted: " +
-                length + " more do not fit");
+                file.length() + " of " + part.totalLength() + " bytes, of which " + digestedLength + " are digested: " +
+                length + " more bytes cannot be appended");
         }
 
         try
@@ -106,7 +106,7 @@ public final class FileSnapshotReceipt implements SnapshotReceipt
         if (null == decoded || decoded.numbers().marketId() != marketId ||
             decoded.bytesLength() != part.totalLength() - part.headLength())
         {
-            throw damaged("the head of a snapshot of market " + MarketId.toHex(marketId) + " that another node sent");
+            throw damaged("the header of a snapshot of market " + MarketId.toHex(marketId) + " that another node sent");
         }
 
         head = decoded;
@@ -145,8 +145,8 @@ public final class FileSnapshotReceipt implements SnapshotReceipt
     {
         isDamaged = true;
 
-        return new SnapshotException(SnapshotException.Reason.DAMAGED, what + " does not have the SHA-256, the " +
-            "checksum or the length that it should have; it must be fetched again from its first byte");
+        return new SnapshotException(SnapshotException.Reason.DAMAGED, what + " has a wrong SHA-256, checksum or length; the " +
+            "snapshot must be fetched again from the start");
     }
 
     @Override
@@ -160,7 +160,7 @@ public final class FileSnapshotReceipt implements SnapshotReceipt
     {
         if (isClosed)
         {
-            throw new IllegalStateException("the receipt is closed");
+            throw new IllegalStateException("the incoming snapshot is closed");
         }
     }
 

@@ -45,7 +45,7 @@ public final class FileSnapshotWriter implements SnapshotWriter
         if (bytesLength >= 0 && length > bytesLength - length())
         {
             throw new SnapshotException(SnapshotException.Reason.OUT_OF_ORDER, "snapshot " + file.path() +
-                " is to have " + bytesLength + " bytes; " + length + " more than the " + length() + " there are too many");
+                " was declared with " + bytesLength + " bytes; " + length + " more after " + length() + " are too many");
         }
 
         file.append(buffer, offset, length, digest);
@@ -65,8 +65,9 @@ public final class FileSnapshotWriter implements SnapshotWriter
         if ((bytesLength >= 0 && bytesLength != length()) || (null != expected && !expected.equals(sha256)))
         {
             throw new SnapshotException(SnapshotException.Reason.DAMAGED, "snapshot " + file.path() + " has " +
-                length() + " bytes with SHA-256 " + sha256.hex() + "; " + (bytesLength < 0 ? "" : bytesLength + " bytes") +
-                (null == expected ? "" : " with " + expected.hex()) + " were to come. Hand it over again");
+                length() + " bytes with SHA-256 " + sha256.hex() + "; expected " +
+                (bytesLength < 0 ? "data" : bytesLength + " bytes") +
+                (null == expected ? "" : " with " + expected.hex()) + ". Store the snapshot again");
         }
 
         final ByteBuffer bytes = SnapshotHeadCodec.encode(head.with(length(), sha256));
@@ -85,7 +86,7 @@ public final class FileSnapshotWriter implements SnapshotWriter
     {
         if (isClosed)
         {
-            throw new IllegalStateException("the snapshot is committed or given up");
+            throw new IllegalStateException("the snapshot is already committed or aborted");
         }
     }
 

@@ -63,7 +63,7 @@ public final class SnapshotFile implements AutoCloseable
         catch (final IOException ex)
         {
             file.close();
-            throw file.failed("cannot be measured", ex);
+            throw file.failed("has a size that cannot be read", ex);
         }
 
         return file;
@@ -109,14 +109,14 @@ public final class SnapshotFile implements AutoCloseable
         }
         catch (final IOException ex)
         {
-            throw failed("is on a disk that does not say how full it is", ex);
+            throw failed("is on a disk whose free space cannot be determined", ex);
         }
 
         if (usableBytes - config.reserveBytes() < moreBytes)
         {
-            throw new SnapshotException(SnapshotException.Reason.FULL, "no room for snapshot " + path + ": " +
-                moreBytes + " bytes more are needed, " + usableBytes + " are free, and " + config.reserveBytes() +
-                " of them are kept for the journal. Make room, or keep fewer snapshots");
+            throw new SnapshotException(SnapshotException.Reason.FULL, "not enough free space for snapshot " + path + ": " +
+                moreBytes + " more bytes are needed, " + usableBytes + " are free, and " + config.reserveBytes() +
+                " of them are reserved for the journal. Free disk space, or keep fewer snapshots");
         }
     }
 
@@ -183,14 +183,14 @@ public final class SnapshotFile implements AutoCloseable
                 if (channel.read(target, at) < 0)
                 {
                     throw new SnapshotException(SnapshotException.Reason.DAMAGED,
-                        "snapshot " + path + " ends at " + at + ": somebody has cut it. Delete it");
+                        "snapshot " + path + " ends at " + at + ": the file was truncated. Delete it");
                 }
             }
         }
         catch (final IOException ex)
         {
             throw new SnapshotException(SnapshotException.Reason.FAILED, "snapshot " + path +
-                " cannot be read at offset " + fromOffset + ": look at the disk", ex);
+                " cannot be read at offset " + fromOffset + ": check the disk", ex);
         }
     }
 
@@ -199,7 +199,7 @@ public final class SnapshotFile implements AutoCloseable
         if (isForceFailed)
         {
             throw new SnapshotException(SnapshotException.Reason.FAILED, "snapshot " + path +
-                " has lost what a force failed for; it must be begun again in a new file");
+                " may have lost data in a failed fsync; it must be written again to a new file");
         }
 
         try
@@ -210,7 +210,7 @@ public final class SnapshotFile implements AutoCloseable
         catch (final IOException ex)
         {
             isForceFailed = true;
-            throw failed("cannot be forced", ex);
+            throw failed("cannot be fsynced", ex);
         }
     }
 
@@ -251,7 +251,7 @@ public final class SnapshotFile implements AutoCloseable
 
         return new SnapshotException(
             isFull ? SnapshotException.Reason.FULL : SnapshotException.Reason.FAILED,
-            "snapshot " + path + ' ' + what + (isFull ? ": the disk is full. Make room" : ": " + cause.getMessage()),
+            "snapshot " + path + ' ' + what + (isFull ? ": the disk is full. Free disk space" : ": " + cause.getMessage()),
             cause);
     }
 }

@@ -94,13 +94,13 @@ public final class SnapshotFolder
             else
             {
                 errorHandler.onError(new SnapshotException(SnapshotException.Reason.DAMAGED, "snapshot " + file +
-                    " is damaged or not of market " + MarketId.toHex(marketId) + ", and is not used. Delete it"));
+                    " is corrupt or does not belong to market " + MarketId.toHex(marketId) + ", and is not used. Delete it"));
             }
         }
         catch (final IOException | SnapshotException ex)
         {
             errorHandler.onError(new SnapshotException(SnapshotException.Reason.FAILED, "snapshot " + file +
-                " cannot be read, and is not used: look at the disk", ex));
+                " cannot be read, and is not used: check the disk", ex));
         }
     }
 
@@ -193,12 +193,12 @@ public final class SnapshotFolder
             catch (final IOException ex)
             {
                 throw new SnapshotException(SnapshotException.Reason.GONE,
-                    "snapshot " + file(snapshot) + " cannot be opened: somebody has moved it", ex);
+                    "snapshot " + file(snapshot) + " cannot be opened: the file may have been moved or deleted", ex);
             }
         }
 
         throw new SnapshotException(
-            SnapshotException.Reason.GONE, "snapshot " + file(snapshot) + " is not stored here any more");
+            SnapshotException.Reason.GONE, "snapshot " + file(snapshot) + " is no longer stored on this node");
     }
 
     synchronized void release(final StoredSnapshot snapshot)
@@ -222,7 +222,7 @@ public final class SnapshotFolder
         {
             withdraw(target);
             throw new SnapshotException(SnapshotException.Reason.FAILED,
-                "snapshot " + target + " cannot be given its name: " + ex.getMessage(), ex);
+                "snapshot " + target + " cannot be renamed to its final name: " + ex.getMessage(), ex);
         }
 
         insert(snapshot);
@@ -244,7 +244,7 @@ public final class SnapshotFolder
         catch (final IOException ex)
         {
             throw new SnapshotException(SnapshotException.Reason.FAILED, "snapshot " + file(snapshot) +
-                " is of a history that was given up, and cannot be set aside: move it away", ex);
+                " belongs to a discarded history, but cannot be renamed: move it away", ex);
         }
 
         return target;

@@ -119,7 +119,7 @@ public abstract class FileReceiver<F extends IncomingFile>
         drop();
         if (badRequestCount > 1)
         {
-            giveUp(source + " cannot read what it is asked: are both of one version?");
+            giveUp(source + " rejected the request as invalid: check that both run the same version");
         }
         else
         {
@@ -130,7 +130,7 @@ public abstract class FileReceiver<F extends IncomingFile>
     /** Handles the sender's response that it cannot read the file. */
     protected final void onFailure(final long nowNs)
     {
-        trouble = "; " + source + " failed to read it: its log says why";
+        trouble = "; " + source + " failed to read the file: see its log";
         backOff(nowNs);
     }
 
@@ -194,8 +194,8 @@ public abstract class FileReceiver<F extends IncomingFile>
     {
         if (nowNs - progressNs >= config.giveUpNs())
         {
-            giveUp("nothing came from " + source + " for " + config.giveUpNs() / 1_000_000_000L + " s" + trouble +
-                "; what has come is kept");
+            giveUp("no data received from " + source + " for " + config.giveUpNs() / 1_000_000_000L + " s" + trouble +
+                "; the partial file is kept");
 
             return 1;
         }
@@ -234,7 +234,7 @@ public abstract class FileReceiver<F extends IncomingFile>
             }
             else if (damagedCount > config.damagedMax())
             {
-                giveUp("tried " + damagedCount + " times, and then: " + ex.getMessage());
+                giveUp("failed " + damagedCount + " times; last error: " + ex.getMessage());
             }
             else
             {

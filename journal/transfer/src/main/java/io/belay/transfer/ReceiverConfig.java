@@ -29,9 +29,9 @@ public record ReceiverConfig(
         if (chunkLengthMax < 1 || windowLength < chunkLengthMax || countedAtOnce < 1 || retryNs < 1 ||
             retryMaxNs < retryNs || giveUpNs < 1 || damagedMax < 0)
         {
-            throw new IllegalArgumentException("chunks of " + chunkLengthMax + " bytes within a window of " +
-                windowLength + ", retries from " + retryNs + " to " + retryMaxNs + " ns, given up after " + giveUpNs +
-                " ns or " + damagedMax + " damaged ones: this makes no sense");
+            throw new IllegalArgumentException("invalid receiver settings: chunks of " + chunkLengthMax +
+                " bytes within a window of " + windowLength + ", retries from " + retryNs + " to " + retryMaxNs +
+                " ns, failure after " + giveUpNs + " ns or " + damagedMax + " restarts");
         }
     }
 }

@@ -20,8 +20,8 @@ public record SenderConfig(
         if (chunkLengthMax < 1 || windowLengthMax < 1 || transfersMax < 1 || chunksPerCycle < 1 || silenceNs < 1)
         {
             throw new IllegalArgumentException("each value must be at least 1: chunks of " + chunkLengthMax +
-                " bytes, a window of " + windowLengthMax + ", " + transfersMax + " at once, " + chunksPerCycle +
-                " a cycle, silence of " + silenceNs + " ns");
+                " bytes, a window of " + windowLengthMax + ", " + transfersMax + " concurrent transfers, " + chunksPerCycle +
+                " chunks per duty cycle, a timeout of " + silenceNs + " ns");
         }
     }
 }

@@ -209,7 +209,7 @@ class FileTransferTest
         way = (pieces) -> List.of();
         receiveRest();
 
-        assertEquals("nothing came from alpha for 5 s; what has come is kept", pull.words());
+        assertEquals("no data received from alpha for 5 s; the partial file is kept", pull.words());
         way = (pieces) -> pieces;
         askedOffsets.clear();
         pull.from("beta");
@@ -244,7 +244,7 @@ class FileTransferTest
         };
 
         assertEquals(FetchState.GIVEN_UP, pull.from("alpha"));
-        assertTrue(pull.words().startsWith("tried 4 times, and then: "), pull::words);
+        assertTrue(pull.words().startsWith("failed 4 times; last error: "), pull::words);
         assertEquals(0, directory.toFile().list().length);
     }
 

@@ -79,7 +79,8 @@ public record Ir(int schemaId, int schemaVersion, List<List<IrToken>> messages)
         final int irVersion = cursor.integer();
         if (IR_VERSION != irVersion)
         {
-            throw new IllegalArgumentException("the layouts are of form " + irVersion + ", known is " + IR_VERSION);
+            throw new IllegalArgumentException("the SBE IR has version " + irVersion + ", but the supported version is " +
+                IR_VERSION);
         }
 
         final int schemaVersion = cursor.integer();
@@ -126,7 +127,7 @@ public record Ir(int schemaId, int schemaVersion, List<List<IrToken>> messages)
             final IrToken token = tokens.get(i);
             if (token.spanTokens() < 1 || token.spanTokens() > tokens.size() - i)
             {
-                throw new IllegalArgumentException("the layout of " + token.name() + " is cut short");
+                throw new IllegalArgumentException("the SBE IR of " + token.name() + " is truncated");
             }
 
             if (IrToken.Signal.BEGIN_MESSAGE == token.signal())

@@ -45,7 +45,7 @@ final class IrCursor
         if (i < 0 || i >= values.length)
         {
             throw new IllegalArgumentException(
-                "the layouts have an unknown " + what + " " + (i + firstCode) + " at byte " + at);
+                "the SBE IR has an unknown " + what + " " + (i + firstCode) + " at byte " + at);
         }
 
         return values[i];
@@ -85,7 +85,7 @@ final class IrCursor
         if (length > bytes.length - index)
         {
             throw new IllegalArgumentException(
-                "the layouts end at byte " + bytes.length + " within a field that begins at " + index);
+                "the SBE IR ends at byte " + bytes.length + " within a field that begins at " + index);
         }
 
         final int at = index;

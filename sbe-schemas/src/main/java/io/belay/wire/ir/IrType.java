@@ -76,7 +76,7 @@ public enum IrType
             case INT32 -> buffer.getInt(index, order);
             case UINT32 -> buffer.getInt(index, order) & 0xFFFF_FFFFL;
             case INT64, UINT64 -> buffer.getLong(index, order);
-            case NONE, FLOAT, DOUBLE -> throw new IllegalStateException(this + " is no integer");
+            case NONE, FLOAT, DOUBLE -> throw new IllegalStateException(this + " is not an integer type");
         };
     }
 
@@ -88,7 +88,7 @@ public enum IrType
         {
             case FLOAT -> buffer.getFloat(index, order);
             case DOUBLE -> buffer.getDouble(index, order);
-            default -> throw new IllegalStateException(this + " is no floating point number");
+            default -> throw new IllegalStateException(this + " is not a floating-point type");
         };
     }
 }

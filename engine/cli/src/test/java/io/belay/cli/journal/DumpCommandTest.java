@@ -139,7 +139,7 @@ class DumpCommandTest
         assertEquals(List.of(1L, 2L), run.sequences());
         assertTrue(run.err().startsWith("dump: corrupt: " + file + ": offset "), run.err());
         assertTrue(run.err().contains(", sequence 3: a wrong checksum; sequence 4 at offset "), run.err());
-        assertTrue(run.err().contains(" was written after it was on the disk\n"), run.err());
+        assertTrue(run.err().contains(" was written after the missing entry was fsynced\n"), run.err());
     }
 
     @Test
@@ -182,7 +182,7 @@ class DumpCommandTest
         final CommandRun run = CommandRun.dump(directory);
         assertEquals(0, run.exitCode(), run.err());
         assertEquals(List.of(1L, 2L), run.sequences());
-        assertTrue(run.err().matches("dump: tail: \\d+ bytes after the last valid entry, not promised\n"), run.err());
+        assertTrue(run.err().matches("dump: tail: \\d+ bytes after the last valid entry, not acknowledged\n"), run.err());
     }
 
     @Test

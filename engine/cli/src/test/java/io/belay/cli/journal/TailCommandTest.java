@@ -221,7 +221,7 @@ class TailCommandTest
         final CommandRun run = CommandRun.tail(directory, "-f");
         assertEquals(3, run.exitCode());
         assertEquals(List.of(1L), run.sequences());
-        assertTrue(run.err().contains(", sequence 2: a wrong checksum; the journal was closed in order"), run.err());
+        assertTrue(run.err().contains(", sequence 2: a wrong checksum; the journal was closed cleanly"), run.err());
     }
 
     @Test

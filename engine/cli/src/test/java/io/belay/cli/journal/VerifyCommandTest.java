@@ -100,7 +100,7 @@ class VerifyCommandTest
 
         final CommandRun run = CommandRun.verify(directory);
         assertEquals(3, run.exitCode());
-        assertTrue(run.err().contains(", sequence 1: an entry of a wrong form: WRONG_LENGTH\n"), run.err());
+        assertTrue(run.err().contains(", sequence 1: a malformed entry: WRONG_LENGTH\n"), run.err());
     }
 
     @Test
@@ -186,7 +186,7 @@ class VerifyCommandTest
 
         final CommandRun run = CommandRun.verify(directory);
         assertEquals(3, run.exitCode());
-        assertTrue(run.err().contains("; the journal was closed in order with sequence "), run.err());
+        assertTrue(run.err().contains("; the journal was closed cleanly at sequence "), run.err());
     }
 
     @Test
@@ -214,7 +214,7 @@ class VerifyCommandTest
 
         final CommandRun run = CommandRun.verify(directory);
         assertEquals(3, run.exitCode());
-        assertTrue(run.err().contains("the summary is of another file\n"), run.err());
+        assertTrue(run.err().contains("the summary belongs to another file\n"), run.err());
     }
 
     @Test
@@ -269,7 +269,7 @@ class VerifyCommandTest
         assertTrue(run.lines().get(0).startsWith("ok cycles=1 entries=2 frames=1 markets=1 firstSequence=1 " +
             "lastSequence=2 "), run.out());
         assertTrue(run.lines().get(1).matches(
-            "tail: \\d+ bytes after the last valid entry, not promised"), run.out());
+            "tail: \\d+ bytes after the last valid entry, not acknowledged"), run.out());
 
         final CommandRun json = CommandRun.verify(image, "--format", "json");
         assertEquals(1, json.lines().size(), json.out());
@@ -319,7 +319,7 @@ class VerifyCommandTest
         final CommandRun run = CommandRun.verify(image);
         assertEquals(3, run.exitCode(), run.out() + run.err());
         assertTrue(run.err().contains(
-            ", sequence 2: a wrong checksum; the file was whole when it was put there\n"), run.err());
+            ", sequence 2: a wrong checksum; the file was intact when an earlier recovery stored it\n"), run.err());
     }
 
     @Test
@@ -360,7 +360,7 @@ class VerifyCommandTest
         Files.delete(summary(first));
         Files.delete(first);
 
-        shouldRefuseBoth(" are missing: the oldest file is " + files().get(0) + ", and there is no whole mark ");
+        shouldRefuseBoth(" are missing: the oldest file is " + files().get(0) + ", and there is no intact retention marker ");
     }
 
     @Test
@@ -369,7 +369,7 @@ class VerifyCommandTest
         retire();
         Files.delete(files().get(0));
 
-        shouldRefuseBoth(", and the mark " + directory.resolve("retained-from") + " does not say ");
+        shouldRefuseBoth(", and the retention marker " + directory.resolve("retained-from") + " does not show ");
     }
 
     @Test
@@ -381,7 +381,7 @@ class VerifyCommandTest
             Files.deleteIfExists(summary(file));
         }
 
-        shouldRefuseBoth("retention deleted their entries and no .summary file");
+        shouldRefuseBoth("retention deleted their entries and no intact .summary file");
     }
 
     @Test
@@ -393,7 +393,7 @@ class VerifyCommandTest
 
         final CommandRun run = CommandRun.verify(directory);
         assertEquals(3, run.exitCode(), run.out());
-        assertTrue(run.err().contains("the .clients file beside it"), run.err());
+        assertTrue(run.err().contains("the .clients file of this cycle"), run.err());
     }
 
     @Test
@@ -440,7 +440,8 @@ class VerifyCommandTest
 
         final CommandRun run = CommandRun.verify(directory);
         assertEquals(3, run.exitCode(), run.out());
-        assertTrue(run.err().contains("what markets remember of clients that appended before it is lost"), run.err());
+        assertTrue(run.err().contains("the deduplication state of clients that appended before this sequence is lost"),
+            run.err());
     }
 
     private Path clientsFile() throws IOException
@@ -485,7 +486,7 @@ class VerifyCommandTest
         final List<Path> files = files();
         Files.delete(files.get(files.size() - 1));
 
-        shouldRefuseBoth(summary(files.get(files.size() - 2)) + " was made when sequence ");
+        shouldRefuseBoth(summary(files.get(files.size() - 2)) + " was written after sequence ");
     }
 
     @Test
@@ -494,7 +495,7 @@ class VerifyCommandTest
         makeJournalThatDied();
         blank(files().get(0));
 
-        shouldRefuseBoth("the journal was in use once");
+        shouldRefuseBoth("the journal has been used before");
     }
 
     @Test
@@ -504,7 +505,7 @@ class VerifyCommandTest
         final Path first = files().get(0);
         blank(Files.copy(first, first.resolveSibling("20200101-000000B.cq4")));
 
-        shouldRefuseBoth("the journal was in use once");
+        shouldRefuseBoth("the journal has been used before");
     }
 
     @Test
@@ -515,7 +516,7 @@ class VerifyCommandTest
         Files.delete(summary(middle));
         blank(middle);
 
-        shouldRefuseBoth("was made when sequence ");
+        shouldRefuseBoth("was written after sequence ");
     }
 
     @Test
@@ -525,7 +526,7 @@ class VerifyCommandTest
         final Path first = files().get(0);
         TestJournal.flipBit(first, TestJournal.endOfEntries(first) - 100, 0);
 
-        shouldRefuseBoth(summary(first) + " was made when sequence ");
+        shouldRefuseBoth(summary(first) + " was written after sequence ");
     }
 
     @Test
@@ -536,7 +537,7 @@ class VerifyCommandTest
         final Path settled = files().get(0);
         Files.copy(summary(settled), settled.resolveSibling("20300101-000000B.cq4"));
 
-        shouldRefuseBoth("the file was whole when it was put there");
+        shouldRefuseBoth("the file was intact when an earlier recovery stored it");
     }
 
     /** What keeps a node from starting verify calls damage, too, and with the same reason. */

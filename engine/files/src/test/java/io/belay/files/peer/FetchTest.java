@@ -160,7 +160,7 @@ class FetchTest
         want(50_000, 0);
 
         assertEquals(Fetch.Ending.FAILED, finish());
-        assertTrue(fetch.words().startsWith("nothing came from peer alpha"), fetch.words());
+        assertTrue(fetch.words().startsWith("no data received from peer alpha"), fetch.words());
         assertArrayEquals(Arrays.copyOf(bytes, (int)alpha.sentBytes), file.part.toByteArray());
         assertNull(file.shown);
     }

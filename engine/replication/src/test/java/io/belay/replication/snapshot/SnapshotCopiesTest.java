@@ -161,7 +161,7 @@ class SnapshotCopiesTest
             assertEquals(i < 4 ? 0 : 1, errors.size(), errors::toString);
         }
 
-        assertTrue(errors.get(0).getMessage().contains("BTC-USD: no room for snapshot"), errors::toString);
+        assertTrue(errors.get(0).getMessage().contains("BTC-USD: not enough free space for snapshot"), errors::toString);
     }
 
     @Test
@@ -235,7 +235,7 @@ class SnapshotCopiesTest
             assertEquals(i < 4 ? 0 : 1, errors.size(), errors::toString);
         }
 
-        assertTrue(errors.get(0).getMessage().contains("somebody has moved it"), errors::toString);
+        assertTrue(errors.get(0).getMessage().contains("the file may have been moved or deleted"), errors::toString);
     }
 
     @Test

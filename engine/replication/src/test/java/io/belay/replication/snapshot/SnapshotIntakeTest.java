@@ -215,7 +215,7 @@ class SnapshotIntakeTest
         intake = new SnapshotIntake(store, node, answers::add, IntakeConfig.DEFAULT);
 
         assertEquals(SnapshotCode.DISK_FULL, put(part(1, 1, 500, 0, DIGEST)).code());
-        assertTrue(answers.get(0).text().contains("Make room"), answers::toString);
+        assertTrue(answers.get(0).text().contains("Free disk space"), answers::toString);
     }
 
     @Test

@@ -101,7 +101,7 @@ class SnapshotReceiverTest
         receiver.doWork(5_000 * MS);
 
         assertEquals(FetchState.GIVEN_UP, receiver.state());
-        assertTrue(receiver.words().contains("its log says why"), receiver.words());
+        assertTrue(receiver.words().contains("see its log"), receiver.words());
     }
 
     @Test
@@ -116,7 +116,7 @@ class SnapshotReceiverTest
         assertEquals(FetchState.FETCHING, receiver.state());
         receiver.doWork(5_000 * MS);
         assertEquals(FetchState.GIVEN_UP, receiver.state());
-        assertTrue(receiver.words().contains("nothing came"), receiver.words());
+        assertTrue(receiver.words().contains("no data received"), receiver.words());
     }
 
     @Test
@@ -159,7 +159,7 @@ class SnapshotReceiverTest
         }
 
         assertEquals(FetchState.GIVEN_UP, receiver.state());
-        assertTrue(receiver.words().contains("tried 4 times"), receiver.words());
+        assertTrue(receiver.words().contains("failed 4 times"), receiver.words());
     }
 
     @Test

@@ -312,7 +312,7 @@ class SnapshotTransferTest
         nodes.run(STEPS_MAX);
 
         assertEquals(FetchState.GIVEN_UP, nodes.receiver.state());
-        assertTrue(nodes.receiver.words().contains("tried 4 times"), nodes.receiver.words());
+        assertTrue(nodes.receiver.words().contains("failed 4 times"), nodes.receiver.words());
         assertTrue(nodes.receiver.words().contains("SHA-256"), nodes.receiver.words());
         assertEquals(List.of(), nodes.askerStore.list(MARKET_ID));
         assertNull(nodes.askerStore.resume(MARKET_ID));

@@ -16,8 +16,9 @@ import io.belay.journal.HlcText;
 public record Bound(Unit unit, long low, long high)
 {
     /** The accepted formats, for error messages and help. */
-    public static final String FORMS = "1234 or seq:1234, position:7, txid:5, a time as 2026-11-21T09:30:00Z, " +
-        "'2026-11-21 09:30' or 2026-11-21 (UTC, unless a zone as +01:00 follows), -1h or -90s for so long ago, or hlc:NUMBER";
+    public static final String FORMS = "1234 or seq:1234, position:7, txid:5, a time such as 2026-11-21T09:30:00Z, " +
+        "'2026-11-21 09:30' or 2026-11-21 (UTC, unless a zone such as +01:00 follows), a relative time such as -1h or -90s, or " +
+        "hlc:NUMBER";
 
     /** The unit of a bound's values. */
     public enum Unit

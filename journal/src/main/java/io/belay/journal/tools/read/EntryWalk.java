@@ -288,8 +288,8 @@ public final class EntryWalk implements AutoCloseable
     /** Describes a sequence gap between two files. After an end-of-file marker, a gap is always data loss. */
     private Finding gap(final Path path, final long first)
     {
-        final String words = "the file begins with sequence " + Long.toUnsignedString(first) + ", the one before it " +
-            "ends with " + Long.toUnsignedString(nextSequence - 1);
+        final String words = "the file begins with sequence " + Long.toUnsignedString(first) +
+            ", but the previous file ends with " + Long.toUnsignedString(nextSequence - 1);
 
         return isMarked || Long.compareUnsigned(first, nextSequence) < 0 ?
             Finding.damage(path, 0, nextSequence, words + "; a file between them is missing, or one was replaced") :

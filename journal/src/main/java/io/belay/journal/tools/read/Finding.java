@@ -28,7 +28,7 @@ public record Finding(Kind kind, Path file, long offset, long sequence, String w
         NEWER_FORMAT
     }
 
-    private static final String UPGRADE = "read it with the version of this program that wrote it, or a newer one";
+    private static final String UPGRADE = "read the journal with the version of Belay that wrote it, or a newer one";
 
     static Finding hole(final Path file, final long offset, final long sequence, final String what)
     {

@@ -63,7 +63,7 @@ public record Hole(Finding finding, long tailBytes)
             return Finding.hole(paths.isEmpty() ? files.directory() : paths.get(0), 0, 0, "no entry can be read");
         }
 
-        return Finding.hole(walk.file().path(), walk.endOffset(), walk.nextSequence(), "nothing can be read here");
+        return Finding.hole(walk.file().path(), walk.endOffset(), walk.nextSequence(), "no entry can be read at this offset");
     }
 
     private static long tailBytes(final JournalFiles files, final Finding place) throws IOException
@@ -93,6 +93,6 @@ public record Hole(Finding finding, long tailBytes)
 
     public static String tailWords(final long tailBytes)
     {
-        return "tail: " + tailBytes + " bytes after the last valid entry, not promised";
+        return "tail: " + tailBytes + " bytes after the last valid entry, not acknowledged";
     }
 }

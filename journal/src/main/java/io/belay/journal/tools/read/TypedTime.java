@@ -100,7 +100,7 @@ record TypedTime(long firstMs, long lastMs)
             return reading;
         }
 
-        return reading + ", here " + local + (isAgo ? "" : "; for the time here write '" + text +
+        return reading + ", local time " + local + (isAgo ? "" : "; to specify local time, write '" + text +
             meant.atZone(ZoneOffset.UTC).toLocalDateTime().atZone(here).getOffset() + "'");
     }
 }

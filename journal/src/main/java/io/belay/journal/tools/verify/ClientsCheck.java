@@ -62,8 +62,8 @@ final class ClientsCheck
         final Long2ObjectHashMap<ClientWindows> file = ClientsFile.read(cycleFile, summary);
         if (null == file)
         {
-            return ClientsFile.isThere(cycleFile) ? "the .clients file beside it, which says what markets remember of " +
-                "their clients, is not whole, or is of another cycle" : null;
+            return ClientsFile.isThere(cycleFile) ? "the .clients file of this cycle, which holds the deduplication tables, is " +
+                "corrupt or belongs to another cycle" : null;
         }
 
         checked++;

@@ -130,7 +130,7 @@ public final class JournalCheck
         final long found = walk.file().journalId();
 
         return 0 == expected || expected == found ? null : "the file belongs to journal " + Long.toHexString(found) +
-            ", and the folder's mark `identity` is that of " + Long.toHexString(expected);
+            ", but the directory's `identity` file names journal " + Long.toHexString(expected);
     }
 
     private Finding onEntry()
@@ -161,7 +161,7 @@ public final class JournalCheck
             Defect.UNKNOWN_TEMPLATE == form || Defect.WRONG_SCHEMA == form;
         if (Defect.NONE != form && !isOfLaterVersion)
         {
-            return "an entry of a wrong form: " + form;
+            return "a malformed entry: " + form;
         }
 
         if (!entry.hasPrefix())
@@ -173,8 +173,8 @@ public final class JournalCheck
 
         if (!crc.matches(entry.buffer(), entry.offset(), entry.length()))
         {
-            return "an entry whose own CRC32C does not match, in an envelope that does: it was damaged before it was " +
-                "appended";
+            return "an entry whose own CRC32C does not match, although that of its envelope does: it was corrupted before it " +
+                "was appended";
         }
 
         return isWanted(entry) ? historyDefect(entry) : null;
@@ -297,16 +297,16 @@ public final class JournalCheck
 
         if (isMissing)
         {
-            return Finding.damage(first, 0, figures.firstSequence, "the markets before it are unknown: " +
-                "retention deleted their entries and no .summary file is left that is whole");
+            return Finding.damage(first, 0, figures.firstSequence, "the state of the markets before this sequence is unknown: " +
+                "retention deleted their entries and no intact .summary file is left");
         }
 
         final boolean areClientsLost = figures.firstSequence > 1 && 0 < figures.summaries && files.isJournal() &&
             ClientsCheck.isLost(files);
 
-        return areClientsLost ? Finding.damage(first, 0, figures.firstSequence, "what markets remember of clients that " +
-            "appended before it is lost: retention deleted their entries and no .clients file is left that is whole. " +
-            "A node starts all the same, and refuses clients that it does not know as forgotten") : null;
+        return areClientsLost ? Finding.damage(first, 0, figures.firstSequence, "the deduplication state of clients that " +
+            "appended before this sequence is lost: retention deleted their entries and no intact .clients file is left. The " +
+            "node can still start, but rejects clients that it does not know as forgotten") : null;
     }
 
     private Finding onHole(final Finding place) throws IOException

@@ -39,8 +39,8 @@ final class MarketCheck
     {
         if (isBegun && entry.position() <= lastPosition)
         {
-            return "the history is said to go on behind position " + unsigned(entry.position()) +
-                " from a snapshot, but the last one is " + unsigned(lastPosition);
+            return "the history continues from a snapshot after position " + unsigned(entry.position()) +
+                ", but the last position is already " + unsigned(lastPosition);
         }
 
         isBegun = true;
@@ -136,7 +136,7 @@ final class MarketCheck
         final long inForceMs = ceilings.inForceMs();
         final boolean isBelow = ms <= inForceMs || (entry.isEpochStart() && ms <= entry.ceilingMs());
 
-        return isBelow ? null : "timestamp " + unsigned(entry.hlc()) + " is of millisecond " + ms +
+        return isBelow ? null : "timestamp " + unsigned(entry.hlc()) + " is in millisecond " + ms +
             ", above the clock's ceiling, which is " + inForceMs;
     }
 

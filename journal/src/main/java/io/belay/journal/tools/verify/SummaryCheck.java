@@ -77,7 +77,7 @@ final class SummaryCheck
     {
         if (summary.journalId() != file.journalId() || summary.cycle() != file.cycle())
         {
-            return "the summary is of another file";
+            return "the summary belongs to another file";
         }
 
         final String difference = firstDifference(
@@ -164,8 +164,8 @@ final class SummaryCheck
                 history.chain().firstTxid(i) != epoch.firstTxid() ||
                 history.chain().isEstablished(i) != epoch.established())
             {
-                return "the summary has another epoch " + Epoch.toString(epoch.epoch()) + " of market " +
-                    MarketId.toHex(epoch.marketId()) + " than the file";
+                return "the summary and the file disagree about epoch " + Epoch.toString(epoch.epoch()) + " of market " +
+                    MarketId.toHex(epoch.marketId());
             }
         }
 

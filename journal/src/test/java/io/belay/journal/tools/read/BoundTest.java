@@ -85,9 +85,10 @@ class BoundTest
     @Test
     void shouldSayHowATimeWithoutAZoneWasUnderstood()
     {
-        assertEquals("'2026-11-21 09:30' means 2026-11-21T09:30:00Z, here 2026-11-21T10:30+01:00; for the time here write " +
+        assertEquals("'2026-11-21 09:30' means 2026-11-21T09:30:00Z, local time 2026-11-21T10:30+01:00; to specify local time, " +
+            "write " +
             "'2026-11-21 09:30+01:00'", reading("2026-11-21 09:30", BERLIN));
-        assertEquals("'-1h' means 2026-11-21T08:30:00Z, here 2026-11-21T09:30+01:00", reading("-1h", BERLIN));
+        assertEquals("'-1h' means 2026-11-21T08:30:00Z, local time 2026-11-21T09:30+01:00", reading("-1h", BERLIN));
         assertEquals("'2026-11-21' means 2026-11-21T00:00:00Z", reading("2026-11-21", ZoneOffset.UTC));
         assertEquals("'2026-11-21' means 2026-11-21T23:59:59.999Z",
             parse("2026-11-21").reading("2026-11-21", true, ZoneOffset.UTC), "the whole day is in the range that it ends");

@@ -25,7 +25,7 @@ class SchemaIrTest
 
         final IllegalArgumentException ex =
             assertThrows(IllegalArgumentException.class, () -> SchemaIr.parse(buffer));
-        assertEquals("the layouts are of form 1, known is 0", ex.getMessage());
+        assertEquals("the SBE IR has version 1, but the supported version is 0", ex.getMessage());
     }
 
     @Test

@@ -146,7 +146,7 @@ class MarketCheckTest
         accept(entries.frame("before there was a ceiling"));
         accept(entries.ceiling(WalEntries.START_MS + 10).epochStart(1));
         accept(entries.tick(10).frame("a"));
-        assertEquals("timestamp " + (((WalEntries.START_MS + 11) << 16) + 4) + " is of millisecond " +
+        assertEquals("timestamp " + (((WalEntries.START_MS + 11) << 16) + 4) + " is in millisecond " +
             (WalEntries.START_MS + 11) + ", above the clock's ceiling, which is " + (WalEntries.START_MS + 10),
             offer(entries.tick(1).frame("b")));
     }
