@@ -30,9 +30,11 @@ import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * What the group has decided: who may go on alone with which market; and what nodes have told it of their files. Each member
- * carries out the same commands in the same order, and comes to the same state: it knows neither time nor chance. A command may
- * come twice, or never. Of one thread.
+ * The replicated state machine of the coordinators. It records the holder of each market's degraded-mode permit, and the files
+ * that each node has reported.
+ * <p>
+ * The state machine is deterministic: it reads no clock and uses no randomness, so coordinators that apply the same commands in
+ * the same order reach the same state. Commands may be duplicated or lost. Not thread-safe.
  */
 public final class CoordinationState
 {
@@ -40,9 +42,9 @@ public final class CoordinationState
     private final Map<Long, Right> rights = new TreeMap<>();
     private final FileManifest files = new FileManifest();
     private final Map<Integer, Place> members = new TreeMap<>();
-    /** Where the last change stands. */
+    /** The log position of the last change to a permit or to the file manifest. */
     private Place changed = Place.BEGINNING;
-    /** As leaders have written it into the log. It never steps back, though the next leader's clock may be behind. */
+    /** The highest leader timestamp in the log so far. Never decreases, even if a new leader's clock is behind. */
     private long timeMs;
     private long markId;
     private Place mark = Place.BEGINNING;
@@ -50,7 +52,9 @@ public final class CoordinationState
     private final MessageHeaderEncoder headerEncoder = new MessageHeaderEncoder();
 
     /**
-     * @param memberCount how many members the group has, the same at each of them.
+     * Creates an empty state.
+     *
+     * @param memberCount the number of coordinators, which must be the same on all of them.
      */
     public CoordinationState(final int memberCount)
     {
@@ -58,16 +62,16 @@ public final class CoordinationState
     }
 
     /**
-     * Carries out a command.
+     * Applies a command from the log.
      *
-     * @param term     of the group's leader.
-     * @param position of the command in the log.
-     * @param leaderMs when the leader wrote it there: milliseconds since 1970.
-     * @param command  that holds it.
-     * @param offset   where it begins, at its message header.
-     * @param length   of it.
-     * @param answer   takes the answer, from 0 on; it must be expandable.
-     * @return length of the answer; 0 when there is none, or the command cannot be read.
+     * @param term     the Raft term in which the command was appended.
+     * @param position the log position of the command.
+     * @param leaderMs the leader's time when it appended the command, in milliseconds since 1970.
+     * @param command  the buffer that contains the command.
+     * @param offset   the offset of the command's message header.
+     * @param length   the length of the command in bytes.
+     * @param answer   an expandable buffer that receives the response at offset 0.
+     * @return the length of the response, or 0 if the command has no response or is malformed.
      */
     public int apply(
         final long term,
@@ -107,14 +111,16 @@ public final class CoordinationState
                 onApplied(new MemberAppliedDecoder().wrapAndApplyHeader(command, offset, headerDecoder));
             default ->
             {
-                // No command of the group.
+                // Not a coordinator command: ignore it.
             }
         }
 
         return 0;
     }
 
-    /** The same one may come again until most members have carried it out. */
+    /**
+     * Records a read barrier. The leader repeats a barrier until a majority has applied it, so a repeat keeps the first position.
+     */
     private void onMark(final long id, final Place place)
     {
         mark = id == markId ? mark : place;
@@ -158,8 +164,9 @@ public final class CoordinationState
     }
 
     /**
-     * Aeron Cluster may answer a command and lose it, when two leaders die one after the other. What most members have
-     * carried out is in the log of each later leader.
+     * Returns whether a majority has reported applying the log up to the position, which guarantees that every later leader has
+     * the entry. A response alone does not guarantee this: Aeron Cluster can respond to a command and then lose it if two leaders
+     * fail in succession.
      */
     private boolean isKept(final Place place)
     {
@@ -182,7 +189,7 @@ public final class CoordinationState
         return MessageHeaderEncoder.ENCODED_LENGTH + FileAnswerEncoder.BLOCK_LENGTH;
     }
 
-    /** What it has told of its files is forgotten, unless it keeps a market still. */
+    /** Removes a node's file reports, unless the node is still in the replica set of a market. */
     private int onRemoval(final Place now, final int nodeId, final MutableDirectBuffer answer)
     {
         final byte[] markets = rights.values().stream()
@@ -207,10 +214,10 @@ public final class CoordinationState
     }
 
     /**
-     * Whether a member has to say how far it has come: some node waits for that.
+     * Returns whether a coordinator has yet to report that it has applied the last change and the last read barrier.
      *
-     * @param memberId of the member.
-     * @return true until its {@code MemberApplied} is carried out here.
+     * @param memberId the id of the coordinator.
+     * @return true until a {@code MemberApplied} command that covers both has been applied here.
      */
     public boolean isWaitedFor(final int memberId)
     {
@@ -219,17 +226,17 @@ public final class CoordinationState
         return !place.holds(mark) || !place.holds(changed);
     }
 
-    /** Whether most members have carried out a mark, and so all that stands before it. */
+    /** Returns whether this is the latest read barrier and a majority has applied it, and thus all earlier entries. */
     boolean isKept(final long id)
     {
         return id == markId && isKept(mark);
     }
 
     /**
-     * Writes down everything.
+     * Serialises the whole state.
      *
-     * @param buffer takes it, from 0 on; it must be expandable.
-     * @return length of it.
+     * @param buffer an expandable buffer that receives the state at offset 0.
+     * @return the length of the state in bytes.
      */
     public int snapshot(final MutableDirectBuffer buffer)
     {
@@ -262,12 +269,12 @@ public final class CoordinationState
     }
 
     /**
-     * Takes what a snapshot or an answer says in place of all that is known here.
+     * Replaces the whole state with one that {@link #snapshot} has written, from a Raft snapshot or a status response.
      *
-     * @param buffer that holds it.
-     * @param offset where it begins, at its message header.
-     * @param length of it.
-     * @throws IllegalArgumentException when that is no state of a group; then nothing has changed.
+     * @param buffer the buffer that contains the state.
+     * @param offset the offset of the message header.
+     * @param length the length of the state in bytes.
+     * @throws IllegalArgumentException if the buffer does not contain a valid state. This state is then unchanged.
      */
     public void restore(final DirectBuffer buffer, final int offset, final int length)
     {
@@ -308,8 +315,9 @@ public final class CoordinationState
     }
 
     /**
-     * @param other state of the same group, of another member.
-     * @return whether this one has heard of the other one's last change.
+     * Returns whether this state includes the last change of another coordinator's state.
+     *
+     * @param other the state of another coordinator of the same cluster.
      */
     public boolean isAsNewAs(final CoordinationState other)
     {
@@ -317,7 +325,7 @@ public final class CoordinationState
     }
 
     /**
-     * @return which node holds which files.
+     * Returns the files that each node has reported.
      */
     public FileManifest files()
     {
@@ -325,7 +333,7 @@ public final class CoordinationState
     }
 
     /**
-     * @return what the group knows of each market, by their names.
+     * Returns the permit of each known market, sorted by market name.
      */
     public Map<String, Right> rights()
     {
@@ -336,8 +344,8 @@ public final class CoordinationState
     }
 
     /**
-     * @param marketName of a market.
-     * @return whether both of its journals have told the group of it; before that none is let go on alone.
+     * Returns whether both replicas of a market have reported it to the coordinators. Until they have, neither is granted the
+     * permit.
      */
     public boolean isKnownToBoth(final String marketName)
     {
@@ -346,7 +354,7 @@ public final class CoordinationState
     }
 
     /**
-     * @return how far each member has said that it has come, by its id: a position in the log.
+     * Returns the applied log position that each coordinator has reported, by coordinator id.
      */
     public Map<Integer, Long> appliedPositions()
     {

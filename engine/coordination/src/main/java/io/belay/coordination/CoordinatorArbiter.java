@@ -26,13 +26,14 @@ import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.NanoClock;
 
 /**
- * Asks the group for a node. The node's owner thread says what it wants and looks at what is known; this agent, on a thread of
- * its own, talks to the group.
+ * The {@link Arbiter} that obtains degraded-mode permits from the coordinators. The owner agent's thread records whether it wants
+ * a market's permit and reads the last known result, without blocking. This agent runs on its own thread, sends the requests and
+ * retries them.
  */
 public final class CoordinatorArbiter implements Arbiter, Agent
 {
     private static final long REPEAT_NS = 25_000_000;
-    /** The group stores each question. */
+    /** The limit of the back-off while another node holds the permit. Every request takes space in the coordinators' log. */
     private static final long REPEAT_NS_MAX = 5_000_000_000L;
 
     private final int nodeId;
@@ -51,11 +52,13 @@ public final class CoordinatorArbiter implements Arbiter, Agent
     private boolean isAsking;
 
     /**
-     * @param nodeId      of the node.
-     * @param log         of the group.
-     * @param clock       monotonic time.
-     * @param marketNames by the ids of the markets, for those who read what the group has decided.
-     * @param snapshots   that the node holds of a market.
+     * Creates the arbiter of a node.
+     *
+     * @param nodeId      the id of the local node.
+     * @param log         the coordinators' log.
+     * @param clock       a monotonic clock.
+     * @param marketNames maps a market id to its name, which the coordinators store for status output.
+     * @param snapshots   maps a market id to the snapshots that the node has of that market.
      */
     public CoordinatorArbiter(
         final int nodeId,
@@ -72,7 +75,7 @@ public final class CoordinatorArbiter implements Arbiter, Agent
     }
 
     /**
-     * @return who tells the group of the node's files.
+     * Returns the component that reports the node's files to the coordinators.
      */
     public FileReports files()
     {
@@ -92,16 +95,14 @@ public final class CoordinatorArbiter implements Arbiter, Agent
     }
 
     /**
-     * For the thread that runs it.
-     *
-     * @return whether it waits for an answer.
+     * Returns whether a request or report was outstanding in the last duty cycle. Call only on this agent's thread.
      */
     public boolean isAsking()
     {
         return isAsking;
     }
 
-    /** Whether the group has heard everything that this node wants to say, and the node what it wants to know. */
+    /** Returns whether all permit requests and file reports have completed. */
     public boolean isAtRest()
     {
         return errands.values().stream().allMatch(Errand::isDone) && files.areTold();
@@ -127,7 +128,7 @@ public final class CoordinatorArbiter implements Arbiter, Agent
             {
                 if (!send(each.getKey(), errand))
                 {
-                    return work; // Nor would it take the others now.
+                    return work; // The log would not accept the remaining requests either.
                 }
 
                 errand.sent(nowNs);
@@ -177,8 +178,8 @@ public final class CoordinatorArbiter implements Arbiter, Agent
     }
 
     /**
-     * What a node wants of the right to one market, and what it knows of it. Both threads hold its lock for some instructions:
-     * a right that is being given back must not be used at that moment.
+     * The node's request for the permit of one market, and the last known state of that permit. The owner agent and this agent
+     * both lock it briefly, which ensures that the owner never uses a permit that is being released.
      */
     private static final class Errand
     {
@@ -190,13 +191,16 @@ public final class CoordinatorArbiter implements Arbiter, Agent
         private long holderEpoch;
         private long holderJournalId;
         private boolean isKept;
-        /** The group has heard from this journal who keeps the market. */
+        /** Whether the coordinators have recorded the replica set that this journal reports, or a later one. */
         private boolean isKnown;
-        /** It has carried out what this life says now. An earlier one may have said the same, and something else before. */
+        /**
+         * Whether the coordinators have applied the current request. A matching permit state is not enough: an earlier
+         * incarnation of the node may have caused it, and a different request of that incarnation may still be in flight.
+         */
         private boolean isTaken;
-        /** Grows with each change of what is said: an answer to an earlier request may still come. */
+        /** Incremented whenever the request changes, so that late responses to earlier requests can be recognised. */
         private long correlationId;
-        /** A right of this version or an older one was given back, or may have been. */
+        /** Permits up to this version have been released, or may have been, and must not be used. */
         private long returnedVersion;
         private long sentNs;
         private long repeatNs = REPEAT_NS;
@@ -256,7 +260,9 @@ public final class CoordinatorArbiter implements Arbiter, Agent
             sentNs = nowNs;
         }
 
-        /** Version 0 only asks. */
+        /**
+         * Encodes the request. Once it has been applied, it is sent with version 0, which reads the permit without changing it.
+         */
         synchronized void describe(final RightRequestEncoder request)
         {
             request.version(isCarriedOut() ? 0 : version).correlationId(correlationId)
@@ -275,9 +281,9 @@ public final class CoordinatorArbiter implements Arbiter, Agent
             final long newVersion = answer.version();
             final long journal = answer.journalId();
             isTaken |= isPresent && BooleanType.T == answer.taken();
-            if (newVersion >= version || !isKept) // The group may have lost what it had answered.
+            if (newVersion >= version || !isKept) // A version that a majority has not applied can be lost.
             {
-                hasSent &= newVersion == version; // Something has changed: the next step need not wait.
+                hasSent &= newVersion == version; // After a change, send the next request without delay.
                 final boolean isRefused = hasSent && Wish.TAKE == wish && 0 != journal && journalId != journal;
                 repeatNs = isRefused ? Math.min(2 * repeatNs, REPEAT_NS_MAX) : REPEAT_NS;
                 isKept = BooleanType.T == answer.kept() || (newVersion == version && isKept);

@@ -3,13 +3,15 @@ package io.belay.coordination;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Tells the leader when what it knows itself is all that the group has decided. It puts a mark into the log. Once most members
- * have carried that out, whoever asked before it is told nothing old, and nothing that may be lost. For some time after the mark
- * these members seek no other leader, so that later questions need no mark. Of one thread.
+ * Provides linearizable reads on the Raft leader, by means of read barriers and a leader lease.
+ * <p>
+ * The leader appends a barrier to the log. Once a majority has applied the barrier, the local state may serve every request that
+ * arrived before the barrier was created: the state is neither stale nor at risk of being lost. That majority starts no election
+ * for some time afterwards, so requests within this lease need no new barrier. Not thread-safe.
  */
 public final class CurrentReads
 {
-    /** Of the time after which members seek another leader: one clock may run by a fifth faster than the other. */
+    /** The lease as a share of the leader timeout. The margin tolerates a difference of 20% between clock rates. */
     private static final long LEASE_PERCENT = 80;
     private static final int MEMBER_BITS = 3;
 
@@ -21,8 +23,10 @@ public final class CurrentReads
     private boolean isKept;
 
     /**
-     * @param memberId        of this member.
-     * @param leaderTimeoutNs after which members that hear nothing seek another leader.
+     * Creates the read state of one coordinator.
+     *
+     * @param memberId        the id of the local coordinator.
+     * @param leaderTimeoutNs the time without a leader heartbeat after which followers start an election.
      */
     public CurrentReads(final int memberId, final long leaderTimeoutNs)
     {
@@ -31,11 +35,11 @@ public final class CurrentReads
     }
 
     /**
-     * For questions that cannot be answered yet.
+     * Returns the id of the barrier to append for requests that cannot be served yet. The id stays the same until a majority has
+     * applied the barrier.
      *
-     * @param nowNs monotonic time.
-     * @param nowMs of the wall clock.
-     * @return the mark to put into the log, the same until most members have carried it out.
+     * @param nowNs the monotonic time.
+     * @param nowMs the wall-clock time.
      */
     public long mark(final long nowNs, final long nowMs)
     {
@@ -51,9 +55,9 @@ public final class CurrentReads
     }
 
     /**
-     * Before an answer is taken from it.
+     * Checks whether a majority has applied the barrier. Must be called before the response is read from the state.
      *
-     * @param state of this member.
+     * @param state the state of the local coordinator.
      */
     public void look(final CoordinationState state)
     {
@@ -61,13 +65,13 @@ public final class CurrentReads
     }
 
     /**
-     * After the answer was taken from the state: a thread may stand still in between, and others decide meanwhile.
+     * Returns whether a response includes everything that was decided before its request arrived. Must be called after the
+     * response has been read from the state, because the thread may pause at any point while another leader is elected.
      *
-     * @param askedNs  monotonic time of the question.
-     * @param nowNs    monotonic time.
-     * @param nowMs    of the wall clock, which goes on while the machine is suspended.
-     * @param isLeader whether this member leads, as far as it knows.
-     * @return whether the answer holds all that was decided before the question.
+     * @param askedNs  the monotonic time at which the request arrived.
+     * @param nowNs    the monotonic time.
+     * @param nowMs    the wall-clock time, which also advances while the machine is suspended.
+     * @param isLeader whether the local coordinator believes that it is the leader.
      */
     public boolean isCurrent(final long askedNs, final long nowNs, final long nowMs, final boolean isLeader)
     {

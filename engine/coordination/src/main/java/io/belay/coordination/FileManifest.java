@@ -19,10 +19,10 @@ import io.belay.sbe.group.MessageHeaderEncoder;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
-/** Which node holds which files of which market, as each has told the group. Part of its state: see {@link CoordinationState}. */
+/** The files that each node has reported for each market. Part of {@link CoordinationState}. */
 public final class FileManifest
 {
-    /** Of reports and files in one message, which has to fit into a stream's. */
+    /** The number of reports and files after which a page ends, so that a page fits into one Aeron message. */
     private static final int PAGE_ROWS = 4_000;
 
     private final TreeMap<Key, NodeFiles> reports = new TreeMap<>();
@@ -41,7 +41,7 @@ public final class FileManifest
         }
     }
 
-    /** Takes a report of what is held, unless it is an old one, and answers what is known of that node and market then. */
+    /** Applies a report unless its version is stale. Returns the resulting record for that node and market. */
     NodeFiles take(final FileReportDecoder report, final List<KnownFile> held, final Place now)
     {
         final Key key = new Key(report.marketId(), report.nodeId());
@@ -57,7 +57,7 @@ public final class FileManifest
         return next;
     }
 
-    /** A node is gone for good. */
+    /** Clears the files of a node that has been removed permanently. Returns the position of the last change to its records. */
     Place forget(final int nodeId, final Place now)
     {
         reports.replaceAll((key, report) -> nodeId == key.nodeId() ? report.forget(now) : report);
@@ -66,7 +66,7 @@ public final class FileManifest
             .filter((report) -> nodeId == report.nodeId()).map(NodeFiles::place).reduce(Place.BEGINNING, Place::later);
     }
 
-    /** Whether a node has ever told of its files. */
+    /** Returns whether the node has ever reported its files. */
     boolean isKnown(final int nodeId)
     {
         return reports.keySet().stream().anyMatch((key) -> nodeId == key.nodeId());
@@ -85,13 +85,13 @@ public final class FileManifest
         return files;
     }
 
-    /** Where the last change stands. */
+    /** Returns the log position of the last change. */
     Place changed()
     {
         return reports.values().stream().map(NodeFiles::place).reduce(Place.BEGINNING, Place::later);
     }
 
-    /** Writes what is known of a market and those behind it, as much as a message takes. */
+    /** Writes one page, beginning at the given market. Returns its length. */
     private int write(final MutableDirectBuffer buffer, final int offset, final long fromMarketId)
     {
         final Map<Key, NodeFiles> page = new TreeMap<>();
@@ -138,7 +138,7 @@ public final class FileManifest
         return MessageHeaderEncoder.ENCODED_LENGTH + encoder.encodedLength();
     }
 
-    /** Writes all, one message behind the other. */
+    /** Writes all pages consecutively. Returns their total length. */
     int writeAll(final MutableDirectBuffer buffer)
     {
         final GroupFilesDecoder page = new GroupFilesDecoder();
@@ -155,7 +155,7 @@ public final class FileManifest
         return length;
     }
 
-    /** Takes what {@link #writeAll} has written in place of all that is known. */
+    /** Replaces the manifest with the pages that {@link #writeAll} has written. */
     void readAll(final DirectBuffer buffer, final int length)
     {
         reports.clear();
@@ -166,7 +166,7 @@ public final class FileManifest
         }
     }
 
-    /** Adds what a message says, which was checked, and answers how long it is. */
+    /** Adds the reports of one page, which the caller has validated. Returns the length of the page. */
     private int read(final DirectBuffer buffer, final int offset)
     {
         final GroupFilesDecoder page = new GroupFilesDecoder().wrapAndApplyHeader(buffer, offset, headerDecoder);
@@ -203,7 +203,7 @@ public final class FileManifest
     }
 
     /**
-     * @return what each node has told, by market and node.
+     * Returns all reports, sorted by market id and node id.
      */
     public List<NodeFiles> all()
     {

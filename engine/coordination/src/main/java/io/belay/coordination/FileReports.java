@@ -20,16 +20,18 @@ import org.agrona.ExpandableArrayBuffer;
 import org.agrona.collections.Long2LongHashMap;
 
 /**
- * Tells the group which files this node holds, whenever that has changed, until the group cannot lose it any more. Whoever keeps
- * the files says that there is a change, on a thread that may wait for their disk, since they are looked up then. The rest is of
- * the thread that talks to the group.
+ * Reports the node's files to the coordinators after each change, and retries until a majority has applied the report.
  * <p>
- * The group takes a report even when it knows all of it already: what an earlier life of the node has said may be on its way.
+ * {@link #onChange} lists the files, so it must be called on a thread that may block on the disk. All other methods run on the
+ * thread that communicates with the coordinators.
+ * <p>
+ * A report is applied, and changes the version, even if its content is already known. This invalidates any report that is still
+ * in flight from an earlier incarnation of the node.
  */
 public final class FileReports
 {
     private static final long REPEAT_NS = 100_000_000;
-    /** The group stores each report that it takes. */
+    /** The limit of the back-off. Every report takes space in the coordinators' log. */
     private static final long REPEAT_NS_MAX = 5_000_000_000L;
 
     private final int nodeId;
@@ -43,13 +45,13 @@ public final class FileReports
     private final FileReportEncoder encoder = new FileReportEncoder();
     private long correlationId;
 
-    /** What is still to be told of a market. */
+    /** The report of one market, until a majority has applied it. */
     private static final class Report
     {
         final List<StoredSnapshot> held;
         final FileFate cause;
         long correlationId;
-        /** The group's, since it has taken this report; 0 before that. */
+        /** The version that resulted from applying this report, or 0 if it has not been applied. */
         long takenVersion;
         long sentNs;
         long repeatNs;
@@ -70,8 +72,11 @@ public final class FileReports
     }
 
     /**
-     * @param marketId of a market whose files are others now, or may have become others while this node was away.
-     * @param cause    why those are gone that are.
+     * Lists a market's files and queues a report. Called when the files have changed, or may have changed while the node was
+     * down.
+     *
+     * @param marketId the id of the market.
+     * @param cause    the reason to record for files that are missing from this report.
      */
     public void onChange(final long marketId, final FileFate cause)
     {
@@ -101,7 +106,7 @@ public final class FileReports
             {
                 if (!send(log, each.getKey(), report))
                 {
-                    return work; // Nor would it take the others now.
+                    return work; // The log would not accept the remaining reports either.
                 }
 
                 report.sentNs = nowNs;
@@ -142,7 +147,7 @@ public final class FileReports
             report.takenVersion = isTaken ? answer.version() : 0;
             if (!isTaken)
             {
-                report.repeatNs = 0; // Now the version is known.
+                report.repeatNs = 0; // Retry at once with the version from this response.
             }
             else if (BooleanType.T == answer.kept())
             {

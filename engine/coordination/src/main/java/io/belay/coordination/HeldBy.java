@@ -3,22 +3,23 @@ package io.belay.coordination;
 import io.belay.journal.EpochChain;
 
 /**
- * Who keeps a market, as the group was told last. Who was replaced keeps it no more, though its own journal may not know that.
+ * The replica set of a market in the newest established epoch that has been reported to the coordinators. A node that has been
+ * replaced is not in the set, even if its own journal has not learned of the replacement.
  *
- * @param epoch   in which it was so.
- * @param owner   of the market.
- * @param standby that had the second copy; without a journal when the owner was alone.
+ * @param epoch   the epoch that has this replica set.
+ * @param owner   the owner's replica.
+ * @param standby the standby's replica, whose journal id is 0 if the owner ran at W=1.
  */
 public record HeldBy(long epoch, Disk owner, Disk standby)
 {
     static final HeldBy NOBODY = new HeldBy(0, Disk.NONE, Disk.NONE);
 
     /**
-     * One of the two.
+     * One replica of a market.
      *
-     * @param journalId of its journal; 0 for none.
-     * @param nodeId    of the node.
-     * @param hasTold   whether the group has heard of the market from that journal itself.
+     * @param journalId the id of the replica's journal, or 0 for none.
+     * @param nodeId    the id of the replica's node.
+     * @param hasTold   whether this journal itself has reported the market to the coordinators.
      */
     public record Disk(long journalId, int nodeId, boolean hasTold)
     {
@@ -36,7 +37,7 @@ public record HeldBy(long epoch, Disk owner, Disk standby)
         }
     }
 
-    /** What a journal says of the newest epoch that it knows to be established. */
+    /** Returns the replica set that a journal reports: that of the newest established epoch in its chain. */
     static HeldBy told(final long journalId, final EpochChain chain)
     {
         final int newest = chain.newestEstablished();
@@ -52,7 +53,7 @@ public record HeldBy(long epoch, Disk owner, Disk standby)
         return new Disk(journalId, nodeId, journalId == tellingJournalId);
     }
 
-    /** Whether this is what the chain says still. Allocates nothing. */
+    /** Returns whether this is still the replica set of the chain's newest established epoch. Does not allocate. */
     boolean isNewestOf(final EpochChain chain)
     {
         final int newest = chain.newestEstablished();
@@ -62,9 +63,9 @@ public record HeldBy(long epoch, Disk owner, Disk standby)
     }
 
     /**
-     * What is known with what a journal says.
+     * Merges a reported replica set into this one. The higher epoch wins, and a journal that has reported stays marked as such.
      *
-     * @return an equal one when it knows no more.
+     * @return a replica set equal to this one if the report adds nothing.
      */
     HeldBy and(final HeldBy told)
     {
@@ -91,11 +92,13 @@ public record HeldBy(long epoch, Disk owner, Disk standby)
     }
 
     /**
-     * Whether a journal may go on alone as far as the other one is concerned. A group that this one has never told of the market
-     * may lack what it knows: it was begun anew, or the nodes ask different ones.
+     * Returns whether a journal is in this replica set and the other replica has reported the market, which is a precondition for
+     * granting the permit. Without that report the coordinators may lack what the other replica knows: their state may have been
+     * reset, or the two nodes may be configured with different coordinators.
      *
-     * @param journalId       of the journal.
-     * @param holderJournalId who has that right: an owner that was alone already needs nobody's word but its own.
+     * @param journalId       the journal that requests the permit.
+     * @param holderJournalId the journal that holds the permit. An owner that holds it and already runs at W=1 needs no other
+     *                        report.
      */
     boolean isKnownBeside(final long journalId, final long holderJournalId)
     {
@@ -105,7 +108,7 @@ public record HeldBy(long epoch, Disk owner, Disk standby)
     }
 
     /**
-     * @return whether both have told the group of the market; before that none is let go on alone.
+     * Returns whether both replicas have reported the market. Until they have, neither is granted the permit.
      */
     public boolean isKnownToBoth()
     {

@@ -5,13 +5,13 @@ import io.belay.sbe.group.FileFate;
 import io.belay.sbe.group.FileKind;
 
 /**
- * A file of a market, as a node has told the group of it.
+ * A file of a market, as reported to the coordinators by a node.
  *
- * @param kind        of file.
- * @param txid        last one whose effect is in it.
- * @param bytesLength of what the application has stored.
- * @param sha256      of the same.
- * @param fate        whether the node holds it still, or why not.
+ * @param kind        the kind of file.
+ * @param txid        the last txid whose effect the file contains.
+ * @param bytesLength the length of the application's data in bytes.
+ * @param sha256      the digest of the application's data.
+ * @param fate        whether the node still has the file, or why it does not.
  */
 public record KnownFile(FileKind kind, long txid, long bytesLength, Sha256 sha256, FileFate fate)
 {

@@ -6,16 +6,16 @@ import java.util.List;
 import io.belay.sbe.group.FileFate;
 
 /**
- * What a node holds of a market, and did not long ago.
+ * The files that a node has of one market, and those that it has recently removed.
  *
- * @param marketName of the market.
- * @param nodeId     of the node.
- * @param place      in the group's log, where it changed last.
- * @param files      those that are held, and behind them those that are gone, the last one first.
+ * @param marketName the name of the market.
+ * @param nodeId     the id of the node.
+ * @param place      the position in the coordinators' log at which this record last changed.
+ * @param files      the present files, followed by the removed ones with the most recent removal first.
  */
 public record NodeFiles(String marketName, int nodeId, Place place, List<KnownFile> files)
 {
-    /** So many are remembered that are gone. */
+    /** The maximum number of removed files that are remembered. */
     private static final int GONE_MAX = 4;
 
     static NodeFiles none(final String marketName, final int nodeId)
@@ -29,7 +29,7 @@ public record NodeFiles(String marketName, int nodeId, Place place, List<KnownFi
     }
 
     /**
-     * @return another one after each report.
+     * Returns the version, which changes with each applied report.
      */
     public long version()
     {
@@ -41,13 +41,13 @@ public record NodeFiles(String marketName, int nodeId, Place place, List<KnownFi
         return files.stream().filter(KnownFile::isHeld).toList().equals(reported);
     }
 
-    /** The node is gone, and all that it held. Its own next report counts only when it has heard of that. */
+    /** Returns the record of a removed node, without files. The version changes, so that reports still in flight are rejected. */
     NodeFiles forget(final Place now)
     {
         return files.isEmpty() ? this : new NodeFiles(marketName, nodeId, now, List.of());
     }
 
-    /** The node says what it holds now, and why the rest is gone. */
+    /** Returns the record after a report. Files that are missing from the report are marked as removed, with the given cause. */
     NodeFiles hold(final List<KnownFile> reported, final FileFate cause, final Place now)
     {
         final List<KnownFile> next = new ArrayList<>(reported);

@@ -1,10 +1,10 @@
 package io.belay.coordination;
 
 /**
- * A place in the group's log.
+ * A position in the coordinators' Raft log.
  *
- * @param term     of the leader that wrote there.
- * @param position of the end of what it wrote.
+ * @param term     the term of the leader that appended the entry.
+ * @param position the byte position of the end of the entry.
  */
 public record Place(long term, long position)
 {
@@ -12,20 +12,21 @@ public record Place(long term, long position)
     private static final int POSITION_BITS = 40;
 
     /**
-     * Of what changed there last, never 0. A counter would come to a number again after the group has lost what it had answered.
+     * Returns the version, never 0, of a value that last changed at this position. The version is derived from the term and the
+     * position because a counter would repeat a number if the coordinators lost an entry after responding to it.
      */
     long version()
     {
         return Math.max(1, term << POSITION_BITS | position);
     }
 
-    /** Whether a member that has come so far has carried out what stands at another place. */
+    /** Returns whether a coordinator that has applied the log up to this position has applied the entry at the other one. */
     boolean holds(final Place other)
     {
         return term >= other.term && position >= other.position;
     }
 
-    /** Of two places in one log. */
+    /** Returns the later of two positions in the same log. */
     Place later(final Place other)
     {
         return other.holds(this) ? other : this;

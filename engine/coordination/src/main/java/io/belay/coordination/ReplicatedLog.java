@@ -2,36 +2,38 @@ package io.belay.coordination;
 
 import org.agrona.DirectBuffer;
 
-/** The log of commands that all members of the group carry out, as a node reaches it. Never waits. Of one thread. */
+/** A client's access to the Raft log whose commands all coordinators apply. No method blocks. Not thread-safe. */
 public interface ReplicatedLog
 {
-    /** Takes what the group answers. */
+    /** Receives the coordinators' responses. */
     @FunctionalInterface
     interface AnswerHandler
     {
         /**
-         * @param buffer that holds the answer, for the time of the call.
-         * @param offset where it begins, at its message header.
-         * @param length of it.
+         * Handles one response.
+         *
+         * @param buffer the buffer that contains the response, valid only during the call.
+         * @param offset the offset of the message header.
+         * @param length the length of the response in bytes.
          */
         void onAnswer(DirectBuffer buffer, int offset, int length);
     }
 
     /**
-     * Sends a command. It may get lost, come late, or be carried out twice: who needs an answer sends it again.
+     * Proposes a command. The command may be lost, delayed or applied twice, so a caller that needs a response must retry.
      *
-     * @param buffer that holds the command.
-     * @param offset where it begins, at its message header.
-     * @param length of it.
-     * @return false when there is nobody to send it to now.
+     * @param buffer the buffer that contains the command.
+     * @param offset the offset of the message header.
+     * @param length the length of the command in bytes.
+     * @return false if the command was not sent, because there is no session with a leader or because of back pressure.
      */
     boolean propose(DirectBuffer buffer, int offset, int length);
 
     /**
-     * Hands over what was answered.
+     * Delivers the responses that have arrived.
      *
-     * @param handler of the answers.
-     * @return how many there were.
+     * @param handler receives each response.
+     * @return the amount of work done, 0 if there was none.
      */
     int poll(AnswerHandler handler);
 }

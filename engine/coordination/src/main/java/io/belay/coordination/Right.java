@@ -1,15 +1,16 @@
 package io.belay.coordination;
 
 /**
- * Who may go on alone with a market.
+ * The degraded-mode permit of one market, as recorded by the coordinators. Only the holder may run the market at W=1, and there
+ * is at most one holder at a time.
  *
- * @param marketName  of the market.
- * @param newestEpoch newest one that the holder had in its journal when it took the right.
- * @param journalId   of the holder; 0 for nobody.
- * @param nodeId      of the holder.
- * @param heldBy      who keeps the market.
- * @param place       in the group's log, where this changed last.
- * @param sinceMs     time of the group since when the same nodes keep the market, and the same one alone.
+ * @param marketName  the name of the market.
+ * @param newestEpoch the newest epoch in the holder's journal when the permit was granted.
+ * @param journalId   the holder's journal id, or 0 if there is no holder.
+ * @param nodeId      the holder's node id.
+ * @param heldBy      the market's replica set.
+ * @param place       the position in the coordinators' log at which this record last changed.
+ * @param sinceMs     the coordinators' time at which the holder or the replica set last changed, in milliseconds since 1970.
  */
 public record Right(
     String marketName,
@@ -20,7 +21,7 @@ public record Right(
     Place place,
     long sinceMs)
 {
-    /** Of a market that the group has not heard of. */
+    /** Returns the initial record of a market that has not been reported. */
     static Right unknown(final String marketName)
     {
         return new Right(marketName, 0, 0, 0, HeldBy.NOBODY, Place.BEGINNING, 0);
@@ -32,7 +33,7 @@ public record Right(
     }
 
     /**
-     * @return another one after each change.
+     * Returns the version, which differs after each change.
      */
     public long version()
     {
@@ -40,7 +41,8 @@ public record Right(
     }
 
     /**
-     * @return whether somebody has it. It ends with the next epoch that has two disks, though nobody may have given it back.
+     * Returns whether the permit has a holder. A permit ends with the next epoch that is established on two replicas, even if the
+     * holder has not released it.
      */
     public boolean isHeld()
     {
@@ -48,16 +50,20 @@ public record Right(
             (0 == heldBy.standby().journalId() || Long.compareUnsigned(heldBy.epoch(), newestEpoch) <= 0);
     }
 
-    /** Whether a journal may take it: an epoch that was established later had two disks, so the holder needs it no more. */
+    /**
+     * Returns whether the permit is available to a journal: it has no holder, the journal is the holder, or the journal has an
+     * established epoch that is newer than the grant and so supersedes it.
+     */
     private boolean isFreeFor(final long askingJournalId, final long establishedEpoch)
     {
         return 0 == journalId || askingJournalId == journalId || Long.compareUnsigned(establishedEpoch, newestEpoch) > 0;
     }
 
     /**
-     * A journal wants it. It is a change also when the journal has it already: what it said of that before may be on its way.
+     * Applies a request for the permit. A grant changes the version even if the journal is already the holder, which invalidates
+     * any earlier release that is still in flight.
      *
-     * @return the same when it does not get it, and the group has heard nothing new.
+     * @return this record if the request is denied and reports nothing new.
      */
     Right take(
         final HeldBy told,
@@ -77,8 +83,8 @@ public record Right(
     }
 
     /**
-     * The market has two disks, says one of its journals, and needs no right. It is a change also when that was known: what the
-     * journal has asked for before may be on its way.
+     * Applies a journal's report that the market has two replicas, and releases the permit if that journal holds it. The version
+     * always changes, which invalidates any earlier request for the permit that is still in flight.
      */
     Right giveBack(final HeldBy told, final long askingJournalId, final Place now, final long nowMs)
     {

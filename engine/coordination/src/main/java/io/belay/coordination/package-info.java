@@ -1,10 +1,13 @@
 /**
- * A group that decides which of a market's two nodes may go on alone, when each has lost the other.
+ * The logic of the coordinator cluster, a Raft group that decides which of a market's two nodes may run degraded (at W=1) when
+ * the nodes cannot reach each other.
  * <p>
- * Where to begin: {@link io.belay.coordination.CoordinationState} is what its members agree on;
- * {@link io.belay.coordination.CoordinatorArbiter} asks them for a node, by way of a {@link io.belay.coordination.ReplicatedLog}.
+ * Begin reading at {@link io.belay.coordination.CoordinationState}, the replicated state machine.
+ * {@link io.belay.coordination.CoordinatorArbiter} is a node's client, which proposes commands through a
+ * {@link io.belay.coordination.ReplicatedLog}.
  * <p>
- * The group is not asked who owns a market: the journals say that, and fence each other. It gives one right, which an epoch
- * with two disks ends. So a market goes on without the group as long as it has both.
+ * The coordinators do not decide who owns a market: the journals record the owner and fence each other by epoch. The coordinators
+ * only grant the degraded-mode permit, which ends with the next epoch that is established on two replicas. A market that has both
+ * replicas therefore stays available without the coordinators.
  */
 package io.belay.coordination;

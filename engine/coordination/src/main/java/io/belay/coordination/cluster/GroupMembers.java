@@ -9,13 +9,18 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Who belongs to the group, and where. A record is valid or does not exist.
+ * The members of a coordinator cluster and their addresses, as given by the setting {@code belay.coordination.members}. Use
+ * {@link #parse} to obtain a validated instance, which is immutable and thread-safe. No method blocks.
+ * <pre>{@code
+ * GroupMembers members = GroupMembers.parse("c1@host1:9100,c2@host2:9100,c3@host3:9100");
+ * int firstPort = members.named("c2").port();
+ * }</pre>
  *
- * @param all members, in the order of their names, from which their ids follow: so it may be written in any order.
+ * @param all the members, sorted by name. A member's id is its index, so the ids do not depend on the order in the setting.
  */
 public record GroupMembers(List<Member> all)
 {
-    /** How many UDP ports a member uses: the one that is configured, and the next ones. */
+    /** The number of consecutive UDP ports that a coordinator uses, beginning with the configured port. */
     public static final int PORT_COUNT = 5;
 
     private static final int PORT_MAX = 65_535;
@@ -23,28 +28,32 @@ public record GroupMembers(List<Member> all)
         Pattern.compile("([A-Za-z0-9._-]{1,64})@([^:@\\s\\[\\]]+|\\[[0-9a-fA-F:]+]):(\\d{1,5})");
 
     /**
-     * A member of the group.
+     * One coordinator. Immutable and thread-safe.
      *
-     * @param name of it.
-     * @param id   number of it, from 0 on.
-     * @param host name or address.
-     * @param port first one that it uses.
+     * @param name the name of the coordinator.
+     * @param id   the Raft member id, counted from 0.
+     * @param host the host name or IP address.
+     * @param port the first of the coordinator's UDP ports, to which nodes and tools connect.
      */
     public record Member(String name, int id, String host, int port)
     {
-        /** Where nodes and commands reach it. */
+        /** Returns {@code name@host:port}, the form that {@link GroupMembers#parse} accepts. */
         @Override
         public String toString()
         {
             return name + "@" + endpoint(0);
         }
 
+        /** Returns {@code host:port} of the port at an offset, 0 to {@code PORT_COUNT - 1}, from the first one. */
         public String endpoint(final int offset)
         {
             return host + ":" + (port + offset);
         }
 
-        /** In the order of Aeron Cluster: for clients, for votes, of the log, of old log, of the archive. */
+        /**
+         * Returns this member's entry in Aeron Cluster's format: id, then the ingress, consensus, log, catch-up and archive
+         * endpoints.
+         */
         private String endpoints()
         {
             return id + "," + endpoint(0) + "," + consensusEndpoint() + "," + endpoint(2) + "," +
@@ -73,11 +82,12 @@ public record GroupMembers(List<Member> all)
     }
 
     /**
-     * Reads the members of a group.
+     * Parses and validates a list of coordinators.
      *
-     * @param text as {@code c1@host1:9100,c2@host2:9100,c3@host3:9100}.
-     * @return the members.
-     * @throws IllegalArgumentException saying what is wrong with it.
+     * @param text the comma-separated members, such as {@code c1@host1:9100,c2@host2:9100,c3@host3:9100}.
+     * @return the members, sorted by name.
+     * @throws IllegalArgumentException if an entry is malformed, a name occurs twice, the ports of two members overlap, or the
+     *         number of members is not 1, 3 or 5. The message is worded to follow the name of the setting.
      */
     public static GroupMembers parse(final String text)
     {
@@ -137,9 +147,11 @@ public record GroupMembers(List<Member> all)
     }
 
     /**
-     * @param name of a member.
-     * @return the member.
-     * @throws IllegalArgumentException when there is none of that name.
+     * Returns the member with the given name.
+     *
+     * @param name the name of a coordinator.
+     * @return the member, never null.
+     * @throws IllegalArgumentException if no member has that name.
      */
     public Member named(final String name)
     {
@@ -148,8 +160,10 @@ public record GroupMembers(List<Member> all)
     }
 
     /**
-     * @param endpoint host and port, as somebody else is to use them.
-     * @return the member that uses that port, or null.
+     * Returns the member that uses an endpoint, for detecting port conflicts. Host names are compared without being resolved.
+     *
+     * @param endpoint an endpoint in the form {@code host:port}.
+     * @return the member that uses the endpoint as one of its ports, or null if there is none.
      */
     public Member at(final String endpoint)
     {
@@ -157,18 +171,19 @@ public record GroupMembers(List<Member> all)
             .anyMatch((own) -> inNumbers(own).equals(inNumbers(endpoint)))).findFirst().orElse(null);
     }
 
-    /** Other names are looked up later, for that may take long. */
+    /** Replaces {@code localhost} with its address. Other names are not resolved here, because a lookup can block. */
     private static String inNumbers(final String endpoint)
     {
         return endpoint.replaceFirst("^localhost:", "127.0.0.1:");
     }
 
+    /** Returns the members' names, separated by commas, for use in messages. */
     public String names()
     {
         return all.stream().map(Member::name).collect(Collectors.joining(", "));
     }
 
-    /** As the members are told of each other. */
+    /** Returns all members in the format of Aeron Cluster's {@code clusterMembers} setting. */
     public String endpoints()
     {
         return all.stream().map(Member::endpoints).collect(Collectors.joining("|"));

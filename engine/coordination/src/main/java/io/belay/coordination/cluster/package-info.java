@@ -1,2 +1,2 @@
-/** The list of coordinators. It is a released type, so it keeps its name and package. */
+/** The configured list of coordinators. Its type is part of the released API, so its name and package must not change. */
 package io.belay.coordination.cluster;

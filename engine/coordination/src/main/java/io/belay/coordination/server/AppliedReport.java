@@ -9,8 +9,8 @@ import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.NanoClock;
 
 /**
- * Tells the group how far this member has carried out the log, when some node waits for that. As any client does: what a service
- * writes into the log itself may be lost.
+ * Reports the local coordinator's applied position to the cluster while a change or a read barrier awaits that report. The report
+ * is proposed through an ordinary client session, because messages that a clustered service appends itself can be lost.
  */
 final class AppliedReport implements Agent
 {

@@ -22,11 +22,13 @@ import io.belay.coordination.cluster.GroupMembers;
 import io.belay.support.file.DurableFiles;
 
 /**
- * Makes what a member has on its disk fit to take part again, before it does.
- * <p>
- * What it has stored that a later leader never had is cut: Aeron Cluster's leader would take the length of such a log for a copy
- * of what it has written itself, and answer that. And where the leader has deleted what the member lacks, the member begins from
- * a snapshot: by itself it would never get there.
+ * Prepares a coordinator's stored state before the coordinator rejoins the cluster.
+ * <ul>
+ * <li>Entries that the current leader's log does not contain are truncated. Aeron Cluster's leader would otherwise mistake the
+ *     length of the diverged log for replication of its own entries, and respond to commands that are not on a majority.</li>
+ * <li>If the leader has purged entries that the coordinator lacks, a snapshot is installed. Aeron Cluster does not do this
+ *     itself, so the coordinator would never catch up.</li>
+ * </ul>
  */
 final class Comeback
 {
@@ -41,11 +43,13 @@ final class Comeback
     private final Aeron aeron;
 
     /**
-     * @param members   of the group.
-     * @param self      who comes back.
-     * @param directory of this member.
-     * @param parts     of it, of which driver and archive run.
-     * @param aeron     client of that driver.
+     * Creates the rejoin procedure for one start of a coordinator.
+     *
+     * @param members   all coordinators.
+     * @param self      the rejoining coordinator.
+     * @param directory its data directory.
+     * @param parts     its Aeron configuration. The media driver and the archive must be running.
+     * @param aeron     a client of its media driver.
      */
     Comeback(
         final GroupMembers members,
@@ -62,10 +66,12 @@ final class Comeback
     }
 
     /**
-     * Where somebody leads; else there is nobody who could mistake it, or give it anything.
+     * Truncates the log or installs a snapshot, as needed. Does nothing if no leader responds, since there is then no leader to
+     * misread the log and no source for a snapshot.
      *
-     * @param patienceNs to wait for a leader.
-     * @param isToEnd    whether to wait for others no longer. An interrupt would not do: Aeron would not wait for its threads.
+     * @param patienceNs the maximum time to wait for a leader.
+     * @param isToEnd    returns true to abort the snapshot transfer. An interrupt cannot be used, because Aeron would then not
+     *                   wait for its threads to stop.
      */
     void prepare(final long patienceNs, final BooleanSupplier isToEnd)
     {
@@ -91,12 +97,12 @@ final class Comeback
                 forget(archive);
                 if (0 == begin)
                 {
-                    return; // The leader still has all, and gives it by itself.
+                    return; // The leader has the whole log, and Aeron Cluster replicates it.
                 }
             }
             catch (final AeronException ignore)
             {
-                continue; // The leader has just gone, or is busy: that says nothing of what it has.
+                continue; // The leader has failed or is busy, so the extent of its log is unknown.
             }
 
             refill(word, isToEnd);
@@ -104,8 +110,9 @@ final class Comeback
     }
 
     /**
-     * Its log begins with the first entry, or behind a snapshot that it still has. One that began with an empty disk while nobody
-     * led was given the log by the later leader, but no snapshot.
+     * Returns whether the log can be replayed: it starts at position 0, or at or before a snapshot that still exists. This is
+     * false for a coordinator that started with an empty disk while there was no leader, and later received a purged log without
+     * a snapshot.
      */
     boolean hasBeginning(final AeronArchive archive, final RecordingLog.Entry last)
     {
@@ -133,7 +140,10 @@ final class Comeback
         }
     }
 
-    /** What is left of the log. It may end before its newest term begins: such a member was killed while it was refilled. */
+    /**
+     * Truncates the diverged tail and returns the end position of the log. The log may end before its newest term begins, if the
+     * coordinator was killed while installing a snapshot.
+     */
     private static long cut(final AeronArchive archive, final RecordingLog.Entry last, final LeaderWord word)
     {
         final long end = null == last ? 0 : end(archive, last.recordingId);
@@ -155,14 +165,14 @@ final class Comeback
         {
             if (ArchiveException.UNKNOWN_RECORDING == ex.errorCode())
             {
-                return -1; // It was killed, or the disk has lost it.
+                return -1; // The recording was lost in a crash or a disk failure.
             }
 
             throw ex;
         }
     }
 
-    /** Of what the leader still has. */
+    /** Returns the first position that the leader's log still contains. */
     private long begin(final LeaderWord word)
     {
         try (AeronArchive archive = AeronArchive.connect(parts.othersArchiveClient(aeron)
@@ -182,7 +192,10 @@ final class Comeback
         return ids;
     }
 
-    /** The list of the recordings goes first: a member that ends in between must not find them named and gone. */
+    /**
+     * Deletes the log and all snapshots. The recording log is deleted first, so that after a crash it never refers to missing
+     * recordings.
+     */
     private void forget(final AeronArchive archive)
     {
         try
@@ -202,8 +215,8 @@ final class Comeback
     }
 
     /**
-     * With the newest snapshot and what comes after it, up to where the leader was when it was asked. The backup may end by
-     * itself, and unmaps its counters then: so they are read by way of the member's own client.
+     * Copies the newest snapshot and the log after it, at least up to the commit position that the leader reported. ClusterBackup
+     * may terminate on its own and unmap its counters, so the position is read through the coordinator's own Aeron client.
      */
     void refill(final LeaderWord word, final BooleanSupplier isToEnd)
     {
@@ -227,7 +240,9 @@ final class Comeback
         }
     }
 
-    /** Hears where the newest term begins that the member knows by now: it is refused with a log that ends before that. */
+    /**
+     * Tracks the start of the newest known term. The copy must reach it, because Aeron Cluster rejects a log that ends earlier.
+     */
     private static final class Terms implements ClusterBackupEventsListener
     {
         private volatile long newestBegin = Long.MAX_VALUE;
@@ -235,13 +250,13 @@ final class Comeback
         @Override
         public void onBackupQuery()
         {
-            // It has begun.
+            // No action needed.
         }
 
         @Override
         public void onPossibleFailure(final Exception ex)
         {
-            // It tries again.
+            // ClusterBackup retries automatically.
         }
 
         @Override
@@ -250,7 +265,7 @@ final class Comeback
             final ClusterMember logSourceMember,
             final List<RecordingLog.Snapshot> snapshotsToRetrieve)
         {
-            // It goes on.
+            // No action needed.
         }
 
         @Override
@@ -263,7 +278,7 @@ final class Comeback
         @Override
         public void onLiveLogProgress(final long recordingId, final long recordingPosCounterId, final long logPosition)
         {
-            // The counter says so, too.
+            // Progress is read from the position counter.
         }
     }
 }

@@ -20,12 +20,12 @@ import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.SystemNanoClock;
 
 /**
- * A running member of the group. It bears to be killed, and to be started again at once. When it stays out of a group that has a
- * leader, it begins a new life by itself, and takes from the others what it lacks.
+ * A running coordinator. It can be killed at any time and restarted immediately. If it fails to join a cluster that has a leader,
+ * it restarts its Aeron components, which fetches the missing state from the other coordinators.
  */
 public final class Coordinator implements AutoCloseable
 {
-    /** With some ten who ask it at once. */
+    /** The shared memory that a coordinator needs with about ten concurrent clients. */
     private static final long ROOM_BYTES = 40 << 20;
 
     private final GroupMembers members;
@@ -59,18 +59,18 @@ public final class Coordinator implements AutoCloseable
     }
 
     /**
-     * Takes the directory of a member that is to be started, and looks at its ports. So whoever has more to start learns of a
-     * refusal at once, and need not wait for the rest.
+     * Locks a coordinator's directory and checks its ports and shared memory, without starting it. A caller that starts several
+     * components can thus detect a configuration error before it waits for any of them.
      *
-     * @param members      of the group, the same at each.
-     * @param name         of this one.
-     * @param directory    where it keeps the log.
-     * @param drivers      starts the member's media driver.
-     * @param errorHandler gets what Aeron reports, on any thread: each kind of error once, as Aeron repeats itself.
-     * @param onEnd        told, on one of its threads, that the member has ended by itself and must be closed.
-     * @return the member, to be started or closed. It takes part as soon as more than half of them run.
-     * @throws CoordinatorRefusedException    when the directory or a port cannot be used.
-     * @throws IllegalArgumentException when no member has that name.
+     * @param members      all coordinators. The list must be the same on each of them.
+     * @param name         the name of the local coordinator.
+     * @param directory    the directory for the Raft log and snapshots.
+     * @param drivers      launches the coordinator's media driver.
+     * @param errorHandler receives errors on any thread. Each kind of error is reported once, because Aeron repeats them.
+     * @param onEnd        called on one of the coordinator's threads if it terminates unexpectedly. It must then be closed.
+     * @return the coordinator, which the caller must start or close. It participates once a majority is running.
+     * @throws CoordinatorRefusedException if the directory or a port cannot be used, or shared memory is short.
+     * @throws IllegalArgumentException if no member has that name.
      */
     public static Coordinator prepare(
         final GroupMembers members,
@@ -83,7 +83,7 @@ public final class Coordinator implements AutoCloseable
         return prepare(members, name, directory, drivers, errorHandler, onEnd, SteadyEpochClock::new);
     }
 
-    /** As above, with the time by which its parts know of each other that they live. */
+    /** Prepares a coordinator with the given clock, which its Aeron components use for their liveness timeouts. */
     static Coordinator prepare(
         final GroupMembers members,
         final String name,
@@ -99,7 +99,7 @@ public final class Coordinator implements AutoCloseable
         {
             requireFreePorts(self);
             final File memory = aeronDirectory(name, directory).toFile();
-            IoUtil.delete(memory, true); // What a killed one has left there.
+            IoUtil.delete(memory, true); // Left over from a killed coordinator.
             requireRoom(self, memory.getAbsoluteFile().getParentFile());
 
             return new Coordinator(members, self, held, drivers, errorHandler, onEnd, clocks);
@@ -111,7 +111,7 @@ public final class Coordinator implements AutoCloseable
         }
     }
 
-    /** A member whose driver cannot listen would take part in nothing, and say so nowhere. */
+    /** Checks the ports in advance, because a coordinator whose driver cannot bind them would fail silently. */
     private static void requireFreePorts(final GroupMembers.Member self)
     {
         for (int i = 0; i < GroupMembers.PORT_COUNT; i++)
@@ -134,7 +134,7 @@ public final class Coordinator implements AutoCloseable
         }
     }
 
-    /** One that runs out of it dies in the middle of a write. */
+    /** Checks the free shared memory, because a coordinator that exhausts it crashes in the middle of a write. */
     static void requireRoom(final GroupMembers.Member self, final File place)
     {
         if (place.getUsableSpace() < ROOM_BYTES)
@@ -146,9 +146,9 @@ public final class Coordinator implements AutoCloseable
     }
 
     /**
-     * Starts a member that was prepared, once. It is closed when that fails.
+     * Starts a prepared coordinator, and closes it if the start fails. May be called only once.
      *
-     * @param others hears, on one of its threads, when the member has found no leader for some seconds.
+     * @param others notified, on one of the coordinator's threads, when no leader has been reachable for several seconds.
      */
     public void start(final CoordinatorLog.Listener others)
     {
@@ -157,7 +157,7 @@ public final class Coordinator implements AutoCloseable
         {
             begin();
         }
-        catch (final Throwable ex) // A full memory file system gives an error, and Agrona throws what it does not declare.
+        catch (final Throwable ex) // A full tmpfs raises an Error, and Agrona throws undeclared checked exceptions.
         {
             close();
             throw ex;
@@ -174,7 +174,7 @@ public final class Coordinator implements AutoCloseable
         }
     }
 
-    /** Whoever notices that it must runs in the life that ends. */
+    /** Restarts the Aeron components on a new thread, because the caller's thread belongs to the incarnation being closed. */
     void beginAnew()
     {
         Daemons.create("belay-group-return", () ->
@@ -200,11 +200,11 @@ public final class Coordinator implements AutoCloseable
     }
 
     /**
-     * The same at every start, so that what a killed member has left there is replaced. Who starts none there again deletes it.
+     * Returns the directory of a coordinator's media driver. The path is the same at every start, so a restart replaces the files
+     * that a killed coordinator left. A caller that will not restart the coordinator must delete the directory.
      *
-     * @param name      of a member.
-     * @param directory where it keeps the log.
-     * @return where its media driver keeps what is in memory.
+     * @param name      the name of the coordinator.
+     * @param directory the coordinator's data directory.
      */
     public static Path aeronDirectory(final String name, final Path directory)
     {
@@ -218,7 +218,7 @@ public final class Coordinator implements AutoCloseable
         return self.toString();
     }
 
-    /** From any thread: a start that waits for others need not go on. The member must be closed all the same. */
+    /** Cancels a start that is waiting for other coordinators. Thread-safe. The coordinator must still be closed. */
     public void giveUp()
     {
         isClosing = true;

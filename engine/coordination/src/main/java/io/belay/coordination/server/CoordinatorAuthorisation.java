@@ -25,10 +25,11 @@ import io.aeron.security.SimpleAuthenticator;
 import org.agrona.collections.ArrayUtil;
 
 /**
- * The requests that a coordinator's consensus module and archive accept; all others are refused.
+ * Defines the requests that a coordinator's consensus module and archive accept. All others are rejected.
  * <p>
- * Nodes, tools and other coordinators present no credentials, as in earlier versions: the link's secret admits them. They may
- * read the archive, but only this coordinator may change it. It presents a random token that never leaves its media driver.
+ * For compatibility with released versions, nodes, tools and other coordinators present no credentials: the link's shared secret
+ * authenticates them. They may read the archive, but only the local coordinator may modify it. The local coordinator presents a
+ * random token that never leaves its media driver.
  */
 final class CoordinatorAuthorisation implements CredentialsSupplier
 {
@@ -41,7 +42,7 @@ final class CoordinatorAuthorisation implements CredentialsSupplier
     private static final byte[] PEER = "peer".getBytes(US_ASCII);
     private static final int TOKEN_BYTES = 16;
 
-    /** What another coordinator needs to copy the log and the snapshots. */
+    /** The requests that another coordinator needs to copy the log and the snapshots. */
     private static final Set<Integer> ARCHIVE_READS = Set.of(
         ArchiveIdRequestDecoder.TEMPLATE_ID, KeepAliveRequestDecoder.TEMPLATE_ID, ListRecordingRequestDecoder.TEMPLATE_ID,
         StartPositionRequestDecoder.TEMPLATE_ID, RecordingPositionRequestDecoder.TEMPLATE_ID,

@@ -15,15 +15,16 @@ import io.belay.support.file.DurableFiles;
 import io.belay.support.lock.LifeLocks;
 
 /**
- * What a member keeps on its disk: the group's log, snapshots, and whom it has voted for. It is of one process at a time, and of
- * one member for good: with another one's votes it could make a second leader.
+ * The data directory of a coordinator, which contains the Raft log, the snapshots and its vote. Only one process may use the
+ * directory at a time. It belongs permanently to one coordinator, because a coordinator that used another one's voting record
+ * could vote twice in a term and elect a second leader.
  */
 final class CoordinatorDirectory implements AutoCloseable
 {
     private static final String LOCK = "member.lock";
     private static final String NAME = "member";
     private static final LifeLocks LOCKS = new LifeLocks();
-    /** {@link #isInUse} holds the lock for a moment, in a process of the lowest priority. */
+    /** {@link #isInUse} takes the lock briefly, and may run in a process of the lowest priority. */
     private static final long LOCK_WAIT_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final Path path;
@@ -92,7 +93,7 @@ final class CoordinatorDirectory implements AutoCloseable
     private static void requireOwn(final Path path, final String name) throws IOException
     {
         final Path file = path.resolve(NAME);
-        if (!Files.exists(file) || 0 == Files.size(file)) // A power cut may have emptied one that an earlier version wrote.
+        if (!Files.exists(file) || 0 == Files.size(file)) // A power loss may have emptied a file that an earlier release wrote.
         {
             DurableFiles.replace(file, ".tmp", name.getBytes(StandardCharsets.UTF_8));
         }
@@ -105,7 +106,10 @@ final class CoordinatorDirectory implements AutoCloseable
         }
     }
 
-    /** A power cut may leave a file of Aeron's without its first bytes, and so without anything else. Aeron would refuse it. */
+    /**
+     * Deletes an Aeron file whose header is zero. A power loss can leave such a file; it has no content, and Aeron would reject
+     * it.
+     */
     private static void deleteUnwritten(final Path file) throws IOException
     {
         if (Files.exists(file))

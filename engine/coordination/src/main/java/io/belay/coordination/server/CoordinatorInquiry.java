@@ -32,11 +32,11 @@ import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Looks at the group and each of its members, for a command. Waits for what it asks. */
+/** The client with which command-line tools query and administer the coordinators. Its methods block. Not thread-safe. */
 public final class CoordinatorInquiry implements AutoCloseable
 {
     private static final long LOOK_NS = TimeUnit.MILLISECONDS.toNanos(1);
-    /** A member that has not answered when the leader has, and for so long after that, is away. */
+    /** A coordinator that has not responded within this time after the leader counts as unreachable. */
     private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final GroupMembers members;
@@ -46,13 +46,13 @@ public final class CoordinatorInquiry implements AutoCloseable
     private NodeRemovedDecoder removed;
 
     /**
-     * What was seen.
+     * The result of querying all coordinators.
      *
-     * @param reached names of the members that were there.
-     * @param leader  of the group, null when nobody decides now.
-     * @param state   all that the group has decided; without a leader what the one knows that has heard most, or null.
-     * @param source  who said that, or null.
-     * @param missing name of a member that leads and is not among those that are known here, or null.
+     * @param reached the names of the coordinators that were reachable.
+     * @param leader  the leader, or null if no leader returned a current state.
+     * @param state   the leader's state; without a leader, the most recent state received, or null if there was none.
+     * @param source  the coordinator that sent the state, or null.
+     * @param missing the name of a reported leader that is not in the configured list of coordinators, or null.
      */
     public record Findings(
         Set<String> reached,
@@ -62,8 +62,7 @@ public final class CoordinatorInquiry implements AutoCloseable
         String missing)
     {
         /**
-         * @param member of the group.
-         * @return whether it was there and follows the others, as far as a leader has told.
+         * Returns whether a coordinator was reachable and, if there is a leader, has caught up with the leader's log.
          */
         public boolean takesPart(final GroupMembers.Member member)
         {
@@ -72,8 +71,10 @@ public final class CoordinatorInquiry implements AutoCloseable
     }
 
     /**
-     * @param members        of the group.
-     * @param aeronDirectory of a media driver that runs.
+     * Connects to a media driver.
+     *
+     * @param members        all coordinators.
+     * @param aeronDirectory the directory of a running media driver.
      */
     public CoordinatorInquiry(final GroupMembers members, final String aeronDirectory)
     {
@@ -83,10 +84,9 @@ public final class CoordinatorInquiry implements AutoCloseable
     }
 
     /**
-     * Asks each member what it knows.
+     * Queries the state of every coordinator.
      *
-     * @param timeoutNs to wait for a leader.
-     * @return what was seen.
+     * @param timeoutNs the maximum time to wait for a leader.
      */
     public Findings look(final long timeoutNs)
     {
@@ -94,11 +94,10 @@ public final class CoordinatorInquiry implements AutoCloseable
     }
 
     /**
-     * The same for who would rather wait than be told that a slow member is away.
+     * Queries the state of every coordinator, with a custom grace period so that slow ones are not reported as unreachable.
      *
-     * @param timeoutNs  to wait for a leader.
-     * @param patienceNs to wait for the others once that has answered.
-     * @return what was seen.
+     * @param timeoutNs  the maximum time to wait for a leader.
+     * @param patienceNs the maximum time to wait for the other coordinators after the leader has responded.
      */
     public Findings look(final long timeoutNs, final long patienceNs)
     {
@@ -128,8 +127,8 @@ public final class CoordinatorInquiry implements AutoCloseable
     }
 
     /**
-     * Returns the secrets that the members have told since the last look began, by the members' names. A look ends with the
-     * leader's answer, so this waits up to a second for the other members that it has reached.
+     * Returns the accepted secrets that the coordinators have reported since the last query began, by coordinator name. A query
+     * can end with the leader's response, so this method waits up to a second for the other reachable coordinators.
      */
     public Map<String, AcceptedSecrets> secrets()
     {
@@ -154,7 +153,7 @@ public final class CoordinatorInquiry implements AutoCloseable
         }
         catch (final IOException | AeronException ignore)
         {
-            // There is no way to it.
+            // There is no route to this coordinator.
         }
     }
 
@@ -181,21 +180,21 @@ public final class CoordinatorInquiry implements AutoCloseable
     }
 
     /**
-     * What came of a removal.
+     * The result of removing a node.
      *
-     * @param markets names of those that the node keeps, for then nothing is done.
-     * @param isKnown whether the group had ever heard of the node's files.
+     * @param markets the markets whose replica set still contains the node. If there are any, the node was not removed.
+     * @param isKnown whether the node had ever reported its files.
      */
     public record Removal(List<String> markets, boolean isKnown)
     {
     }
 
     /**
-     * Tells the group that a node is gone for good, so that it forgets what that has told of its files.
+     * Removes a node permanently, which deletes its file reports from the coordinators' state.
      *
-     * @param nodeId    of the node.
-     * @param timeoutNs to wait for the leader.
-     * @return what came of it; null when no leader answers.
+     * @param nodeId    the id of the node.
+     * @param timeoutNs the maximum time to wait until a majority has applied the removal.
+     * @return the result, or null on timeout.
      */
     public Removal remove(final int nodeId, final long timeoutNs)
     {
@@ -229,10 +228,10 @@ public final class CoordinatorInquiry implements AutoCloseable
     }
 
     /**
-     * Has all members write down what was decided, so that they start from there and not from the beginning of the log.
+     * Requests a Raft snapshot on all coordinators, so that a restart need not replay the log before it.
      *
-     * @param timeoutNs to wait for the leader.
-     * @return whether it has begun.
+     * @param timeoutNs the maximum time to wait for the leader.
+     * @return whether the leader has started the snapshot.
      */
     public boolean snapshot(final long timeoutNs)
     {

@@ -36,8 +36,8 @@ import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.SystemNanoClock;
 
 /**
- * A member from one start to the next: Aeron Cluster with a media driver and an archive of its own, opened in this order and
- * closed in the reverse one.
+ * One incarnation of a coordinator, from start to close. Opens a dedicated media driver, an archive and Aeron Cluster, in that
+ * order, and closes them in reverse order.
  */
 final class CoordinatorLife implements AutoCloseable
 {
@@ -56,12 +56,14 @@ final class CoordinatorLife implements AutoCloseable
     private volatile boolean isClosing;
 
     /**
-     * @param members      of the group.
-     * @param self         who lives.
-     * @param directory    of this member.
-     * @param drivers      starts its media driver.
-     * @param errorHandler gets what Aeron reports, on any thread.
-     * @param onEnd        told, on one of its threads, that it has ended by itself and must be closed.
+     * Creates an incarnation without starting it.
+     *
+     * @param members      all coordinators.
+     * @param self         the local coordinator.
+     * @param directory    its data directory.
+     * @param drivers      launches its media driver.
+     * @param errorHandler receives errors on any thread.
+     * @param onEnd        called on one of the incarnation's threads if it terminates unexpectedly. It must then be closed.
      */
     CoordinatorLife(
         final GroupMembers members,
@@ -81,12 +83,12 @@ final class CoordinatorLife implements AutoCloseable
     }
 
     /**
-     * Starts it, once.
+     * Starts all components. May be called only once.
      *
-     * @param clock    of all its parts.
-     * @param listener hears, on one of its threads, when it has found no leader for some seconds.
-     * @param watch    looks whether it stays out of a group that has one.
-     * @param isToEnd  whether to wait for others no longer.
+     * @param clock    the clock for all components.
+     * @param listener notified, on one of the incarnation's threads, when no leader has been reachable for several seconds.
+     * @param watch    detects a failure to join a cluster that has a leader.
+     * @param isToEnd  returns true to stop waiting for other coordinators.
      */
     void start(
         final EpochClock clock, final CoordinatorLog.Listener listener, final OutsideWatch watch, final BooleanSupplier isToEnd)
@@ -102,7 +104,8 @@ final class CoordinatorLife implements AutoCloseable
         final Aeron aeron = streams.aeron();
         final Archive archive = opened(Archive.launch(parts.archive()));
         new Comeback(members, self, directory, parts, aeron).prepare(CoordinatorParts.HEARTBEAT_TIMEOUT_NS, isToEnd);
-        // In a former life it may have followed a leader that relies on that, or, with a lost disk, have voted for another one.
+        // Wait for one leader timeout before voting. A leader's lease may depend on the previous incarnation, and after a disk
+        // loss this coordinator has no record of a vote that it may just have cast.
         LockSupport.parkNanos(startNs + CoordinatorParts.HEARTBEAT_TIMEOUT_NS - System.nanoTime());
         final ConsensusModule.Context module = parts.consensusModule(this::end);
         opened(ConsensusModule.launch(module));
@@ -167,13 +170,13 @@ final class CoordinatorLife implements AutoCloseable
         return null == state || (!state.isClosed() && ElectionState.CLOSED.code() != state.get());
     }
 
-    /** A leader that steps down says so there before any other member can notice. */
+    /** Returns whether this is the leader. A leader that steps down updates these counters before any follower can notice. */
     private boolean isLeader()
     {
         return !isElecting() && !role.isClosed() && Cluster.Role.LEADER.code() == role.get();
     }
 
-    /** Aeron would go on with the others, as if all were well. */
+    /** Terminates the coordinator after one of its threads has died. Aeron would otherwise keep running the other threads. */
     private void die(final Error cause, final Path memory)
     {
         onError(new IllegalStateException("one of its threads has died of " + cause + "; that happens when " + memory +
@@ -196,7 +199,7 @@ final class CoordinatorLife implements AutoCloseable
         }
     }
 
-    /** Its parts complain of each other while they are closed. */
+    /** Forwards an error, except during shutdown, when the components report each other's disappearance. */
     private void onError(final Throwable error)
     {
         if (!isClosing)

@@ -24,22 +24,23 @@ import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.SystemNanoClock;
 
 /**
- * The group's log by way of Aeron Cluster: finds the leader from any member, and connects anew when it hears nothing. It has a
- * client of its own at the media driver, so that whoever shares that with it never waits for the group. Of one thread.
+ * The Aeron Cluster client through which commands are proposed to the coordinators. It finds the leader through any coordinator,
+ * and reconnects if responses stop. It uses its own Aeron client, so that other users of the media driver never wait for the
+ * coordinators. Not thread-safe.
  * <p>
- * While nobody proposes anything it has no session, for the driver would look at its sockets as often as at those that carry
- * appends. From time to time it looks whether the group is there.
+ * The session is closed while nothing is being proposed, because the driver would poll the session's sockets as often as those
+ * that carry appends. An idle client reconnects periodically to check that the coordinators are reachable.
  */
 public final class CoordinatorLog implements ReplicatedLog, AutoCloseable
 {
     private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(2);
     private static final long PAUSE_NS = TimeUnit.SECONDS.toNanos(1);
-    /** The other members name a leader that has just died, until they elect the next one. */
+    /** Short, because followers redirect clients to a failed leader until they have elected a new one. */
     private static final long OPEN_TIMEOUT_NS = TimeUnit.MILLISECONDS.toNanos(300);
     private static final int LONGER_MAX = 5;
     private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long KEEP_ALIVE_NS = TimeUnit.SECONDS.toNanos(1);
-    /** An election is no loss. */
+    /** How long the leader must be unreachable before the listener is notified. Longer than an election. */
     private static final long LOSS_NS = TimeUnit.SECONDS.toNanos(3);
     private static final long REST_AFTER_NS = TimeUnit.SECONDS.toNanos(2);
     private static final long REST_NS = TimeUnit.SECONDS.toNanos(10);
@@ -65,7 +66,7 @@ public final class CoordinatorLog implements ReplicatedLog, AutoCloseable
     private long neededNs = clock.nanoTime();
     private long retryNs = clock.nanoTime();
     private long keepAliveNs;
-    /** Since when commands are sent and nothing is answered, and when the last one was. */
+    /** The send time of the first command since the last response. The next field is the send time of the latest command. */
     private long askingNs;
     private long askedNs;
     private boolean isAsking;
@@ -75,42 +76,48 @@ public final class CoordinatorLog implements ReplicatedLog, AutoCloseable
     private long reachedNs = clock.nanoTime();
     private NoCoordinatorException loss;
 
-    /** Hears, on the thread that polls, when the group is lost for some seconds, and when it is there again. */
+    /**
+     * Notified, on the polling thread, when no leader has been reachable for several seconds, and when one is reachable again.
+     */
     public interface Listener
     {
-        /** Does not want to know. */
+        /** A listener that ignores both events. */
         Listener NONE = new Listener()
         {
             @Override
             public void onLost(final NoCoordinatorException loss)
             {
-                // The caller sees it.
+                // The caller detects the failure by its own timeout.
             }
 
             @Override
             public void onFound(final NoCoordinatorException loss)
             {
-                // The same.
+                // No action needed.
             }
         };
 
         /**
-         * @param loss with the reason.
+         * Called once when no leader has been reachable for several seconds.
+         *
+         * @param loss describes the failure and its cause.
          */
         void onLost(NoCoordinatorException loss);
 
         /**
-         * @param loss that is over.
+         * Called when a leader is reachable again.
+         *
+         * @param loss the exception that was passed to {@link #onLost}.
          */
         void onFound(NoCoordinatorException loss);
     }
 
     /**
-     * Hears the members' answers at any port, which a firewall may not let in.
+     * Creates a client that receives responses on an ephemeral port, which a firewall may block.
      *
-     * @param members        of the group.
-     * @param aeronDirectory of the media driver to use.
-     * @param listener       hears when the group is lost.
+     * @param members        all coordinators.
+     * @param aeronDirectory the directory of the media driver to use.
+     * @param listener       notified when the coordinators become unreachable.
      */
     public CoordinatorLog(final GroupMembers members, final String aeronDirectory, final Listener listener)
     {
@@ -118,12 +125,14 @@ public final class CoordinatorLog implements ReplicatedLog, AutoCloseable
     }
 
     /**
-     * @param members        of the group.
-     * @param aeronDirectory of the media driver to use.
-     * @param answers        host and port where this process hears the members, which may be in use by other streams of that
-     *                       driver; without the host, the address by which they see this machine. When nothing comes there, it
-     *                       tries any port.
-     * @param listener       hears when the group is lost.
+     * Creates a client that receives responses on a given port.
+     *
+     * @param members        all coordinators.
+     * @param aeronDirectory the directory of the media driver to use.
+     * @param answers        the response endpoint, which other streams of the driver may share. It is {@code host:port}, or
+     *                       {@code :port} for the local address that routes to the coordinators. If no response arrives there,
+     *                       the client also tries an ephemeral port.
+     * @param listener       notified when the coordinators become unreachable.
      */
     public CoordinatorLog(
         final GroupMembers members, final String aeronDirectory, final String answers, final Listener listener)
@@ -145,7 +154,7 @@ public final class CoordinatorLog implements ReplicatedLog, AutoCloseable
         }
 
         final long nowNs = clock.nanoTime();
-        if (!isAsking || nowNs - askedNs > PAUSE_NS) // Not every command is answered.
+        if (!isAsking || nowNs - askedNs > PAUSE_NS) // Some commands have no response.
         {
             isAsking = true;
             askingNs = nowNs;
@@ -156,7 +165,7 @@ public final class CoordinatorLog implements ReplicatedLog, AutoCloseable
         return true;
     }
 
-    /** Whoever will propose something, and cannot wait for a session then, says so all the time. */
+    /** Keeps the session open, or opens it. Callers that must be able to propose without delay call this in every duty cycle. */
     void need()
     {
         neededNs = clock.nanoTime();
@@ -189,7 +198,7 @@ public final class CoordinatorLog implements ReplicatedLog, AutoCloseable
         {
             return null != session ? follow(nowNs) : null != opening ? open() : begin(nowNs);
         }
-        catch (final RuntimeException ex) // Of many kinds, by a client that has lost its driver, the group, or its way.
+        catch (final RuntimeException ex) // Various exceptions signal the loss of the driver, the coordinators or the route.
         {
             leave();
             retryNs = clock.nanoTime() + RETRY_NS;
@@ -205,20 +214,20 @@ public final class CoordinatorLog implements ReplicatedLog, AutoCloseable
     }
 
     /**
-     * @return the member that led the group when it was last asked, or null; also when it is none of those that are known.
+     * Returns the last known leader, or null if there is none or its id is not in the configured list.
      */
     public GroupMembers.Member leader()
     {
         return leader;
     }
 
-    /** Whether a leader has answered, and is still there as far as is known. */
+    /** Returns whether a session with a leader is open. */
     boolean isOpen()
     {
         return null != session;
     }
 
-    /** Asks one member with this client, which must live. */
+    /** Opens a status poller for one coordinator. It uses this object's Aeron client, which must be connected. */
     StateQuestion ask(final GroupMembers.Member member) throws IOException
     {
         final String host = hosts.get(member.id()).endpoint();
@@ -228,8 +237,8 @@ public final class CoordinatorLog implements ReplicatedLog, AutoCloseable
     }
 
     /**
-     * What the leader says of it comes back to {@link #hasBegunSnapshot}. One that leads no more says nothing: so it is asked
-     * again after a while.
+     * Asks the leader to take a Raft snapshot; {@link #hasBegunSnapshot} returns the result. A deposed leader does not respond,
+     * so a later call repeats the request after a timeout.
      */
     void requestSnapshot()
     {
@@ -250,7 +259,7 @@ public final class CoordinatorLog implements ReplicatedLog, AutoCloseable
     {
         if (nowNs - retryNs < 0)
         {
-            return null == driver ? 0 : driver.aeron().conductorAgentInvoker().invoke(); // Else the driver gives it up.
+            return null == driver ? 0 : driver.aeron().conductorAgentInvoker().invoke(); // Avoids a client timeout.
         }
 
         if (isResting)
@@ -287,15 +296,16 @@ public final class CoordinatorLog implements ReplicatedLog, AutoCloseable
         return 1;
     }
 
-    /** On a crowded machine it may take longer: so each round of tries gets more time. */
+    /** Returns the connect timeout, which doubles with each round of attempts to allow for an overloaded machine. */
     private long openTimeoutNs()
     {
         return OPEN_TIMEOUT_NS << Math.min(tryCount / (members.all().size() + 1), LONGER_MAX);
     }
 
     /**
-     * The first member that answers tells who leads. One that has lost the others answers too, and tells nothing: so after a try
-     * with all of them each is left out in turn.
+     * Returns the coordinators to contact in the next attempt. The first one to accept the connection must name the leader, but a
+     * coordinator that is partitioned from the others accepts it and never does. After an attempt with all coordinators, each is
+     * therefore omitted in turn.
      */
     private List<GroupMembers.Member> some()
     {
@@ -309,7 +319,7 @@ public final class CoordinatorLog implements ReplicatedLog, AutoCloseable
         return some;
     }
 
-    /** In numbers: the media driver would wait for the name service, and serve nobody meanwhile. */
+    /** Returns the ingress endpoints as IP addresses, because the media driver would block all its clients on a DNS lookup. */
     private List<String> endpoints(final List<GroupMembers.Member> some)
     {
         final List<String> endpoints = new ArrayList<>();
@@ -341,7 +351,7 @@ public final class CoordinatorLog implements ReplicatedLog, AutoCloseable
         return place.startsWith(":") ? ownHost(endpoints) + place : place;
     }
 
-    /** By which address of this machine the members can answer: the one from which the system would send to them. */
+    /** Returns the local address to which the coordinators can respond: the source address of the route to them. */
     private static String ownHost(final List<String> endpoints)
     {
         String own = "127.0.0.1";
@@ -354,7 +364,7 @@ public final class CoordinatorLog implements ReplicatedLog, AutoCloseable
             }
             catch (final IOException ignore)
             {
-                // No way to this one now.
+                // There is currently no route to this coordinator.
             }
         }
 
@@ -367,7 +377,7 @@ public final class CoordinatorLog implements ReplicatedLog, AutoCloseable
         session = opening.poll();
         if (null == session)
         {
-            return step == opening.step() ? 0 : 1; // There are many, and little time: whoever polls must not rest after each.
+            return step == opening.step() ? 0 : 1; // Each step counts as work, or idling would exceed the connect timeout.
         }
 
         opening = null;
@@ -423,7 +433,7 @@ public final class CoordinatorLog implements ReplicatedLog, AutoCloseable
             handler.onAnswer(buffer, offset, length);
         }
 
-        /** The leader refuses while it writes one. */
+        /** The leader rejects a snapshot request while it is taking a snapshot. */
         @Override
         public void onAdminResponse(
             final long clusterSessionId,

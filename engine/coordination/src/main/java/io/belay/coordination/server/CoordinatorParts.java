@@ -28,24 +28,27 @@ import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.SleepingMillisIdleStrategy;
 
 /**
- * How Aeron's parts of a member are configured. They all go by one steady clock, since Aeron Cluster goes by milliseconds in its
- * elections too: a wall clock that is set would depose a leader, or silence it.
+ * Builds the contexts of a coordinator's Aeron components. All components share one steady clock, because Aeron Cluster uses its
+ * millisecond clock for election timeouts: a step of the wall clock would depose a leader or suspend its heartbeats.
  */
 final class CoordinatorParts
 {
-    /** Of the log on disk: it cannot be changed where a group has run. */
+    /** The term length of the recorded log. It cannot be changed for an existing cluster. */
     static final int LOG_TERM_BYTES = 1 << 20;
     static final int SEGMENT_BYTES = 4 * LOG_TERM_BYTES;
     static final long HEARTBEAT_TIMEOUT_NS = TimeUnit.MILLISECONDS.toNanos(600);
 
-    /** A message may be an eighth of it. Each stream takes three of them in the end, in the machine's memory. */
+    /**
+     * The term length of all other streams. A message is limited to an eighth of it, and each stream uses up to three terms of
+     * memory.
+     */
     private static final int TERM_BYTES = 512 << 10;
     private static final long HEARTBEAT_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long ELECTION_TIMEOUT_NS = TimeUnit.MILLISECONDS.toNanos(150);
     private static final long ELECTION_STATUS_NS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final long CANVASS_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(5);
     private static final long OTHERS_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(2);
-    /** One for each node, one for each member, and those of commands. */
+    /** Allows for one session per node, one per coordinator, and those of command-line tools. */
     private static final int SESSIONS_MAX = 1_000;
 
     private final GroupMembers members;
@@ -53,7 +56,9 @@ final class CoordinatorParts
     private final CoordinatorDirectory directory;
     private final String aeronDirectory;
     private final File marks;
-    /** Where its archive hears all others, also what it asks them for: a firewall lets in no port that is not known before. */
+    /**
+     * The channel on which the archive receives all remote traffic, including responses, so that a firewall needs one known port.
+     */
     private final String own;
     private final EpochClock clock;
     private final Supplier<IdleStrategy> idleStrategies;
@@ -62,14 +67,16 @@ final class CoordinatorParts
     private final CoordinatorAuthorisation authorisation = new CoordinatorAuthorisation();
 
     /**
-     * @param members        of the group.
-     * @param self           whose parts they are.
-     * @param directory      of this member.
-     * @param aeronDirectory of its media driver.
-     * @param clock          steady milliseconds.
-     * @param idleStrategies of all threads.
-     * @param threads        to run on.
-     * @param errorHandler   gets what they report.
+     * Creates the factory for one incarnation of a coordinator.
+     *
+     * @param members        all coordinators.
+     * @param self           the local coordinator.
+     * @param directory      its data directory.
+     * @param aeronDirectory the directory of its media driver.
+     * @param clock          a steady millisecond clock.
+     * @param idleStrategies supplies an idle strategy for each thread.
+     * @param threads        creates the components' threads.
+     * @param errorHandler   receives the components' errors.
      */
     CoordinatorParts(
         final GroupMembers members,
@@ -85,7 +92,8 @@ final class CoordinatorParts
         this.self = self;
         this.directory = directory;
         this.aeronDirectory = aeronDirectory;
-        // A dead member's marks would keep the next one out for ten seconds. These go with the driver.
+        // The mark files of a killed coordinator would delay its restart by ten seconds. In the driver's directory they are
+        // deleted at each start.
         marks = new File(aeronDirectory, "marks");
         own = Channels.udp(self.archiveEndpoint());
         this.clock = clock;
@@ -98,7 +106,7 @@ final class CoordinatorParts
     {
         return new MediaDriver.Context()
             .aeronDirectoryName(aeronDirectory)
-            .dirDeleteOnStart(true) // The directory's lock is held here: who had it is dead.
+            .dirDeleteOnStart(true) // Safe: this process holds the data directory's lock, so the previous user is dead.
             .dirDeleteOnShutdown(true)
             .warnIfDirectoryExists(false)
             .threadingMode(ThreadingMode.SHARED)
@@ -118,7 +126,7 @@ final class CoordinatorParts
             .errorHandler(errorHandler);
     }
 
-    /** Of the client that the member's own work and its service share. */
+    /** Returns the context of the Aeron client that the coordinator's agents and the clustered service share. */
     Aeron.Context client()
     {
         return new Aeron.Context()
@@ -145,18 +153,19 @@ final class CoordinatorParts
             .idleStrategySupplier(idleStrategies)
             .epochClock(clock)
             .segmentFileLength(SEGMENT_BYTES)
-            .lowStorageSpaceThreshold(2 * SEGMENT_BYTES) // Else a member ends at an election with 128 MB left.
+            .lowStorageSpaceThreshold(2 * SEGMENT_BYTES) // By default, an election fails with 128 MB still free.
             .fileSyncLevel(1)
             .catalogFileSyncLevel(1)
-            .recordChecksum(Checksums.crc32c()) // Else a last entry across two pages may keep a killed member from starting.
+            // Without checksums, a last entry that spans two pages can prevent a restart after a kill.
+            .recordChecksum(Checksums.crc32c())
             .errorHandler(errorHandler);
     }
 
-    /** Of a client of the own archive. */
+    /** Returns the context for a client of the local archive. */
     AeronArchive.Context archiveClient(final Aeron aeron)
     {
         return new AeronArchive.Context()
-            .aeron(aeron) // Else it would make one that goes by the wall clock.
+            .aeron(aeron) // Otherwise the archive client creates an Aeron client that uses the wall clock.
             .ownsAeronClient(false)
             .errorHandler(errorHandler)
             .credentialsSupplier(authorisation)
@@ -164,7 +173,7 @@ final class CoordinatorParts
             .controlResponseChannel("aeron:ipc");
     }
 
-    /** Of a client of another member's archive, but for where that is. */
+    /** Returns the context for a client of another coordinator's archive. The caller sets the request endpoint. */
     AeronArchive.Context othersArchiveClient(final Aeron aeron)
     {
         return new AeronArchive.Context()
@@ -225,7 +234,10 @@ final class CoordinatorParts
             .errorHandler(errorHandler);
     }
 
-    /** Aeron's own hook is not told when a part ends while it starts, and else before the reason is said. */
+    /**
+     * Returns a factory whose threads run the callback when their agent exits. Aeron's termination hook is not called if a
+     * component fails during startup, and is otherwise called before the error has been reported.
+     */
     private ThreadFactory telling(final Runnable onEnd)
     {
         return (agent) -> threads.newThread(() ->

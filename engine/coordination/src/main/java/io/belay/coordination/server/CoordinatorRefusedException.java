@@ -1,6 +1,6 @@
 package io.belay.coordination.server;
 
-/** A member cannot run here as configured: its directory or a port is in use, or belongs to another one. */
+/** Thrown if a coordinator cannot start, for example because its directory or a port is in use, or the directory is another's. */
 public final class CoordinatorRefusedException extends RuntimeException
 {
     private static final long serialVersionUID = 1L;

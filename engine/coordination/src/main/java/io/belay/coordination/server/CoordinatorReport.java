@@ -12,21 +12,21 @@ import io.belay.transport.CncFile;
 import org.agrona.concurrent.status.CountersReader;
 
 /**
- * The state of a coordinator as another process on its machine sees it. Reading it sends no message and changes no file.
+ * The state of a coordinator as observed by another process on the same host. Reading it sends no message and changes no file.
  *
- * @param name      of the coordinator, or of its directory if that cannot be read.
- * @param isRunning whether a process is known to hold its directory.
- * @param role      in the Raft cluster.
- * @param startMs   when its media driver started, in milliseconds since 1970; 0 if the role is unknown.
+ * @param name      the name of the coordinator, or of its directory if the name cannot be read.
+ * @param isRunning whether a process is known to hold the directory's lock.
+ * @param role      the coordinator's role in the Raft cluster.
+ * @param startMs   the start time of its media driver, in milliseconds since 1970; 0 if the role is unknown.
  */
 public record CoordinatorReport(String name, boolean isRunning, Role role, long startMs)
 {
-    /** What a coordinator is doing. */
+    /** The Raft role of a coordinator. */
     public enum Role
     {
-        /** It is not running, or its counters cannot be read. */
+        /** The coordinator is not running, or its counters cannot be read. */
         UNKNOWN,
-        /** It is starting, catching up, or waiting for a majority. */
+        /** The coordinator is starting, catching up, or waiting for a majority. */
         ELECTING,
         FOLLOWER,
         LEADER
@@ -38,7 +38,7 @@ public record CoordinatorReport(String name, boolean isRunning, Role role, long 
         return CoordinatorDirectory.exists(directory);
     }
 
-    /** Reads the state of the coordinator that uses the directory. One that cannot be examined counts as not running. */
+    /** Reads the state of the coordinator that uses the directory. If the directory cannot be read, reports it as not running. */
     public static CoordinatorReport read(final Path directory)
     {
         try

@@ -9,13 +9,13 @@ import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.NanoClock;
 
 /**
- * Knows which members are away while the others decide: whoever loses one more must know that before. It asks the leader now and
- * then, and only while nobody waits for the group. Of the thread that polls the log.
+ * Tracks which coordinators are unreachable while the cluster still has a quorum, so that operators are warned before the next
+ * failure. Polls the leader periodically in the background. Runs on the thread that polls the log.
  */
 public final class CoordinatorReserve implements Agent
 {
     private static final long INTERVAL_NS = TimeUnit.SECONDS.toNanos(10);
-    /** What the leader has asked of the members they have said by then. */
+    /** The time that followers have to report that they have applied the leader's read barrier. */
     private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(1);
     private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(3);
 
@@ -28,9 +28,11 @@ public final class CoordinatorReserve implements Agent
     private int away;
 
     /**
-     * @param members of the group.
-     * @param log     by which it is reached.
-     * @param clock   monotonic time.
+     * Creates the monitor.
+     *
+     * @param members all coordinators.
+     * @param log     the client through which the leader is reached.
+     * @param clock   a monotonic clock.
      */
     public CoordinatorReserve(final GroupMembers members, final CoordinatorLog log, final NanoClock clock)
     {
@@ -41,7 +43,7 @@ public final class CoordinatorReserve implements Agent
     }
 
     /**
-     * @return the members that take no part, a bit for each id; none while that is not known.
+     * Returns a bit set, by member id, of the coordinators that are not participating. Returns 0 until this is known.
      */
     public int away()
     {
@@ -63,7 +65,7 @@ public final class CoordinatorReserve implements Agent
             question = ask();
         }
 
-        return 0; // Nobody waits for it: the thread may sleep in between.
+        return 0; // Background work: let the thread sleep.
     }
 
     private StateQuestion ask()
@@ -74,7 +76,7 @@ public final class CoordinatorReserve implements Agent
         }
         catch (final IOException | RuntimeException ex)
         {
-            return null; // The log says what is wrong with the way there.
+            return null; // The log client reports connection failures.
         }
     }
 
@@ -93,7 +95,7 @@ public final class CoordinatorReserve implements Agent
         }
         else if (nowNs - lookNs + INTERVAL_NS > TIMEOUT_NS)
         {
-            end(); // It leads no more, or is of an earlier version.
+            end(); // The coordinator has lost its leadership, or runs an earlier release.
         }
     }
 

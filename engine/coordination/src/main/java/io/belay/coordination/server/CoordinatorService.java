@@ -18,12 +18,15 @@ import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.IdleStrategy;
 
-/** Carries out what the group's log says, at each member, and answers who asked. Of the service's thread. */
+/**
+ * The clustered service of a coordinator: applies each log entry to the {@link CoordinationState} and sends the response to the
+ * client. Runs on the service container's thread, except where noted.
+ */
 final class CoordinatorService implements ClusteredService
 {
-    /** An asker whose stream is full asks again; the group must not wait for it. */
+    /** The cluster must not wait for a back-pressured client, which will retry its request. */
     private static final int ANSWER_TRIES = 3;
-    /** For so long each thread of the member that looks sees that there was a question; it looks often from then on. */
+    /** How long a request counts as recent. Long enough for every idle thread to notice it and start polling more often. */
     private static final long QUESTION_NS = 100_000_000;
 
     private final int memberId;
@@ -40,9 +43,11 @@ final class CoordinatorService implements ClusteredService
     private volatile long askedNs = System.nanoTime() - QUESTION_NS;
 
     /**
-     * @param memberId    of this member.
-     * @param memberCount of the group.
-     * @param onAwaited   told when some node waits to hear how far this member is.
+     * Creates the service with an empty state.
+     *
+     * @param memberId    the id of the local coordinator.
+     * @param memberCount the number of coordinators.
+     * @param onAwaited   called when the local coordinator should report its applied position.
      */
     CoordinatorService(final int memberId, final int memberCount, final Runnable onAwaited)
     {
@@ -51,25 +56,25 @@ final class CoordinatorService implements ClusteredService
         state = new CoordinationState(memberCount);
     }
 
-    /** Where this member is, while some node waits to hear that; else null. For any thread. */
+    /** Returns the applied position if it needs to be reported, otherwise null. Thread-safe. */
     Place awaited()
     {
         return awaited;
     }
 
-    /** Up to where this member has carried out the log. For any thread. */
+    /** Returns the log position of the last applied command. Thread-safe. */
     long position()
     {
         return position;
     }
 
-    /** Where the newest snapshot stands in the log. For any thread. */
+    /** Returns the log position of the newest snapshot. Thread-safe. */
     long snapshotPosition()
     {
         return snapshotPosition;
     }
 
-    /** What this member knows itself, whoever leads. For any thread; the group waits for it. */
+    /** Reads the local state, which may be stale. Thread-safe; commands are not applied while the function runs. */
     int read(final ToIntFunction<CoordinationState> question)
     {
         synchronized (state)
@@ -78,7 +83,7 @@ final class CoordinatorService implements ClusteredService
         }
     }
 
-    /** Whether somebody has asked or told the group something just now. For any thread. */
+    /** Returns whether a command was applied recently. Thread-safe. */
     boolean isAsked()
     {
         return System.nanoTime() - askedNs < QUESTION_NS;
@@ -97,7 +102,7 @@ final class CoordinatorService implements ClusteredService
         }
     }
 
-    /** It comes in pieces, as it may be longer than a message. */
+    /** Restores the state from a snapshot, which is split into chunks because it may exceed the maximum message length. */
     private void restore(final Image snapshot)
     {
         final ExpandableArrayBuffer whole = new ExpandableArrayBuffer();
@@ -149,7 +154,9 @@ final class CoordinatorService implements ClusteredService
         snapshotPosition = cluster.logPosition();
     }
 
-    /** The term in which a leader wrote this stands before it in the log, so it is the same whoever reads it, and when. */
+    /**
+     * Takes the term from the entry's session header, so that the result is the same on every coordinator and in every replay.
+     */
     @Override
     public void onSessionMessage(
         final ClientSession client,
@@ -193,37 +200,37 @@ final class CoordinatorService implements ClusteredService
         }
         catch (final IllegalArgumentException ignore)
         {
-            // Longer than a message can be in the stream that the asker has asked for.
+            // The response exceeds the maximum message length of the channel that the client chose.
         }
     }
 
     @Override
     public void onSessionOpen(final ClientSession client, final long timestamp)
     {
-        // Whoever asks is answered.
+        // Sessions have no state.
     }
 
     @Override
     public void onSessionClose(final ClientSession client, final long timestamp, final CloseReason closeReason)
     {
-        // What a node has taken it keeps: it may be alone.
+        // A permit outlives the session, because its holder may be running at W=1.
     }
 
     @Override
     public void onTimerEvent(final long correlationId, final long timestamp)
     {
-        // The group sets none.
+        // The service schedules no timers.
     }
 
     @Override
     public void onRoleChange(final Cluster.Role newRole)
     {
-        // Its module knows that earlier.
+        // The role is read from the consensus module's counters, which change earlier.
     }
 
     @Override
     public void onTerminate(final Cluster cluster)
     {
-        // All is in the log.
+        // All state can be recovered from the log.
     }
 }

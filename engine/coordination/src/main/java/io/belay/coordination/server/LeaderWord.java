@@ -22,13 +22,14 @@ import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 
 /**
- * What the group's leader says to a member that does not run yet. It is asked as Aeron Cluster's members ask each other, which it
- * answers also when too few are there to decide anything.
+ * The leader's description of its log, obtained by a coordinator whose consensus module is not running yet. The request is Aeron
+ * Cluster's own canvass message, to which a leader responds even if it lacks a quorum.
  *
- * @param leaderId    of the member that leads.
- * @param recordingId of the log in its archive.
- * @param logEnd      where a later leader's log went on from a term: what comes after that is of no worth.
- * @param committed   up to where most members have stored the leader's log.
+ * @param leaderId    the member id of the leader.
+ * @param recordingId the id of the log's recording in the leader's archive.
+ * @param logEnd      the position at which the requester's last term ends in the leader's log, or {@link Long#MAX_VALUE} if that
+ *                    term is current. The requester's entries beyond this position have diverged.
+ * @param committed   the leader's commit position.
  */
 record LeaderWord(int leaderId, long recordingId, long logEnd, long committed)
 {
@@ -37,14 +38,14 @@ record LeaderWord(int leaderId, long recordingId, long logEnd, long committed)
     private static final int ANSWER_COUNT_MAX = 10;
 
     /**
-     * Asks all others.
+     * Canvasses all other coordinators, and blocks until the leader responds.
      *
-     * @param members        of the group.
-     * @param self           who asks, and does not run.
-     * @param term           newest one in its log, or -1.
-     * @param aeronDirectory of its media driver.
-     * @param patienceNs     how long to wait.
-     * @return what was answered, or null when nobody leads.
+     * @param members        all coordinators.
+     * @param self           the local coordinator, whose consensus module must not be running.
+     * @param term           the newest term in the local log, or -1 if there is none.
+     * @param aeronDirectory the directory of the local media driver.
+     * @param patienceNs     the maximum time to wait.
+     * @return the leader's response, or null on timeout.
      */
     static LeaderWord ask(
         final GroupMembers members,
@@ -56,7 +57,7 @@ record LeaderWord(int leaderId, long recordingId, long logEnd, long committed)
         final ExpandableArrayBuffer question = new ExpandableArrayBuffer();
         new CanvassPositionEncoder().wrapAndApplyHeader(question, 0, new MessageHeaderEncoder())
             .logLeadershipTermId(term)
-            .logPosition(0) // It would count what is said here.
+            .logPosition(0) // The leader would count a real position towards its quorum.
             .leadershipTermId(term)
             .followerMemberId(self.id())
             .protocolVersion(ConsensusModule.Configuration.PROTOCOL_SEMANTIC_VERSION);
@@ -89,7 +90,7 @@ record LeaderWord(int leaderId, long recordingId, long logEnd, long committed)
         }
         catch (final AeronException ignore)
         {
-            // Its host has no known address.
+            // The coordinator's host name cannot be resolved.
         }
     }
 
@@ -105,7 +106,7 @@ record LeaderWord(int leaderId, long recordingId, long logEnd, long committed)
             this.term = term;
         }
 
-        /** The others also say what is for the member that does not run. */
+        /** Ignores all other consensus messages that are addressed to the local coordinator. */
         boolean onMessage(final DirectBuffer buffer, final int offset, final int length, final int sourceId)
         {
             header.wrap(buffer, offset);

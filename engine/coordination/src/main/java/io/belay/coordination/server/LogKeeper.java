@@ -10,12 +10,15 @@ import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.NanoClock;
 
 /**
- * Keeps a member's log short: when enough has come since the newest snapshot, the leader asks for the next one; and with each new
- * one every member deletes what lies before the last one.
+ * Compacts a coordinator's Raft log. The leader requests a snapshot when the log has grown enough since the last one. After each
+ * snapshot, every coordinator purges the log and the snapshots that precede the previous snapshot.
  */
 final class LogKeeper implements Agent
 {
-    /** Some hundred thousand questions and decisions. A member that was away for less comes back by the log alone. */
+    /**
+     * The log growth that triggers a snapshot, on the order of 100,000 commands. A coordinator that has missed less than this
+     * catches up from the log alone.
+     */
     static final long LENGTH_BYTES = 16 << 20;
     private static final long REPEAT_NS = TimeUnit.SECONDS.toNanos(1);
     private static final long RETRY_NS = TimeUnit.SECONDS.toNanos(30);
@@ -27,16 +30,18 @@ final class LogKeeper implements Agent
     private final AeronArchive.Context context;
     private final NanoClock clock;
     private long lookNs;
-    /** The newest snapshot up to which old ones were deleted. */
+    /** The position of the newest snapshot for which the purge has been done. */
     private long tidied;
 
     /**
-     * @param service   of this member.
-     * @param log       of the group.
-     * @param isLeader  whether this member leads now.
-     * @param directory of this member.
-     * @param context   for its own archive.
-     * @param clock     monotonic time.
+     * Creates the compactor.
+     *
+     * @param service   the local coordinator's service.
+     * @param log       the client through which snapshots are requested.
+     * @param isLeader  returns whether the local coordinator is the leader.
+     * @param directory its data directory.
+     * @param context   the context for a client of its archive.
+     * @param clock     a monotonic clock.
      */
     LogKeeper(
         final CoordinatorService service,
@@ -72,7 +77,8 @@ final class LogKeeper implements Agent
 
         if (newest > tidied)
         {
-            lookNs = nowNs + RETRY_NS; // An archive that is in trouble must not hold up this thread again and again.
+            // If the purge throws, back off, so that a failing archive does not keep blocking this thread.
+            lookNs = nowNs + RETRY_NS;
             tidied = tidy();
         }
 
@@ -82,10 +88,10 @@ final class LogKeeper implements Agent
     }
 
     /**
-     * Keeps the last two snapshots, and the log from there on. The member's own list says which are whole: that the service has
-     * written one is not enough.
+     * Purges everything except the last two snapshots and the log from the older one onwards. Only snapshots that the recording
+     * log lists are complete; it is not enough that the service has written its part.
      *
-     * @return where the newest one stands in the log.
+     * @return the log position of the newest complete snapshot.
      */
     private long tidy()
     {
@@ -113,11 +119,11 @@ final class LogKeeper implements Agent
     {
         final long logId = entries.findLastTerm().recordingId;
         final long firstId = entries.entries().stream()
-            .filter((entry) -> isSnapshot(entry) && position <= entry.logPosition) // The newest may have been stored first.
+            .filter((entry) -> isSnapshot(entry) && position <= entry.logPosition) // Recording ids may not follow log order.
             .mapToLong((entry) -> entry.recordingId).min().orElseThrow();
         try (AeronArchive archive = AeronArchive.connect(context.clone()))
         {
-            // Also those that have come to nothing, which no list names.
+            // This includes recordings of failed snapshots, which the recording log does not list.
             Comeback.recordings(archive).stream().filter((id) -> id < firstId && id != logId).forEach(archive::purgeRecording);
             final long begin = archive.getStartPosition(logId);
             final long newBegin =

@@ -2,7 +2,7 @@ package io.belay.coordination.server;
 
 import io.belay.coordination.cluster.GroupMembers;
 
-/** No leader of the group answers: more than half of its members are away, or this machine has lost them. */
+/** Signals that no Raft leader responds: a majority of the coordinators is down, or unreachable from this host. */
 public final class NoCoordinatorException extends RuntimeException
 {
     private static final long serialVersionUID = 1L;

@@ -7,12 +7,13 @@ import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.NanoClock;
 
 /**
- * Notices when a member stays out of a group that has a leader. When it started there may have been none yet to tell what it
- * lacks, and Aeron Cluster would try the same for ever. It outlasts the member's lives, one after the other.
+ * Detects that the local coordinator fails to join a cluster that has a leader. This happens if no leader was available to
+ * {@link Comeback} at startup; Aeron Cluster would then retry the same failing catch-up forever. One instance serves all
+ * incarnations of the coordinator, so that its back-off survives restarts.
  */
 final class OutsideWatch implements Agent
 {
-    /** To join takes a second or two, and several on a crowded machine: so each try gets more time than the last one. */
+    /** The initial timeout. Joining takes a second or two, and longer on an overloaded machine, so each restart doubles it. */
     static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(5);
     private static final long PATIENCE_NS_MAX = TimeUnit.MINUTES.toNanos(2);
 
@@ -24,8 +25,10 @@ final class OutsideWatch implements Agent
     private long outsideNs;
 
     /**
-     * @param onOutside told on the thread that looks.
-     * @param clock     monotonic time.
+     * Creates the watchdog.
+     *
+     * @param onOutside called on the agent's thread when the timeout expires.
+     * @param clock     a monotonic clock.
      */
     OutsideWatch(final Runnable onOutside, final NanoClock clock)
     {
@@ -34,11 +37,11 @@ final class OutsideWatch implements Agent
     }
 
     /**
-     * The next life.
+     * Attaches the watchdog to a new incarnation and restarts its timer.
      *
-     * @param takesPart whether the member follows the leader, or leads.
-     * @param hasLeader whether a leader answers.
-     * @return this, to run in it.
+     * @param takesPart returns whether the local coordinator is a follower or the leader.
+     * @param hasLeader returns whether a leader is reachable.
+     * @return this agent, to be run by the incarnation.
      */
     Agent of(final BooleanSupplier takesPart, final BooleanSupplier hasLeader)
     {

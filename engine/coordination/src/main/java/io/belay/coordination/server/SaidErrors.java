@@ -5,7 +5,9 @@ import java.util.Set;
 
 import org.agrona.ErrorHandler;
 
-/** Hands on one error of each kind: Aeron repeats itself, in texts that differ by a number. For any thread. */
+/**
+ * Forwards only the first error of each kind, because Aeron repeats errors with texts that differ only in numbers. Thread-safe.
+ */
 final class SaidErrors implements ErrorHandler
 {
     private static final int SAID_MAX = 256;
@@ -31,7 +33,7 @@ final class SaidErrors implements ErrorHandler
     {
         if (SAID_MAX == said.size())
         {
-            said.clear(); // Rather say something again than be silent about what is new.
+            said.clear(); // Repeating an error is better than suppressing a new one.
         }
 
         return said.add(kind);

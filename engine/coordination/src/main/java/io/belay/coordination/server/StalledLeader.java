@@ -8,14 +8,14 @@ import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.NanoClock;
 
 /**
- * Notices when this member leads beside a disk that stands still. It can decide nothing then, and its signs of life keep the
- * others from choosing another leader, so it has to end.
+ * Detects that the local coordinator is the leader while its disk is stalled. Such a leader cannot commit, but its heartbeats
+ * prevent an election, so it must terminate.
  */
 final class StalledLeader implements Agent
 {
-    /** Longer than a shared disk takes for a sync, and than the archive takes from one sign of life to the next. */
+    /** Longer than an fsync on a shared disk, and longer than the interval between the archive's activity updates. */
     static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(3);
-    /** What passes between two looks counts as no more: this process was not run. */
+    /** The maximum time counted between two checks, so that a pause of this process is not mistaken for a disk stall. */
     private static final long STEP_NS_MAX = TimeUnit.MILLISECONDS.toNanos(250);
 
     private final LongSupplier archiveSigns;
@@ -28,10 +28,13 @@ final class StalledLeader implements Agent
     private boolean isTold;
 
     /**
-     * @param archiveSigns another number whenever the archive, whose one thread waits for the disk, says that it lives.
-     * @param isLeader     whether this member leads now.
-     * @param onStalled    told once, on the thread that looks.
-     * @param clock        monotonic time.
+     * Creates the detector.
+     *
+     * @param archiveSigns returns the archive's activity timestamp, which stops changing while its only thread blocks on the
+     *                     disk.
+     * @param isLeader     returns whether the local coordinator is the leader.
+     * @param onStalled    called at most once, on the agent's thread.
+     * @param clock        a monotonic clock.
      */
     StalledLeader(
         final LongSupplier archiveSigns, final BooleanSupplier isLeader, final Runnable onStalled, final NanoClock clock)

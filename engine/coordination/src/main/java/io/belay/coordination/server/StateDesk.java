@@ -19,8 +19,8 @@ import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.SystemNanoClock;
 
 /**
- * Tells those who ask what this member knows: where it leads, all that the group has decided; else at once, for nobody else may
- * be left to ask.
+ * Serves a coordinator's state to status clients. The leader serves linearizable reads. Any other coordinator responds at once
+ * with its possibly stale state, because it may be the only one that is reachable.
  */
 final class StateDesk implements Agent
 {
@@ -39,13 +39,16 @@ final class StateDesk implements Agent
     private long markId;
 
     /**
-     * @param service  of this member.
-     * @param log      of the group, which somebody else polls.
-     * @param self     this member.
-     * @param isLeader whether it leads now, as far as it knows.
-     * @param reads    that tell when the local state is current.
-     * @param streams  of a client with a thread of its own: the one that asks here may be held up for longer than a driver waits.
-     * @param secrets  that this member's media driver accepts; null if unknown.
+     * Creates the agent and opens its request stream.
+     *
+     * @param service  the local coordinator's service.
+     * @param log      the client for proposing read barriers. Another agent polls it.
+     * @param self     the local coordinator.
+     * @param isLeader returns whether the local coordinator believes that it is the leader.
+     * @param reads    determines when the local state is current.
+     * @param streams  must belong to an Aeron client with its own conductor thread, because this agent's thread can block for
+     *                 longer than the driver's client timeout.
+     * @param secrets  returns the secrets that the local media driver accepts, or null if they are unknown.
      */
     StateDesk(
         final CoordinatorService service,
@@ -71,8 +74,8 @@ final class StateDesk implements Agent
     }
 
     /**
-     * Who listens for several members at one port tells them apart by the session. Those of another group, which the command
-     * before has asked, may be on the same machine, but at other ports.
+     * Returns the Aeron session id of a coordinator's responses, by which a client distinguishes coordinators on one port. The id
+     * includes the port, because the previous command may have queried another cluster on the same host.
      */
     static int answerSession(final GroupMembers.Member member)
     {
@@ -85,7 +88,7 @@ final class StateDesk implements Agent
         return server.doWork();
     }
 
-    /** A leader answers only once it knows that its state is current. */
+    /** Writes the state. On the leader, returns null and proposes a read barrier if the state is not known to be current. */
     private StatusServer.Status writeState(final MutableDirectBuffer target, final long requestedNs)
     {
         final int length = service.read((known) ->
@@ -105,7 +108,7 @@ final class StateDesk implements Agent
         return new StatusServer.Status(length, isCurrent, null == log.leader() ? "" : log.leader().name());
     }
 
-    /** All who wait share one. */
+    /** Proposes a read barrier, which all waiting requests share. */
     private void mark()
     {
         final long nowNs = System.nanoTime();

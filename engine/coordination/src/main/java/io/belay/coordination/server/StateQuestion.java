@@ -24,17 +24,20 @@ import io.belay.transport.SourceListener;
 import org.agrona.CloseHelper;
 
 /**
- * Asks one member what it knows, again and again. The answers come to a port that firewalls may know, and to any other one:
- * somebody else may use the first, and there a member of an earlier version is not told from the others. Of one thread.
+ * Polls one coordinator for its state. Responses are requested both on a fixed port, which firewalls can allow, and on an
+ * ephemeral port. The latter is needed because the fixed port may be in use, and because coordinators of earlier releases cannot
+ * be distinguished on it. Not thread-safe.
  */
 final class StateQuestion implements AutoCloseable
 {
-    /** The caller may be waiting for a change, so an answer is soon followed by another request. */
+    /** The delay between a response and the next request. Short, because the caller may be waiting for a change. */
     private static final long REFRESH_NS = TimeUnit.MILLISECONDS.toNanos(10);
 
     private final GroupMembers.Member member;
     private final CoordinationState state;
-    /** Its archive listens also while the member does not run yet. */
+    /**
+     * A stream to the coordinator's archive that tests reachability. The archive listens even while the coordinator is starting.
+     */
     private final OutboundStream door;
     private final OutboundStream questions;
     private final List<Place> places = new ArrayList<>();
@@ -43,18 +46,20 @@ final class StateQuestion implements AutoCloseable
     private boolean isCurrent;
     private String leaderName = "";
 
-    /** The stream of one port, and the request that names it. */
+    /** The response stream on one port, and the request that names that port. */
     private record Place(InboundStream replies, StatusRequest request)
     {
     }
 
     /**
-     * @param member      to ask.
-     * @param endpoint    of its archive.
-     * @param memberCount of the group.
-     * @param streams     to ask with.
-     * @param answers     port that firewalls may know, behind a colon; with a host where other streams listen there, too.
-     * @throws IOException when there is no way to it.
+     * Opens the streams to one coordinator.
+     *
+     * @param member      the coordinator to poll.
+     * @param endpoint    the endpoint of its archive.
+     * @param memberCount the number of coordinators.
+     * @param streams     opens the streams.
+     * @param answers     the fixed response port as {@code :port}, or as {@code host:port} if other streams share that endpoint.
+     * @throws IOException if there is no route to the coordinator.
      */
     StateQuestion(
         final GroupMembers.Member member,
@@ -96,11 +101,11 @@ final class StateQuestion implements AutoCloseable
         }
         catch (final AeronException ignore)
         {
-            // Somebody else uses that port.
+            // The fixed port is in use, so only the ephemeral port is used.
         }
     }
 
-    /** For another look, by the same streams: what was answered before counts no more. */
+    /** Starts a new query on the same streams, and discards earlier responses. */
     void begin()
     {
         places.forEach(this::poll);
@@ -158,19 +163,19 @@ final class StateQuestion implements AutoCloseable
         return isAnswered;
     }
 
-    /** Whether it leads, and has told all that the group had decided. */
+    /** Returns whether the last response was a linearizable read from the leader. */
     boolean isCurrent()
     {
         return isCurrent;
     }
 
-    /** As it knows it; empty for nobody. */
+    /** Returns the name of the leader according to this coordinator, or an empty string if it knows none. */
     String leaderName()
     {
         return leaderName;
     }
 
-    /** Returns null if the member has not told them. */
+    /** Returns the secrets that the coordinator accepts, or null if it has not reported them. */
     AcceptedSecrets secrets()
     {
         return places.stream().map((place) -> place.request.secrets()).filter(Objects::nonNull).findFirst().orElse(null);

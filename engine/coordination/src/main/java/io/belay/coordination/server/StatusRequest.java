@@ -17,10 +17,10 @@ import io.belay.wire.Entry;
 import io.belay.wire.MessageGuard;
 import org.agrona.ExpandableArrayBuffer;
 
-/** Asks one {@link StatusServer} for its status, and assembles the parts that come to one endpoint. Not thread-safe. */
+/** Requests the status from one {@link StatusServer}, and reassembles the parts that arrive at one endpoint. Not thread-safe. */
 public final class StatusRequest
 {
-    /** Follows the client's own address. Firewalls may be configured for it. */
+    /** The fixed response port, which is appended to the client's address. Firewall rules may depend on it. */
     public static final String ANSWER_PORT = ":20126";
 
     private static final int STATUS_BYTES_MAX = 64 << 20;
@@ -33,7 +33,12 @@ public final class StatusRequest
     private int statusLength;
     private AcceptedSecrets secrets;
 
-    /** @param requests to the server; the caller closes it. */
+    /**
+     * Encodes the request.
+     *
+     * @param requests      the stream to the server. The caller closes it.
+     * @param replyEndpoint the endpoint to which the server sends its response.
+     */
     public StatusRequest(final OutboundStream requests, final String replyEndpoint)
     {
         this.requests = requests;
@@ -42,10 +47,10 @@ public final class StatusRequest
     }
 
     /**
-     * Hands over what has arrived.
+     * Delivers the messages that have arrived.
      *
-     * @param onPart    gets each part, with the name that it carries: of the node, or of the coordinators' leader.
-     * @param onSecrets gets the name of a server and the secrets that it accepts, which are null if they cannot be parsed.
+     * @param onPart    receives each part and the name that it carries, which is that of the node or of the coordinators' leader.
+     * @param onSecrets receives the name of a server and the secrets that it accepts, which are null if they cannot be parsed.
      */
     public static void poll(
         final InboundStream replies,
@@ -75,13 +80,13 @@ public final class StatusRequest
         }, PARTS_MAX);
     }
 
-    /** Returns false if the stream has not accepted the request. */
+    /** Sends the request. Returns false if the stream did not accept it. */
     public boolean send()
     {
         return requests.offer(request, 0, requestLength);
     }
 
-    /** Takes a part from {@link #poll}. Returns true if it completes the status. A status with a gap is discarded. */
+    /** Adds a part from {@link #poll}. Returns true if the part completes the status. A status with a gap is discarded. */
     public boolean onPart(final StatePartDecoder part)
     {
         final long offset = part.partOffset();
@@ -98,7 +103,7 @@ public final class StatusRequest
         return statusLength == part.wholeLength();
     }
 
-    /** Takes the server's secrets from {@link #poll}. */
+    /** Stores the server's secrets from {@link #poll}. */
     public void onSecrets(final AcceptedSecrets accepted)
     {
         secrets = accepted;
@@ -116,13 +121,13 @@ public final class StatusRequest
         return statusLength;
     }
 
-    /** Returns the secrets that the server has told since {@link #forgetSecrets}, or null. */
+    /** Returns the secrets that the server has reported since {@link #forgetSecrets}, or null. */
     public AcceptedSecrets secrets()
     {
         return secrets;
     }
 
-    /** Discards the secrets of earlier answers. */
+    /** Discards the secrets of earlier responses. */
     public void forgetSecrets()
     {
         secrets = null;

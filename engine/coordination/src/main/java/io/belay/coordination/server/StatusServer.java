@@ -26,7 +26,10 @@ import org.agrona.ExpandableArrayBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.NanoClock;
 
-/** Answers each {@link StatusRequest} to a node or coordinator: its secrets, then its status in parts. Not thread-safe. */
+/**
+ * Serves each {@link StatusRequest} to a node or coordinator: sends the accepted secrets, then the status in parts. Not
+ * thread-safe.
+ */
 public final class StatusServer implements AutoCloseable
 {
     private static final int REQUESTS_MAX = 64;
@@ -65,7 +68,7 @@ public final class StatusServer implements AutoCloseable
     @FunctionalInterface
     public interface Source
     {
-        /** Writes the status at offset 0. Returns null if a request made at that time cannot be answered yet. */
+        /** Writes the status at offset 0. Returns null if a request made at the given time cannot be served yet. */
         Status write(MutableDirectBuffer target, long requestedNs);
     }
 
@@ -73,7 +76,7 @@ public final class StatusServer implements AutoCloseable
     {
         private final ExpandableArrayBuffer bytes = new ExpandableArrayBuffer();
         private boolean isOwed;
-        /** Null unless one is being sent. */
+        /** The status that is being sent, or null. */
         private Status status;
         private int sentLength;
 
@@ -84,10 +87,12 @@ public final class StatusServer implements AutoCloseable
     }
 
     /**
-     * @param name     of the node or coordinator.
-     * @param requests closed with the server.
+     * Creates the server.
+     *
+     * @param name     the name of the node or coordinator.
+     * @param requests the request stream, which is closed with the server.
      * @param streams  opens a stream to a client's endpoint.
-     * @param secrets  that its media driver accepts; returns null if they are unknown.
+     * @param secrets  returns the secrets that the local media driver accepts, or null if they are unknown.
      */
     public StatusServer(
         final String name,
@@ -108,7 +113,7 @@ public final class StatusServer implements AutoCloseable
         sessions = new SessionTable<>(limits.sessionsMax(), limits.timeoutNs());
     }
 
-    /** Takes requests and sends what is owed. Returns the number of requests and parts. */
+    /** Polls for requests and sends pending responses. Returns the number of requests received and parts sent. */
     public int doWork()
     {
         int work = requests.poll(onRequest, REQUESTS_MAX);
@@ -122,7 +127,7 @@ public final class StatusServer implements AutoCloseable
         return work;
     }
 
-    /** Returns whether a request that is younger than this still awaits its answer. */
+    /** Returns whether a request that is younger than the given age still awaits its response. */
     public boolean owesAnswer(final long ageNs)
     {
         for (int i = 0; i < sessions.size(); i++)

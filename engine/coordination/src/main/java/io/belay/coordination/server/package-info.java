@@ -1,13 +1,15 @@
 /**
- * The coordinators as processes on Aeron Cluster, and their client.
+ * The coordinator processes, which run on Aeron Cluster, and their clients.
  * <p>
- * Where to begin: {@link io.belay.coordination.server.Coordinator} runs one of them, and
- * {@link io.belay.coordination.server.CoordinatorLog} is the client. What they decide is in the parent package, which does not
- * use Aeron.
+ * Begin reading at {@link io.belay.coordination.server.Coordinator}, which runs one coordinator, and
+ * {@link io.belay.coordination.server.CoordinatorLog}, the client. The state machine is in the parent package, which does not use
+ * Aeron.
  * <p>
- * Each member forces what it stores to its disk before it counts. Still Aeron Cluster may answer a command and lose it, when
- * two leaders die one after the other: it takes the length of an old log for a copy of the new one. So a member cuts its own
- * before it comes back ({@code Comeback}). One that was merely paused does not: so members tell how far they have carried out the
- * log ({@code AppliedReport}), and a node uses a right only when most of them have it.
+ * A coordinator fsyncs a log entry before the entry counts towards a majority. Even so, Aeron Cluster can respond to a command
+ * and then lose it if two leaders fail in succession, because a leader can mistake the length of a follower's log from an earlier
+ * term for replication of its own entries. There are two defences. A restarting coordinator truncates its diverged log before it
+ * rejoins ({@link io.belay.coordination.server.Comeback}). That does not cover a coordinator that was only paused, so
+ * coordinators also report their applied position ({@link io.belay.coordination.server.AppliedReport}), and a node uses a permit
+ * only after a majority has applied the grant.
  */
 package io.belay.coordination.server;

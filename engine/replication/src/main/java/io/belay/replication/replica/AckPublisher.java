@@ -23,11 +23,11 @@ import org.agrona.concurrent.UnsafeBuffer;
 import java.util.function.Consumer;
 
 /**
- * Encodes what a replica sends to owners, each on the ack stream to its node.
+ * Encodes a replica's messages to owners, and sends each on the ack stream to the owner's node.
  */
 public final class AckPublisher implements ReplicaOutput
 {
-    /** Of one; those of one sync stand one behind the other in a message, when the owner reads that. */
+    /** The length of one ack. The acks of one fsync are concatenated into one message if the owner supports that. */
     public static final int ACK_LENGTH = MessageHeaderEncoder.ENCODED_LENGTH + WalFrameAckEncoder.BLOCK_LENGTH;
 
     private static final int ACKS_MAX = 64;
@@ -45,14 +45,14 @@ public final class AckPublisher implements ReplicaOutput
     private final FeatureHeartbeatEncoder featureHeartbeat = new FeatureHeartbeatEncoder();
     private long ownHeldCount;
 
-    /** A node that owns markets, and the acks that gather for it. */
+    /** A node that owns markets, and the batch of acks that is being built for it. */
     private static final class Owner
     {
         private final OutboundStream stream;
         private final UnsafeBuffer acks = new UnsafeBuffer(new byte[ACKS_MAX * ACK_LENGTH]);
         private final ReplicaMarket[] markets = new ReplicaMarket[ACKS_MAX];
         private int ackCount;
-        /** The process there that reads several acks in one message; 0 for none that has said so. */
+        /** The owner incarnation that has announced support for batched acks, or 0 if none has. */
         private long gatheringInstance;
 
         Owner(final OutboundStream stream)
@@ -60,7 +60,7 @@ public final class AckPublisher implements ReplicaOutput
             this.stream = stream;
         }
 
-        /** True when none is left. */
+        /** Sends the batched acks. Returns true if none remain. */
         boolean sendAcks()
         {
             if (ackCount > 0 && stream.offer(acks, 0, ackCount * ACK_LENGTH))
@@ -83,7 +83,7 @@ public final class AckPublisher implements ReplicaOutput
         owners.put(ownerNodeId, new Owner(stream));
         if (nodeId == ownerNodeId)
         {
-            gatherAcks(nodeId, replicaInstance); // The same process.
+            gatherAcks(nodeId, replicaInstance); // The local owner runs the same version.
         }
     }
 
@@ -160,7 +160,7 @@ public final class AckPublisher implements ReplicaOutput
         }
     }
 
-    /** How often this node's owner was told what is held. */
+    /** Returns the number of early acknowledgements that have been sent to the local owner. */
     public long ownHeldCount()
     {
         return ownHeldCount;
@@ -175,7 +175,7 @@ public final class AckPublisher implements ReplicaOutput
             {
                 for (int i = 0; i < owner.ackCount; i++)
                 {
-                    unsent.accept(owner.markets[i]); // What it says then is what holds then.
+                    unsent.accept(owner.markets[i]); // The retry reports the position at that time.
                 }
 
                 owner.ackCount = 0;
@@ -218,7 +218,7 @@ public final class AckPublisher implements ReplicaOutput
         return offerState(answer.ownerNodeId(), chain, chain.firstStated(), chain.size());
     }
 
-    /** Says nothing yet of what is held here. */
+    /** Encodes the response fields of a replica status, and zeroes the fields that describe the local log. */
     private void begin(final Answer answer, final long fenceEpoch, final int entryLengthMax)
     {
         state.wrapAndApplyHeader(staging, 0, header)
@@ -245,12 +245,12 @@ public final class AckPublisher implements ReplicaOutput
         final Owner owner = owners.get(ownerNodeId);
         if (null == owner)
         {
-            return true; // An owner that is not configured here: nowhere to answer.
+            return true; // The owner's node is not configured here, so there is no stream to it.
         }
 
         if (!owner.sendAcks())
         {
-            return false; // They came before.
+            return false; // Earlier acks must be sent first.
         }
 
         final ReplicaStateEncoder.ChainEncoder element = state.chainCount(to - from);

@@ -3,7 +3,7 @@ package io.belay.replication.replica;
 import io.belay.sbe.wal.ResponseCode;
 import io.belay.sbe.wal.StateReason;
 
-/** What a replica says of a session to an owner: the head of a statement. */
+/** The fields of a replica status that identify an owner's session and give the replica's response to it. */
 record Answer(int ownerNodeId, long marketId, long epoch, long session, ResponseCode code, StateReason reason)
 {
 }

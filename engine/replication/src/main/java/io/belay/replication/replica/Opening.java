@@ -4,18 +4,18 @@ import io.belay.journal.EpochChain;
 import io.belay.sbe.wal.Claim;
 
 /**
- * An owner asks to be followed in a market.
+ * An owner's request to open a replication session for a market.
  *
- * @param source          of its stream.
- * @param session         that it opens.
- * @param marketId        of the market.
- * @param epoch           with which it comes.
- * @param ownerInstance   random number of its process's start.
- * @param ownerNodeId     of its node.
- * @param claim           by what right it owns the market.
- * @param entryLengthMax  of what it sends.
- * @param originJournalId in which its history was begun, 0 when it does not say.
- * @param chain           of its epochs.
+ * @param source          identifies the stream on which the request arrived.
+ * @param session         the id of the new session.
+ * @param marketId        the id of the market.
+ * @param epoch           the epoch that the owner has proposed or established.
+ * @param ownerInstance   the random number that identifies the owner's incarnation.
+ * @param ownerNodeId     the id of the owner's node.
+ * @param claim           the basis on which the node claims ownership.
+ * @param entryLengthMax  the maximum length of an entry that the owner may send, in bytes.
+ * @param originJournalId the journal in which the owner's history of the market began, or 0 if unknown.
+ * @param chain           the owner's epoch chain.
  */
 public record Opening(
     long source,

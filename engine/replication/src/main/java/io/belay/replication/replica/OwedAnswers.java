@@ -8,8 +8,8 @@ import io.belay.sbe.wal.ResponseCode;
 import io.belay.sbe.wal.StateReason;
 
 /**
- * What a replica owes the owners that it hears: acks and statements wait here until there is room for them. Of each kind
- * the last one of a market counts. Of one thread.
+ * Queues a replica's acks and status messages until the stream to the owner accepts them. For each market only the latest message
+ * of each kind is sent. Not thread-safe.
  */
 final class OwedAnswers
 {
@@ -55,13 +55,13 @@ final class OwedAnswers
         }
     }
 
-    /** Is not owed: an owner whose session is refused asks again. */
+    /** Sends a rejection without queueing it. If it is lost, the owner repeats its request. */
     void refuse(final ReplicaMarket market, final Answer answer)
     {
         output.refuse(answer, market.fenceEpoch, sink.entryLengthMax(), market.history);
     }
 
-    /** An entry was appended. */
+    /** Queues an early acknowledgement for an appended entry, if the owner has requested them. */
     void held(final ReplicaMarket market)
     {
         if (market.isHeldWanted && !market.isHeldOwed)
@@ -71,7 +71,7 @@ final class OwedAnswers
         }
     }
 
-    /** Tells the owners that want it what was appended since the last time. */
+    /** Sends the queued early acknowledgements. Returns the number of markets that were queued. */
     int flushHeld()
     {
         final int count = holding.size();
@@ -87,7 +87,7 @@ final class OwedAnswers
         return count;
     }
 
-    /** Sends what there is room for. */
+    /** Sends as many queued messages as the streams accept. Returns the number sent. */
     int flush()
     {
         int sent = 0;

@@ -8,8 +8,9 @@ import io.belay.sbe.wal.StateReason;
 import io.belay.wire.Epoch;
 
 /**
- * Says whether a replica may follow an owner, this node's own included: by the epoch that it comes with, by what it claims,
- * and by both histories. Of the thread that appends to the journal, so that nothing comes between the answer and the fence.
+ * Decides whether a replica may follow an owner, including the local node's, based on the owner's epoch, its claim and both epoch
+ * chains. Runs on the thread that appends to the journal, so that no entry is appended between the decision and the raising of
+ * the fence.
  */
 final class OwnerCheck
 {
@@ -23,8 +24,9 @@ final class OwnerCheck
     }
 
     /**
-     * Why an owner is not followed, or null. An epoch is refused when it is below the fence, and when it is another
-     * incarnation's attempt at the same number. The number says nothing about who is right: the chains do.
+     * Returns the reason to reject an owner, or null to accept it. An epoch is fenced if it is below the fence epoch, or if it
+     * equals the fence epoch but is a new proposal by another incarnation. A higher epoch alone does not make an owner
+     * legitimate: the epoch chains decide that.
      */
     StateReason whyNot(final ReplicaMarket market, final Opening opening)
     {

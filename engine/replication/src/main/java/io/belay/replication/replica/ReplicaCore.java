@@ -26,10 +26,11 @@ import java.util.ArrayDeque;
 import java.util.function.BiConsumer;
 
 /**
- * The replica's side of replication: its sessions with the owners of all markets of a node.
+ * The replica side of the replication protocol, with one session per market. The same code runs on the owner's node and on the
+ * standby's.
  * <p>
- * Pure: it is told messages and the end of each poll, and acts on a {@link FrameSink} and a {@link ReplicaOutput}. The
- * same on owner and standby. Nothing is acknowledged that was not applied and synced before.
+ * This class is deterministic: its inputs are messages and the end of each poll, and its outputs go to a {@link FrameSink} and a
+ * {@link ReplicaOutput}. An entry is acknowledged only after it has been appended and fsynced. Not thread-safe.
  */
 public final class ReplicaCore
 {
@@ -77,7 +78,7 @@ public final class ReplicaCore
         tailSender.close();
     }
 
-    /** A market that this node stores, and the node whose frames it takes. */
+    /** Registers a market that this node stores, and the node that is initially expected to own it. */
     public ReplicaMarket add(final long marketId, final String name, final int ownerNodeId)
     {
         final ReplicaMarket market = new ReplicaMarket(
@@ -109,7 +110,7 @@ public final class ReplicaCore
 
         if (session == market.session && opening.source() == market.source && ReplicaState.BROKEN != market.state())
         {
-            owed.state(market, StateReason.ANSWER, ResponseCode.OK, session); // The first answer may not have arrived.
+            owed.state(market, StateReason.ANSWER, ResponseCode.OK, session); // The first response may have been lost.
 
             return;
         }
@@ -209,7 +210,10 @@ public final class ReplicaCore
         }
     }
 
-    /** What may have been acknowledged is dropped only when an operator has said so, and never without a word. */
+    /**
+     * Permits superseding entries that may have been acknowledged, and reports the loss. Returns false, and does neither, unless
+     * an operator has accepted the loss.
+     */
     private boolean giveUp(final ReplicaMarket market, final long commonTxid)
     {
         if (market.isGivingUp)
@@ -224,9 +228,10 @@ public final class ReplicaCore
     }
 
     /**
-     * The frames that a market lacks here are held nowhere any more, and a snapshot that covers them is stored: its
-     * history goes on behind that. Or it lacks only control entries, whose sum is enough, and its frames live on. The
-     * owner is asked to open again, and to send what comes then.
+     * Rebases a market on a snapshot head, when retention at the other node has deleted entries that this replica lacks. If
+     * frames are missing, the head belongs to a stored snapshot and the log continues after that snapshot. If only control
+     * entries are missing, the head summarises them and the local frames remain valid. The session then ends, so that the owner
+     * opens a new one and sends the entries that follow.
      */
     public void onBase(final SnapshotHead head)
     {
@@ -273,8 +278,9 @@ public final class ReplicaCore
     }
 
     /**
-     * The owner lacks what this replica may hold: it is sent, when it is all that is known to be acknowledged. Whether
-     * one of the two journals holds the newest epoch is for the owner to say.
+     * Handles a request from an owner whose own journal lacks a tail that this replica has. The tail is sent only if this journal
+     * has every entry known to be acknowledged, or if the tail has no frames. The owner checks separately that the newest epoch
+     * names one of the two journals.
      */
     public void onTailRequest(final long source, final long session, final long marketId, final long fromPosition)
     {
@@ -286,7 +292,7 @@ public final class ReplicaCore
 
         if (ReplicaState.BROKEN == market.state())
         {
-            owed.ack(market, ResponseCode.SERVER_INTERNAL); // It asks again, so it has not heard that nothing comes.
+            owed.ack(market, ResponseCode.SERVER_INTERNAL); // The owner has missed the earlier error.
         }
         else if (ReplicaState.OPENED != market.state())
         {
@@ -307,7 +313,7 @@ public final class ReplicaCore
         market.become(ReplicaState.MATCHED);
         if (nodeId != market.ownerNodeId)
         {
-            market.notes.retired(null); // Else it is the owner's agent that knows what its standby lacks.
+            market.notes.retired(null); // On the owner's node, the owner agent tracks what the standby lacks.
         }
 
         touch(market);
@@ -327,7 +333,7 @@ public final class ReplicaCore
         final int count = isBatch(buffer, offset) ? FrameBatch.count(buffer, offset) : 1;
         if (position <= expected - count)
         {
-            return; // The own journal hears what is sent again to a standby: it is not worth a checksum.
+            return; // Duplicates skip the checksum: the owner's journal also receives everything that is resent to a standby.
         }
 
         if (!crc.matches(buffer, offset, length))
@@ -379,8 +385,8 @@ public final class ReplicaCore
     }
 
     /**
-     * A message that cannot be read. Bad frame is for a wrong checksum, length or form; the session of the market that
-     * it names ends.
+     * Handles a malformed message, which has a wrong checksum, length or structure. If the message belongs to a market's current
+     * session, that session ends with {@code BAD_FRAME}.
      */
     void onDefect(final long source, final long marketId, final String defect)
     {
@@ -399,7 +405,7 @@ public final class ReplicaCore
         }
     }
 
-    /** A handler threw: the market's session ends, the node lives on. */
+    /** Ends a market's session after a message handler has thrown an exception. The node keeps running. */
     void onHandlerFailed(final long source, final long marketId)
     {
         final ReplicaMarket market = markets.get(marketId);
@@ -410,7 +416,7 @@ public final class ReplicaCore
         }
     }
 
-    /** The same for a session that the owner was about to open: it is refused, and asked for again later. */
+    /** Rejects a session whose open request caused an exception. The owner retries later. */
     void onOpenFailed(final long session, final long marketId, final long epoch, final int ownerNodeId)
     {
         final ReplicaMarket market = markets.get(marketId);
@@ -421,7 +427,7 @@ public final class ReplicaCore
         }
     }
 
-    /** How often another node was heard, whether it owns a market or not. */
+    /** Returns the number of heartbeats received from another node, whether or not it owns a market. */
     public int heardCount(final int otherNodeId)
     {
         return heardCounts.get(otherNodeId);
@@ -438,7 +444,7 @@ public final class ReplicaCore
         output.gatherAcks(ownerNodeId, ownerInstance);
     }
 
-    /** Whether the owner that a market follows wants to hear of its entries before they are durable. */
+    /** Records whether a market's owner wants early acknowledgements, which are sent before the fsync. */
     void onHeldWish(final long source, final long marketId, final boolean isWanted)
     {
         final ReplicaMarket market = markets.get(marketId);
@@ -448,7 +454,10 @@ public final class ReplicaCore
         }
     }
 
-    /** Up to the promised position the session's entries were sent before; it is 0 when they may be on their way. */
+    /**
+     * Handles one market of an owner's heartbeat. The owner has sent all entries of the session up to {@code promisedPosition}
+     * before this heartbeat. That position is 0 if the owner makes no such guarantee, as during catch-up.
+     */
     public void onHeartbeatMarket(
         final long source,
         final int ownerNodeId,
@@ -465,7 +474,7 @@ public final class ReplicaCore
 
         if (ownerNodeId != market.ownerNodeId)
         {
-            // A paused owner that wakes asks again, and hears who owns the market now.
+            // An owner that resumes after a pause then reopens its session, and learns of the current owner.
             owed.refuse(market, new Answer(
                 ownerNodeId, marketId, market.fenceEpoch, session, ResponseCode.NOT_STANDBY, StateReason.NO_SESSION));
 
@@ -484,7 +493,10 @@ public final class ReplicaCore
         }
     }
 
-    /** A message that was lost with none behind it shows here; so does an ack that was lost, or a report. */
+    /**
+     * Detects the loss of the last entries, which no later entry reveals as a gap. Also repeats the ack or the gap report, in
+     * case it was lost.
+     */
     private void compare(final ReplicaMarket market, final long promisedPosition)
     {
         if (ReplicaState.MATCHED == market.state() && promisedPosition <= market.history.lastPosition())
@@ -517,13 +529,19 @@ public final class ReplicaCore
         }
     }
 
-    /** Says what the poll brought to the owners that want to know, and answers of how many markets. The sync must follow. */
+    /**
+     * Sends early acknowledgements for the entries of this poll to the owners that want them, and returns the number of markets.
+     * The caller must call {@link #endOfPoll} next.
+     */
     public int tellHeld()
     {
         return owed.flushHeld();
     }
 
-    /** Makes durable what the poll brought, once for all markets and all peers, and owes each owner its ack. */
+    /**
+     * Fsyncs the entries of this poll, once for all markets and owners, and queues an ack for each affected market. Returns the
+     * number of those markets.
+     */
     public int endOfPoll()
     {
         final int count = dirty.size();
@@ -548,7 +566,7 @@ public final class ReplicaCore
             }
             else if (null != failure && market.state().canBecome(ReplicaState.BROKEN))
             {
-                market.become(ReplicaState.BROKEN); // Opened anew, too: what it has stated is not durable.
+                market.become(ReplicaState.BROKEN); // Also if just opened: the position in its status is not durable.
                 owed.ack(market, ResponseCode.SERVER_INTERNAL);
             }
         }
@@ -556,7 +574,7 @@ public final class ReplicaCore
         return count;
     }
 
-    /** Sends what is owed, as far as there is room. */
+    /** Sends pending tails, acks and status messages, as far as the streams accept them. */
     public int flush()
     {
         return tailSender.work() + owed.flush();
@@ -565,7 +583,7 @@ public final class ReplicaCore
     private void breakSession(final ReplicaMarket market, final ResponseCode code, final RuntimeException cause)
     {
         errorHandler.onError(cause);
-        if (market.state().canBecome(ReplicaState.BROKEN)) // A base is taken in between two sessions, too.
+        if (market.state().canBecome(ReplicaState.BROKEN)) // A rebase can also fail while there is no session.
         {
             market.become(ReplicaState.BROKEN);
         }

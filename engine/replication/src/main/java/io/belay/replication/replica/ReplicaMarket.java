@@ -11,7 +11,7 @@ import io.belay.wire.Epoch;
 import java.util.function.Consumer;
 
 /**
- * What a replica keeps of one market: whom it follows, what is durable, what it still owes the owner.
+ * A replica's state for one market: the session with the owner, the fence, the durable position and the pending responses.
  */
 public final class ReplicaMarket
 {
@@ -22,7 +22,10 @@ public final class ReplicaMarket
     final MarketShelf.Place.JournalNotes notes;
 
     private ReplicaState state = ReplicaState.IDLE;
-    /** Owners with a lower one are refused. On the disk once the first entry of that epoch is. */
+    /**
+     * Owners with a lower epoch are rejected. Never decreases while the process runs, and becomes durable with the epoch's first
+     * entry.
+     */
     public long fenceEpoch;
     long fenceInstance;
     long source;
@@ -30,16 +33,16 @@ public final class ReplicaMarket
     public long sessionEpoch = Epoch.NONE;
     public int ownerNodeId;
     int statedFrom;
-    /** Whether an operator accepts that this replica drops what the session's owner lacks. */
+    /** Whether an operator has accepted that this replica discards the entries that the session's owner lacks. */
     boolean isGivingUp;
 
     public long durableEpoch;
     private long heardCommittedTxid;
     private long keptCommittedTxid;
-    /** Until the owner says otherwise. */
+    /** Whether the owner is streaming live entries to this replica. Assumed until a heartbeat shows otherwise. */
     private boolean isFed = true;
 
-    /** Whether the owner of this session wants to hear of entries before their sync. */
+    /** Whether the session's owner wants early acknowledgements. */
     boolean isHeldWanted;
     boolean isHeldOwed;
     boolean dirty;
@@ -82,7 +85,7 @@ public final class ReplicaMarket
         state = next;
     }
 
-    /** A fence that fell would let a deposed owner in again. */
+    /** Raises the fence. Lowering it would readmit a deposed owner, and is treated as a bug. */
     void raiseFence(final long epoch, final long ownerInstance)
     {
         if (epoch < fenceEpoch)
@@ -95,7 +98,7 @@ public final class ReplicaMarket
         fenceInstance = ownerInstance;
     }
 
-    /** Lets the other agents know the epochs: one was established, or given up. */
+    /** Publishes a copy of the epoch chain to the other agents. Called when an epoch has been established or superseded. */
     public void tellEpochs()
     {
         final EpochChain copy = new EpochChain();
@@ -104,7 +107,7 @@ public final class ReplicaMarket
         notes.know(copy);
     }
 
-    /** All that is appended is durable now. */
+    /** Records that all appended entries are durable. */
     void noteDurable()
     {
         assert keptCommittedTxid <= history.lastTxid() :
@@ -115,10 +118,10 @@ public final class ReplicaMarket
     }
 
     /**
-     * The owner of this session speaks.
+     * Applies a heartbeat of the session's owner.
      *
-     * @param committedTxid    highest one that it knows to be committed.
-     * @param promisedPosition up to where it has sent all to this node, 0 when it does not feed it.
+     * @param committedTxid    the highest txid that the owner knows to be committed.
+     * @param promisedPosition the position up to which the owner has sent all entries, or 0 if it is not streaming to this node.
      */
     void hear(final long committedTxid, final long promisedPosition)
     {
@@ -126,15 +129,17 @@ public final class ReplicaMarket
         isFed = promisedPosition > 0;
     }
 
-    /** Whether this node follows an owner that has committed more than is here, or does not feed it now. */
+    /**
+     * Returns whether this replica follows an owner that has committed more than is durable here, or that is not streaming to it.
+     */
     public boolean isBehind()
     {
         return ReplicaState.MATCHED == state && (!isFed || heardCommittedTxid > place.durableTxid());
     }
 
     /**
-     * Forgets what an earlier owner said: only the matched prefix of this session may be trusted. What an earlier
-     * session had matched stays known, so that it is never superseded.
+     * Discards the owner's committed txid at the end of a session, because that txid is valid only for the prefix that the
+     * session matched. The part that was both matched and committed is remembered, so that it is never superseded.
      */
     void forgetCommitted()
     {
@@ -148,8 +153,8 @@ public final class ReplicaMarket
     }
 
     /**
-     * Whether what lies behind a common point may be superseded: nothing that is known to be committed, and no epoch
-     * that was established.
+     * Returns whether the entries after a common point may be superseded: they must include no frame that is known to be
+     * committed, and no established epoch.
      */
     boolean maySupersedeBehind(final long commonPosition, final long commonTxid)
     {
@@ -157,7 +162,10 @@ public final class ReplicaMarket
             !CommonPoint.isEstablishedFrom(history.chain(), commonPosition + 1);
     }
 
-    /** Whether no frame lies from a position on: then none can be missing there, whatever this journal has kept. */
+    /**
+     * Returns whether the position lies in trailing epochs that have no frames. Such a tail cannot lack a frame, whatever this
+     * journal has retained.
+     */
     boolean isWithoutFramesFrom(final long position)
     {
         final EpochChain chain = history.chain();
@@ -170,13 +178,15 @@ public final class ReplicaMarket
         return i < chain.size() && position >= chain.position(i);
     }
 
-    /** Index behind the last epoch that one message states. */
+    /** Returns the index after the last epoch that fits into one status message. */
     int statedTo()
     {
         return Math.min(history.chain().size(), statedFrom + EpochChain.STATED_COUNT_MAX);
     }
 
-    /** Up to where the stated epochs go: what lies behind them is stated when the owner has come so far. */
+    /**
+     * Returns the last position of the epochs in the status message. Later epochs are reported once the owner has reached them.
+     */
     long statedPosition()
     {
         final EpochChain chain = history.chain();
@@ -191,7 +201,10 @@ public final class ReplicaMarket
         return statedTo() < chain.size() ? chain.firstTxid(statedTo()) - 1 : history.lastTxid();
     }
 
-    /** Highest txid known to be committed: what the owner of this session said, as far as it is matched and appended. */
+    /**
+     * Returns the highest txid known to be committed. The owner's value counts only in a matched session, and only up to the last
+     * appended txid.
+     */
     public long committedTxid()
     {
         final long heard = ReplicaState.MATCHED == state ? heardCommittedTxid : 0;
@@ -199,7 +212,7 @@ public final class ReplicaMarket
         return Math.min(Math.max(heard, history.committedTxid()), history.lastTxid());
     }
 
-    /** See {@link io.belay.journal.HeapLayout}. */
+    /** Lists the objects on the append path; see {@link io.belay.journal.HeapLayout}. */
     void listHotObjects(final Consumer<Object> list)
     {
         list.accept(this);

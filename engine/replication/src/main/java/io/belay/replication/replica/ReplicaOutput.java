@@ -9,29 +9,34 @@ import io.belay.sbe.wal.StateReason;
 import org.agrona.DirectBuffer;
 
 /**
- * What a replica sends to owners. Each call answers false when it cannot be sent now.
+ * The messages that a replica sends to owners. A method that returns false was back pressured and has sent nothing.
  */
 public interface ReplicaOutput
 {
-    /** An owner says that it reads several acks in one message: that process of it, not the next one there. */
+    /**
+     * Enables batched acks for one incarnation of an owner. Its next incarnation may run a release that does not support them.
+     */
     void gatherAcks(int ownerNodeId, long ownerInstance);
 
-    /** What is durable of a market in this session, or that an entry could not be taken. */
+    /** Sends the market's durable position in the current session, or an error code if an entry could not be stored. */
     boolean ack(ReplicaMarket market, long journalId);
 
-    /** What is appended of a market in this session, before its sync. Left out when there is no room: the ack says more. */
+    /**
+     * Sends an early acknowledgement: the position that is appended but not yet fsynced. It is dropped under back pressure,
+     * because the ack that follows implies it.
+     */
     void held(ReplicaMarket market, long journalId);
 
-    /** All acks of one sync were given; told are the markets whose acks found no room, and are owed as before. */
+    /** Flushes the acks of one fsync. Passes the markets whose acks were back pressured to {@code unsent}, to be queued again. */
     void endOfAcks(Consumer<ReplicaMarket> unsent);
 
     boolean state(ReplicaMarket market, StateReason reason, ResponseCode code, FrameSink sink);
 
     boolean entry(int ownerNodeId, DirectBuffer buffer, int offset, int length);
 
-    /** An owner is not followed. */
+    /** Sends a status that rejects an owner. */
     boolean refuse(Answer answer, long fenceEpoch, int entryLengthMax, MarketHistory history);
 
-    /** Answers a heartbeat, with the features of this replica if the owner asked for them. */
+    /** Responds to a heartbeat, and includes this replica's features if the owner has requested them. */
     boolean heartbeat(int ownerNodeId, long journalId, long ownerInstance, boolean withFeatures);
 }

@@ -1,17 +1,17 @@
 package io.belay.replication.replica;
 
 /**
- * How far a replica is with one market's owner.
+ * The state of a replica's session with the owner of one market.
  */
 public enum ReplicaState
 {
-    /** No owner has opened a session. */
+    /** There is no session. */
     IDLE,
-    /** An owner was accepted, all others are refused, and what is held was stated; entries are not yet taken. */
+    /** The replica has accepted an owner, fenced all others and reported its log. It does not accept entries yet. */
     OPENED,
-    /** The common point is agreed; the next entries are taken and acknowledged. */
+    /** The owner and the replica agree on a common point. The replica appends and acknowledges the entries after it. */
     MATCHED,
-    /** An entry could not be taken; the owner must open again. */
+    /** The session has failed, for example after a gap or a storage error. The owner must open a new one. */
     BROKEN;
 
     boolean canBecome(final ReplicaState next)

@@ -16,7 +16,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 import java.util.function.BiConsumer;
 
 /**
- * What a replica writes to its journal, for all markets and owners, and makes durable by one sync.
+ * Appends a replica's entries to the journal, for all markets and owners, and makes them durable with one fsync.
  */
 final class StoredEntries
 {
@@ -39,7 +39,7 @@ final class StoredEntries
         this.onFailed = onFailed;
     }
 
-    /** The next entry of a market; false when it could not be stored. */
+    /** Appends the next entry of a market. Returns false, after reporting the failure, if it could not be stored. */
     boolean add(final ReplicaMarket market, final DirectBuffer buffer, final int offset, final int length)
     {
         try
@@ -66,7 +66,7 @@ final class StoredEntries
         }
     }
 
-    /** Stores the next frames of a market; returns false unless all were stored. */
+    /** Appends the next frames of a market. Returns false unless all were stored. */
     boolean add(final ReplicaMarket market, final FrameBatch batch)
     {
         final long before = market.history.lastPosition();
@@ -84,12 +84,12 @@ final class StoredEntries
         }
         finally
         {
-            // A disk that fills up within a batch keeps its first frames, which the next session acknowledges.
+            // If the disk fills up within a batch, the first frames remain, and the next session acknowledges them.
             unsynced |= market.history.lastPosition() != before;
         }
     }
 
-    /** What lies behind a common point is not of the market's history any more. */
+    /** Appends a marker that removes the entries after a common point from the market's history. */
     boolean supersede(final ReplicaMarket market, final long commonPosition, final long commonTxid)
     {
         final MarketHistory history = market.history;
@@ -108,13 +108,16 @@ final class StoredEntries
         return add(market, supersededBuffer, 0, supersededBuffer.capacity());
     }
 
-    /** The market's history goes on behind a snapshot, or behind what entries come to that are retired. */
+    /**
+     * Appends a base entry, so that the market's history continues after a snapshot or after a summary of deleted control
+     * entries.
+     */
     boolean goOnBehind(final ReplicaMarket market, final SnapshotHead head)
     {
         return add(market, baseBuffer, 0, head.encodeBase(baseBuffer, sink.entryLengthMax()));
     }
 
-    /** Makes all durable; what went wrong, or null. */
+    /** Fsyncs the journal if anything was appended. Returns the failure, or null on success. */
     RuntimeException sync()
     {
         if (!unsynced)

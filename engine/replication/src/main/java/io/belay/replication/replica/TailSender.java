@@ -13,8 +13,8 @@ import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 
 /**
- * Sends an owner the entries that its own journal has lost, from what this replica stores. Of the journal agent's
- * thread: while a market is without an owner's epoch, nothing else is to be done for it.
+ * Reads from this replica's journal the entries that an owner's journal has lost, and sends them to the owner. Runs on the
+ * journal agent's thread, which has no other work for the market until the owner starts its epoch.
  */
 final class TailSender
 {
@@ -72,7 +72,7 @@ final class TailSender
             throw missing(Entry.position(buffer, offset) - 1, Entry.txidBefore(buffer, offset));
         }
 
-        /** Whether there is more to send. */
+        /** Sends the next entries. Returns whether more remain. */
         boolean work()
         {
             isBlocked = false;
@@ -91,7 +91,10 @@ final class TailSender
             return nextPosition() <= lastPosition;
         }
 
-        /** An owner that lost its disk has no frame: where none is retired, what the other entries come to is enough. */
+        /**
+         * Returns the error for entries that have been deleted. If they include no frame, also publishes a summary of the deleted
+         * control entries, which is enough for an owner that has lost its disk.
+         */
         private ReplicationException missing(final long retiredPosition, final long retiredTxid)
         {
             if (0 == retiredTxid)
@@ -118,8 +121,8 @@ final class TailSender
     }
 
     /**
-     * Sends all from a position on. A request of the same session that has not come so far goes on: the owner asks
-     * again while what it waits for is still looked for.
+     * Starts sending the entries from a position onwards. A transfer of the same session that has not passed that position
+     * continues unchanged, because the owner repeats its request while the journal is still being searched.
      */
     void begin(final ReplicaMarket market, final long fromPosition)
     {
@@ -140,7 +143,7 @@ final class TailSender
         requests.add(new Request(market, fromPosition));
     }
 
-    /** Works for one market after the other, so that one place of the journal is read at a time. */
+    /** Advances the oldest transfer. Markets are served one at a time, so that the journal is read at only one position. */
     int work()
     {
         if (requests.isEmpty())

@@ -17,7 +17,7 @@ import org.agrona.DirectBuffer;
 import org.agrona.ErrorHandler;
 
 /**
- * Decodes what owners send to a replica.
+ * Decodes the messages that owners send to a replica, and dispatches them to {@link ReplicaCore}.
  */
 public final class WalAdapter
 {
@@ -37,8 +37,8 @@ public final class WalAdapter
     }
 
     /**
-     * Takes one message, whatever it is. What cannot be read, and a handler that throws, are answered to the owner; the
-     * poll goes on.
+     * Handles one message, which may be malformed. A malformed message or an exception in a handler is reported to the owner, and
+     * does not stop the poll.
      */
     public void onMessage(final long source, final DirectBuffer buffer, final int offset, final int length)
     {
@@ -81,7 +81,7 @@ public final class WalAdapter
         }
     }
 
-    /** The market that a message names, even one that is damaged; 0 when it cannot be told. */
+    /** Returns the market id from a possibly corrupt message, or 0 if the message is too short. */
     private static long marketIdOf(final DirectBuffer buffer, final int offset, final int length)
     {
         if (length < Entry.HEADER_LENGTH + 2 * Long.BYTES)
@@ -92,7 +92,7 @@ public final class WalAdapter
         return switch (Entry.templateId(buffer, offset))
         {
             case MarketOpenDecoder.TEMPLATE_ID, MatchDecoder.TEMPLATE_ID, TailRequestDecoder.TEMPLATE_ID ->
-                Entry.marketId(buffer, offset + Long.BYTES); // Behind the session.
+                Entry.marketId(buffer, offset + Long.BYTES); // The market id follows the session id.
             default -> Entry.marketId(buffer, offset);
         };
     }
@@ -151,7 +151,7 @@ public final class WalAdapter
     {
         heartbeat.wrapAndApplyHeader(buffer, offset, header);
         final int ownerNodeId = heartbeat.ownerNodeId();
-        final boolean isStandby = ownerNodeId != core.nodeId(); // The own journal listens to the same stream.
+        final boolean isStandby = ownerNodeId != core.nodeId(); // The owner's journal receives this stream too.
         boolean asksForFeatures = false;
         long heldWishes = 0;
         for (final HeartbeatDecoder.MarketsDecoder market : heartbeat.markets())

@@ -5,7 +5,7 @@ import java.util.Arrays;
 import io.belay.journal.Sha256;
 
 /**
- * How a digest that may be absent stands in a message: 32 zeros for none.
+ * Converts optional digests to and from their wire form, in which 32 zero bytes mean absent.
  */
 final class Digests
 {

@@ -12,7 +12,7 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Looks in the journal for the live frame with a txid, a piece at a time. Of the snapshots' thread.
+ * Searches the journal incrementally for the frame with a given txid, skipping superseded entries. Runs on the snapshot thread.
  */
 final class FrameSearch implements MarketReader.Handler, AutoCloseable
 {
@@ -20,7 +20,7 @@ final class FrameSearch implements MarketReader.Handler, AutoCloseable
 
     private final MarketHistory history;
     private final long txid;
-    /** What is committed was durable here before it was asked for. */
+    /** The end of the search. The frame is committed, so it was durable locally before the search began. */
     private final long endSequence;
     private final MarketReader reader;
     private final UnsafeBuffer found = new UnsafeBuffer(new byte[Entry.PREFIX_LENGTH]);
@@ -46,7 +46,9 @@ final class FrameSearch implements MarketReader.Handler, AutoCloseable
         return txid;
     }
 
-    /** Frames of an epoch stand behind its start, with control entries between them. */
+    /**
+     * Returns a lower bound for the frame's position. An epoch's frames follow its EpochStart, interleaved with control entries.
+     */
     private long positionNotAfter()
     {
         final EpochChain chain = history.chain();
@@ -60,10 +62,11 @@ final class FrameSearch implements MarketReader.Handler, AutoCloseable
     }
 
     /**
-     * Goes on.
+     * Continues the search.
      *
-     * @return the leading fields of the frame, or null while it is not found.
-     * @throws SnapshotException with GONE when the journal holds it no more, with FAILED when that cannot be read.
+     * @return the leading fields of the frame, or null if it has not been found yet.
+     * @throws SnapshotException with reason {@code GONE} if retention has deleted the frame, or {@code FAILED} if the journal is
+     *         corrupt.
      */
     DirectBuffer find()
     {
@@ -83,7 +86,7 @@ final class FrameSearch implements MarketReader.Handler, AutoCloseable
 
         if (!isFound && reader.nextSequence() > endSequence)
         {
-            throw retired(); // No later frame may ever follow, and others wait for their turn.
+            throw retired(); // Waiting for a later frame could block other snapshots forever.
         }
 
         return isFound ? found : null;
@@ -95,11 +98,11 @@ final class FrameSearch implements MarketReader.Handler, AutoCloseable
             MarketReader.Judge.Verdict.LIVE : MarketReader.Judge.Verdict.DEAD;
     }
 
-    /** Those before the frame are of no interest here. */
+    /** Ignores gaps. If the requested frame is missing, {@link #onEntry} or {@link #find} detects it. */
     @Override
     public void onMissing(final long expected, final DirectBuffer buffer, final int offset)
     {
-        // See above.
+        // No action needed.
     }
 
     @Override

@@ -15,8 +15,8 @@ import io.belay.replication.log.ReplicationException;
 import org.agrona.ErrorHandler;
 
 /**
- * Takes snapshots out of use whose history was given up: a later start, another node and retention would rely on frames
- * that count no more. Of the snapshots' thread.
+ * Sets aside snapshots whose history has diverged from the local journal. Otherwise a restart, another node or retention would
+ * rely on frames that have been discarded. Runs on the snapshot thread.
  */
 public final class GivenUpSnapshots
 {
@@ -26,7 +26,7 @@ public final class GivenUpSnapshots
     private final ErrorHandler errorHandler;
     private final List<Look> looks = new ArrayList<>();
 
-    /** How far one market was looked at. */
+    /** A market, and the epoch chain against which its snapshots were last checked. */
     private static final class Look
     {
         final MarketDefinition market;
@@ -41,7 +41,9 @@ public final class GivenUpSnapshots
     }
 
     /**
-     * @param onSetAside told the id of a market that has one snapshot less.
+     * Creates the checker.
+     *
+     * @param onSetAside receives the market id whenever a snapshot has been set aside.
      */
     public GivenUpSnapshots(
         final MarketShelf shelf,

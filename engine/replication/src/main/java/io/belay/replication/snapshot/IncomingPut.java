@@ -9,7 +9,7 @@ import io.belay.sbe.client.SnapshotCode;
 import org.agrona.CloseHelper;
 
 /**
- * A client's snapshot on its way into the store.
+ * The state of one snapshot upload from a client.
  */
 final class IncomingPut
 {
@@ -35,7 +35,7 @@ final class IncomingPut
         return first.clientSession() == other.clientSession() && first.marketId() == other.marketId();
     }
 
-    /** Whether a part belongs to the same snapshot as the first one. */
+    /** Returns whether a part has the same txid and total length as the first part. */
     boolean fits(final SnapshotPut other)
     {
         return first.txid() == other.txid() && first.totalLength() == other.totalLength();
@@ -73,7 +73,7 @@ final class IncomingPut
         return !isAnswerOwed;
     }
 
-    /** Deletes what is not stored. */
+    /** Deletes the partial file, unless the snapshot has been committed. */
     void close()
     {
         CloseHelper.quietClose(writer);

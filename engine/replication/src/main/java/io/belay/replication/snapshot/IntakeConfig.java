@@ -1,14 +1,14 @@
 package io.belay.replication.snapshot;
 
 /**
- * How a node takes snapshots of its clients.
+ * The limits for snapshot uploads from clients.
  *
- * @param putsMax   how many are taken at once.
- * @param silenceNs after which a client is taken to have given up.
+ * @param putsMax   the maximum number of concurrent uploads.
+ * @param silenceNs the time without a message from the client after which its upload is abandoned.
  */
 public record IntakeConfig(int putsMax, long silenceNs)
 {
-    /** Four at once, half a minute. */
+    /** Four concurrent uploads, with a timeout of 30 seconds. */
     public static final IntakeConfig DEFAULT = new IntakeConfig(4, 30_000_000_000L);
 
     public IntakeConfig

@@ -3,36 +3,38 @@ package io.belay.replication.snapshot;
 import io.belay.journal.SnapshotHead;
 
 /**
- * What a node says of its markets to those who ask for snapshots. Called on the thread of the snapshots; an answer may
- * be a little old.
+ * The market state that {@link SnapshotSender} needs to serve other nodes. Called on the snapshot thread, so results may be
+ * slightly stale.
  */
 public interface KeptMarkets
 {
     long journalId();
 
-    /** Whether it is configured here. */
+    /** Returns whether the market is configured on this node. */
     boolean isKnown(long marketId);
 
-    /** Whether this node owns it or stands by for it, so that what it stores is of use to others. */
+    /**
+     * Returns whether this node owns the market or has a session with its owner, so that its snapshots are of use to other nodes.
+     */
     boolean isKept(long marketId);
 
-    /** The highest one that this node has accepted. */
+    /** Returns the highest epoch that this node has accepted. */
     long fenceEpoch(long marketId);
 
     long committedTxid(long marketId);
 
-    /** From there on all frames are in the journal; one above the last when it holds none. */
+    /** Returns the txid from which the journal has all frames, or the last txid plus one if it has none. */
     long firstRetainedTxid(long marketId);
 
     /**
-     * Whether control entries right before the first retained frame may be retired, though no frame is missing there:
-     * who ends before that frame may lack them, and cannot go on by the frames alone.
+     * Returns whether control entries just before the first retained frame may have been deleted. A replica whose log ends before
+     * that frame may lack them, and then cannot catch up from the log even though it lacks no deleted frame.
      */
     boolean isCutBeforeFirstFrame(long marketId);
 
     /**
-     * What the control entries come to that another node lacks and that are retired here, though it lacks no frame;
-     * null when no node is known to lack any.
+     * Returns a summary of the deleted control entries that another node needs although it lacks no deleted frame, or null if no
+     * such node is known.
      */
     SnapshotHead retiredEntries(long marketId);
 }

@@ -6,8 +6,8 @@ import io.belay.journal.Journal;
 import org.agrona.collections.Long2LongHashMap;
 
 /**
- * Keeps retention from deleting what comes behind the newest snapshot of each market, which is of no use without it. Of
- * the snapshots' thread.
+ * Prevents retention from deleting the entries after each market's newest snapshot, without which the snapshot is useless. Runs
+ * on the snapshot thread.
  */
 public final class NeededEntries
 {
@@ -21,7 +21,9 @@ public final class NeededEntries
     private long nextNs;
 
     /**
-     * @param retainFrom told the first sequence that must stay.
+     * Creates the guard.
+     *
+     * @param retainFrom receives the first journal sequence that must be retained.
      */
     public NeededEntries(final Journal journal, final LongConsumer retainFrom, final long nowNs)
     {
@@ -30,7 +32,7 @@ public final class NeededEntries
         this.retainFrom = retainFrom;
     }
 
-    /** A snapshot as of the frame at a position is stored. */
+    /** Records that a snapshot as of the frame at a position has been stored. */
     public void onStored(final long marketId, final long position)
     {
         stored.put(marketId, position);
@@ -38,14 +40,17 @@ public final class NeededEntries
         tell();
     }
 
-    /** The last one of a market is of use no more. */
+    /** Records that a market has no usable snapshot left. */
     public void onNone(final long marketId)
     {
         stored.remove(marketId);
         tell();
     }
 
-    /** One is being stored, and will need what comes behind it. Others may be, too, of which any may be given up. */
+    /**
+     * Retains the entries after a snapshot that is being stored. With concurrent uploads the earliest position applies, because
+     * any of them may be abandoned.
+     */
     void onComing(final long marketId, final long position)
     {
         final long earlier = coming.get(marketId);
@@ -53,7 +58,7 @@ public final class NeededEntries
         tell();
     }
 
-    /** None is being stored: what was given up needs nothing. */
+    /** Releases the entries that were retained for abandoned uploads. Called when no upload is in progress. */
     public void onNoneComing()
     {
         if (!coming.isEmpty())
@@ -63,7 +68,9 @@ public final class NeededEntries
         }
     }
 
-    /** Where an entry stands is known the better the more files are summed up. */
+    /**
+     * Recomputes the limit periodically, because positions map to sequences more precisely as more journal files are summarised.
+     */
     public void doWork(final long nowNs)
     {
         if (nowNs - nextNs >= 0)

@@ -19,7 +19,7 @@ import org.agrona.collections.LongHashSet;
 import org.agrona.concurrent.EpochClock;
 
 /**
- * What the snapshots' thread knows of the markets that this node owns: by errands to the owner's agent, and from the
+ * Gives the snapshot thread access to the markets that this node owns, by sending tasks to the owner agent and by reading the
  * journal.
  */
 public final class OwnedMarkets implements SnapshotMarkets, AutoCloseable
@@ -83,7 +83,7 @@ public final class OwnedMarkets implements SnapshotMarkets, AutoCloseable
         return txid > place.committedTxid() ? SnapshotCode.NOT_COMMITTED : SnapshotCode.RECEIVED;
     }
 
-    /** What an earlier snapshot of the market has left, which its client gave up. */
+    /** Discards the market's task and search, which have finished or belong to an abandoned upload. */
     private void forget(final long marketId)
     {
         asked.remove(marketId);
@@ -115,7 +115,7 @@ public final class OwnedMarkets implements SnapshotMarkets, AutoCloseable
             history, frame, 0, journal.journalId(), clock.time(), history.clientsAsOf(position, txid));
     }
 
-    /** One for another txid was left by a client that has given up. */
+    /** Returns the search for a txid. A search for another txid belongs to an abandoned upload, and is replaced. */
     private FrameSearch search(final MarketHistory history, final long txid)
     {
         final FrameSearch present = searches.get(history.marketId());

@@ -3,10 +3,10 @@ package io.belay.replication.snapshot;
 import io.belay.sbe.client.SnapshotCode;
 
 /**
- * How far a client's snapshot has come, or how it ended.
+ * The response to a snapshot upload, which reports its progress or its final result.
  *
- * @param nextOffset all before it is taken.
- * @param text       why, when it was refused; else empty.
+ * @param nextOffset the offset before which all bytes have been received.
+ * @param text       the reason for a rejection, otherwise empty.
  */
 public record PutAnswer(
     SnapshotCode code, long clientSession, long correlationId, long marketId, long txid, long nextOffset, String text)

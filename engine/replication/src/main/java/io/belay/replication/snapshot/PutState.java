@@ -1,22 +1,22 @@
 package io.belay.replication.snapshot;
 
-/** How far a client's snapshot has come at its node. */
+/** The state of a snapshot upload at the node. */
 enum PutState
 {
-    /** The market's state at its txid is looked for; its bytes are asked for when that is found. */
+    /** The node is looking up the market's state at the snapshot's txid. It requests the data afterwards. */
     LOCATING,
-    /** Its bytes are taken. */
+    /** The node is receiving the data. */
     TAKING,
-    /** All bytes are there; the disk is waited for. */
+    /** All data has been received, and awaits the fsync. */
     COMPLETE,
-    /** It is durable here; the market is being told. */
+    /** The snapshot is durable locally, and its SnapshotMark is being written to the market's log. */
     TELLING,
-    /** It was answered for good. */
+    /** The final result has been determined. */
     ENDED,
-    /** Its beginning is not known here. */
+    /** The first part was not received, so the client must start again. */
     LOST;
 
-    /** Whether the market is asked or told something. */
+    /** Returns whether this state needs the owner agent, which serves one upload of a market at a time. */
     boolean concernsMarket()
     {
         return LOCATING == this || TELLING == this;

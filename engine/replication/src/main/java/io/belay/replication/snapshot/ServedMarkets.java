@@ -6,7 +6,7 @@ import io.belay.replication.log.MarketShelf;
 import org.agrona.collections.LongHashSet;
 
 /**
- * What this node says of its markets to nodes that ask for snapshots.
+ * Implements {@link KeptMarkets} with the local journal and the per-market shared state.
  */
 public final class ServedMarkets implements KeptMarkets
 {

@@ -12,7 +12,7 @@ import io.belay.wire.MessageGuard;
 import org.agrona.DirectBuffer;
 
 /**
- * Decodes what nodes send each other about snapshots. What is damaged is dropped: it is asked for again.
+ * Decodes the snapshot messages that nodes exchange. Corrupt messages are dropped, and the receiver requests them again.
  */
 public final class SnapshotAdapter
 {
@@ -33,7 +33,7 @@ public final class SnapshotAdapter
         this.receiver = receiver;
     }
 
-    /** Takes one message, whatever it is; false when it is another one than about snapshots, or damaged. */
+    /** Handles one message, which may be malformed. Returns false if it is corrupt or not a snapshot message. */
     public boolean onMessage(final DirectBuffer buffer, final int offset, final int length, final long nowNs)
     {
         if (Defect.NONE != MessageGuard.check(buffer, offset, length) ||

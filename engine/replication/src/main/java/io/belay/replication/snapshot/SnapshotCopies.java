@@ -16,9 +16,12 @@ import io.belay.transfer.FetchState;
 import org.agrona.ErrorHandler;
 
 /**
- * Fetches the snapshots of the other node that keeps a market: the newest one, so that it survives the loss of one disk,
- * and first the one that this node needs because frames that it lacks are retired there. One market at a time, when the
- * journal's agent has accepted an owner's session, or stored the mark of a new snapshot. Of the snapshots' thread.
+ * Downloads snapshots from the other replica of each market. It first requests a snapshot that the local journal needs because
+ * retention at the other node has deleted missing frames. Otherwise it requests the newest snapshot, so that this survives the
+ * loss of one disk.
+ * <p>
+ * A download is triggered when the journal agent accepts an owner's session or stores a SnapshotMark. Markets are served one at a
+ * time. Runs on the snapshot thread.
  */
 public final class SnapshotCopies
 {
@@ -37,7 +40,7 @@ public final class SnapshotCopies
     private Copy present;
     private boolean isForJournal;
 
-    /** One market. */
+    /** The download state of one market. */
     private static final class Copy
     {
         final MarketDefinition market;
@@ -117,7 +120,9 @@ public final class SnapshotCopies
         }
     }
 
-    /** Asks for what the journal lacks; else for what is newer than the newest snapshot here. */
+    /**
+     * Requests a snapshot: one that covers frames missing from the journal, or else one that is newer than the newest local one.
+     */
     private void ask(final boolean forJournal, final long fromTxid, final long nowNs)
     {
         final int source = source(present);
@@ -132,7 +137,7 @@ public final class SnapshotCopies
         }
     }
 
-    /** The node that owns the market; when this one does, the one that keeps it beside it. */
+    /** Returns the node to download from: the market's owner or, if that is this node, its standby. */
     private int source(final Copy copy)
     {
         final int followed = copy.place.followedNodeId();
@@ -146,7 +151,7 @@ public final class SnapshotCopies
         final StoredSnapshot stored = FetchState.STORED == receiver.state() ? receiver.snapshot() : null;
         if (FetchState.GIVEN_UP == receiver.state() && (isForJournal || null != receiver.offer()))
         {
-            copy.trouble = receiver.words(); // Where nobody has stored a snapshot, there is none to copy.
+            copy.trouble = receiver.words(); // It is not an error if the other node has no snapshot to replicate.
         }
 
         if (null != stored)
@@ -176,7 +181,7 @@ public final class SnapshotCopies
         note(copy, nowNs);
     }
 
-    /** One that was here already may have been moved away since. */
+    /** Asks the journal agent to rebase on a snapshot. A snapshot that was stored earlier may have been moved in the meantime. */
     private void goOnBehind(final Copy copy, final StoredSnapshot stored)
     {
         try
@@ -190,8 +195,8 @@ public final class SnapshotCopies
     }
 
     /**
-     * What did not come is asked for again. What keeps it away is told once it lasts: two nodes that start do not keep a
-     * market at the same moment.
+     * Schedules a retry after a failure. The error is reported only after several attempts, because two nodes that are starting
+     * do not become replicas at the same moment.
      */
     private void note(final Copy copy, final long nowNs)
     {

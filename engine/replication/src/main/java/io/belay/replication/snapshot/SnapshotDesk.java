@@ -20,10 +20,10 @@ import org.agrona.concurrent.ringbuffer.OneToOneRingBuffer;
 import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
 
 /**
- * Between the thread that hears clients and the one that stores their snapshots: neither waits for the other.
+ * The queues between the owner agent, which receives clients' messages, and the snapshot thread. Neither thread blocks the other.
  * <p>
- * A part that finds no room is dropped, and asked for again when the next one shows that it is missing, or when the
- * client has heard nothing for a while. So a snapshot never holds back an append.
+ * A part is dropped if its queue is full, so a snapshot never delays an append. The client resends the part when a later one
+ * reveals the gap, or after a timeout.
  */
 public final class SnapshotDesk
 {
@@ -51,16 +51,18 @@ public final class SnapshotDesk
     private SnapshotIntake intake;
     private long nowNs;
 
-    /** Sends an answer to its client. */
+    /** Sends a response to a client. */
     @FunctionalInterface
     public interface ReplyHandler
     {
-        /** An answer whose client is not known has nowhere to go; false when it cannot be sent now. */
+        /** Sends one response. Returns false under back pressure. A response for an unknown session is discarded. */
         boolean onReply(long clientSession, DirectBuffer buffer, int offset, int length);
     }
 
     /**
-     * @param partsLength bytes of parts on their way, a power of two; a part may be an eighth of it.
+     * Allocates the queues.
+     *
+     * @param partsLength the capacity of the queue of parts in bytes, a power of two. A part is limited to an eighth of it.
      */
     public SnapshotDesk(final int partsLength)
     {
@@ -73,7 +75,7 @@ public final class SnapshotDesk
             ByteBuffer.allocateDirect(length + RingBufferDescriptor.TRAILER_LENGTH)));
     }
 
-    /** Takes a SnapshotPut. Of the thread that hears clients. */
+    /** Queues a SnapshotPut message, or drops it if it does not fit. Called by the owner agent. */
     public void onPut(final DirectBuffer buffer, final int offset, final int length)
     {
         if (length <= parts.maxMsgLength())
@@ -83,8 +85,8 @@ public final class SnapshotDesk
     }
 
     /**
-     * A client is gone. Of the thread that hears clients. False when it must be told again; else what it had begun
-     * would only be given up by its silence.
+     * Queues the end of a client's session. Called by the owner agent. Returns false if the queue is full; unless the caller
+     * retries, the client's uploads are abandoned only after their timeout.
      */
     public boolean onSessionClosed(final long clientSession)
     {
@@ -93,7 +95,7 @@ public final class SnapshotDesk
         return parts.write(SESSION_CLOSED, sessionClosed, 0, Long.BYTES);
     }
 
-    /** Hands over the answers that wait. Of the thread that hears clients. */
+    /** Delivers the queued responses. Called by the owner agent. */
     public int pollReplies(final ReplyHandler handler, final int limit)
     {
         replyHandler = handler;
@@ -110,7 +112,7 @@ public final class SnapshotDesk
         return isSent ? ControlledMessageHandler.Action.CONTINUE : ControlledMessageHandler.Action.ABORT;
     }
 
-    /** Hands over what clients have sent. Of the thread that stores. */
+    /** Delivers the queued messages from clients. Called by the snapshot thread. */
     public int drain(final SnapshotIntake target, final long atNs)
     {
         intake = target;
@@ -146,7 +148,7 @@ public final class SnapshotDesk
         }
     }
 
-    /** Of the thread that stores. False when there is no room now; a client whose session is gone takes everything. */
+    /** Queues a response. Called by the snapshot thread. Returns false if the queue is full. */
     public boolean answer(final PutAnswer answer)
     {
         final String text = answer.text();

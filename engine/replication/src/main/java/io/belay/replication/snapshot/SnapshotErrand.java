@@ -4,25 +4,25 @@ import io.belay.journal.MarketHistory;
 import io.belay.journal.StoredSnapshot;
 
 /**
- * What the snapshots' thread wants of the owner's agent for one market: its history, or that a snapshot is announced.
+ * A task that the snapshot thread gives to the owner agent: to copy a market's history, or to write a SnapshotMark.
  */
 public final class SnapshotErrand
 {
     public final long marketId;
-    /** Null when the history is wanted. */
+    /** The snapshot to mark, or null if the history is requested. */
     public final StoredSnapshot snapshot;
-    /** Of the entry that announces it, 0 before it was written. For the owner's agent. */
+    /** The position of the SnapshotMark, or 0 until it is written. Used only by the owner agent. */
     public long position;
-    /** In which it was written. For the owner's agent. */
+    /** The epoch in which the SnapshotMark was written. Used only by the owner agent. */
     public long epoch;
     private MarketHistory history;
     private volatile State state = State.ASKED;
 
     public enum State
     {
-        /** The owner's agent has not done it yet. */
+        /** The owner agent has not completed the task yet. */
         ASKED,
-        /** It is done. */
+        /** The owner agent has completed the task. */
         DONE,
         /** This node does not own the market. */
         NOT_OWNER
@@ -50,7 +50,7 @@ public final class SnapshotErrand
         state = State.DONE;
     }
 
-    /** Once it is done. */
+    /** Returns the copy of the history. Valid only in state {@link State#DONE}. */
     MarketHistory history()
     {
         return history;

@@ -11,11 +11,11 @@ import io.belay.sbe.client.SnapshotCode;
 import org.agrona.DirectBuffer;
 
 /**
- * Takes the snapshots of a node's clients, part by part, stores them, tells the market, and answers.
+ * Receives snapshots from the node's clients in parts, stores them, records them in the market's log, and responds.
  * <p>
- * Pure: it is told parts and the time, and acts on a store, the node's markets and the answers. Nothing is held back: a
- * part that cannot be taken is asked for again. Of one thread, which waits for the disk, so not of one that an ack
- * waits for.
+ * This class is deterministic: its inputs are parts and the time, and it acts on the snapshot store, the markets and the response
+ * queue. It buffers no parts; one that cannot be written is requested again. Not thread-safe. It blocks on the disk, so it must
+ * not run on a thread of the append path.
  */
 public final class SnapshotIntake
 {
@@ -42,7 +42,7 @@ public final class SnapshotIntake
         final IncomingPut known = find(part);
         if (null != known && part.correlationId() < known.first.correlationId())
         {
-            return; // Of an attempt that the client has given up.
+            return; // The part belongs to an attempt that the client has abandoned.
         }
 
         final boolean isNew = null == known || part.correlationId() > known.first.correlationId() ||
@@ -83,7 +83,7 @@ public final class SnapshotIntake
         }
         if (puts.size() == REMEMBERED_MAX)
         {
-            return null; // The client asks again.
+            return null; // The client retries.
         }
 
         final IncomingPut put = new IncomingPut(part);
@@ -141,7 +141,7 @@ public final class SnapshotIntake
         };
     }
 
-    /** A market is asked and told of one snapshot after the other, in the order in which their clients began. */
+    /** Returns whether an upload may use the owner agent. The uploads of a market do so one at a time, in order of arrival. */
     private boolean isItsTurn(final IncomingPut put)
     {
         return puts.stream().takeWhile((other) -> other != put).noneMatch(
@@ -171,7 +171,7 @@ public final class SnapshotIntake
     {
         if (PutState.LOCATING == put.state)
         {
-            return; // Asked for when its place is known.
+            return; // The part is requested again once the frame has been located.
         }
 
         if (PutState.TAKING == put.state && part.offset() == put.nextOffset)
@@ -199,11 +199,11 @@ public final class SnapshotIntake
         }
         else
         {
-            put.owe(SnapshotCode.RECEIVED); // Twice: the answer may not have arrived.
+            put.owe(SnapshotCode.RECEIVED); // A duplicate: the response may have been lost.
         }
     }
 
-    /** Does what is due: looks for a place, completes, tells, answers, and forgets who is silent. */
+    /** Advances each upload by one step, sends pending responses, and abandons uploads that have timed out. */
     public int doWork(final long nowNs)
     {
         int work = 0;
@@ -255,17 +255,17 @@ public final class SnapshotIntake
             });
             default ->
             {
-                // The client's turn.
+                // Waiting for the client.
             }
         }
 
-        put.heardNs = before == put.state ? put.heardNs : nowNs; // From then on the client may ask again.
+        put.heardNs = before == put.state ? put.heardNs : nowNs; // The client's timeout restarts with each new state.
         final boolean isAnswered = put.isAnswerOwed() && put.answer(answers);
 
         return isAnswered || before != put.state ? 1 : 0;
     }
 
-    /** What fails ends one client's snapshot, with words for that client. */
+    /** Runs a step. If it fails, ends only this upload, with an error for its client. */
     private static void guarded(final IncomingPut put, final Runnable step)
     {
         try
@@ -286,7 +286,7 @@ public final class SnapshotIntake
         }
     }
 
-    /** A client is gone: what it has not completed is deleted. */
+    /** Deletes the incomplete uploads of a client whose session has closed. */
     public void onSessionClosed(final long clientSession)
     {
         for (int i = puts.size() - 1; i >= 0; i--)
@@ -301,13 +301,13 @@ public final class SnapshotIntake
         }
     }
 
-    /** How many snapshots are being taken. */
+    /** Returns the number of uploads in progress. */
     public int openCount()
     {
         return (int)puts.stream().filter((put) -> put.state.isOpen()).count();
     }
 
-    /** Deletes what is not completed. Idempotent. */
+    /** Deletes all incomplete uploads. Idempotent. */
     public void close()
     {
         puts.forEach(IncomingPut::close);

@@ -5,30 +5,33 @@ import io.belay.journal.StoredSnapshot;
 import io.belay.sbe.client.SnapshotCode;
 
 /**
- * What a node knows of a market whose application hands over a snapshot, and does with one that is stored. Called on
- * the thread of the snapshots.
+ * The market operations that a snapshot upload needs. Called on the snapshot thread.
  */
 public interface SnapshotMarkets
 {
-    /** RECEIVED when a client may store a snapshot now; else why not. */
+    /** Returns {@code RECEIVED} if a client may store a snapshot as of the txid, otherwise the reason for rejecting it. */
     SnapshotCode check(long marketId, long txid);
 
     /**
-     * What a standby needs beside the bytes, null while it is not found: it may have to be looked for in the journal, a
-     * piece with each call. Of one market one snapshot at a time is looked for or announced.
+     * Returns the snapshot head, the metadata that a replica needs in addition to the application's data. Each call searches part
+     * of the journal, and returns null until the frame has been found. For each market, only one snapshot at a time may be looked
+     * up or marked.
      *
-     * @throws io.belay.journal.SnapshotException with GONE when the frame of that txid is held no more.
+     * @throws io.belay.journal.SnapshotException with reason {@code GONE} if retention has deleted the frame.
      */
     SnapshotHead head(long marketId, long txid);
 
-    /** A snapshot is durable on this node, and stays, whatever becomes of its client and of its announcement. */
+    /**
+     * Called when a snapshot is durable on this node. It stays stored even if its client fails or its SnapshotMark is never
+     * written.
+     */
     void onStored(StoredSnapshot snapshot);
 
     /**
-     * Tells the market by a SnapshotMark of a snapshot that is durable on this node. Called again until it is told; by a
-     * later life of the node not for what an earlier one has stored.
+     * Writes a SnapshotMark for a locally durable snapshot to the market's log. The caller repeats the call until it returns
+     * true. It is not repeated after a restart of the node.
      *
-     * @throws io.belay.journal.SnapshotException when this node does not own the market any more.
+     * @throws io.belay.journal.SnapshotException if this node has lost ownership of the market.
      */
     boolean announce(StoredSnapshot snapshot);
 }

@@ -12,7 +12,7 @@ import org.agrona.ExpandableArrayBuffer;
 import org.agrona.collections.Int2ObjectHashMap;
 
 /**
- * Encodes what nodes send each other about snapshots, each message on the stream to its node. Of one thread.
+ * Encodes snapshot messages, and sends each on the stream to its destination node. Not thread-safe.
  */
 public final class SnapshotPublisher implements SnapshotOutput
 {
@@ -26,7 +26,7 @@ public final class SnapshotPublisher implements SnapshotOutput
     private final SnapshotResponseEncoder responseEncoder = new SnapshotResponseEncoder();
     private final Crc32c crc = new Crc32c();
 
-    /** The stream to a node. It is not closed here. */
+    /** Registers the stream to a node. The caller closes the stream. */
     public void add(final int nodeId, final OutboundStream stream)
     {
         streams.put(nodeId, stream);

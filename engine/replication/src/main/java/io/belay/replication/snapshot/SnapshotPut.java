@@ -3,12 +3,12 @@ package io.belay.replication.snapshot;
 import io.belay.journal.Sha256;
 
 /**
- * A part of a snapshot that a client hands over; its bytes are handed over beside it.
+ * The header of one part of a snapshot upload. The part's data is passed separately.
  *
- * @param correlationId of the whole; a later attempt of the same client has a higher one.
- * @param txid          last one whose effect is in the snapshot.
- * @param totalLength   of all parts.
- * @param sha256        of all parts, with the last one; else null.
+ * @param correlationId identifies the upload. A later attempt by the same client has a higher id.
+ * @param txid          the last txid whose effect the snapshot contains.
+ * @param totalLength   the length of the whole snapshot in bytes.
+ * @param sha256        the digest of the whole snapshot in the last part, otherwise null.
  */
 public record SnapshotPut(
     long clientSession,
@@ -19,7 +19,7 @@ public record SnapshotPut(
     long totalLength,
     Sha256 sha256)
 {
-    /** Whether it fits itself. A part of nothing behind all others asks what became of them. */
+    /** Returns whether the fields are consistent. An empty part at the end of the snapshot is valid, and requests the result. */
     boolean makesSense(final int length)
     {
         return txid > 0 && offset >= 0 && totalLength >= 0 && offset <= totalLength && length <= totalLength - offset &&

@@ -16,7 +16,7 @@ import io.belay.wire.Epoch;
 import org.agrona.DirectBuffer;
 
 /**
- * Fetches one market's snapshot from one node, unless it is of another history.
+ * Downloads one market's snapshot from another node. Rejects a snapshot whose history has diverged from the local journal.
  */
 public final class SnapshotReceiver extends FileReceiver<SnapshotReceipt>
 {
@@ -34,8 +34,10 @@ public final class SnapshotReceiver extends FileReceiver<SnapshotReceipt>
     private SnapshotResponse offer;
 
     /**
-     * @param firstSession any number that an earlier life of this node has hardly used.
-     * @param isForeign    whether a snapshot is of another history than the one that is kept here.
+     * Creates the receiver.
+     *
+     * @param firstSession the first session id, which an earlier incarnation of this node should be unlikely to have used.
+     * @param isForeign    tests whether a snapshot's history has diverged from the local journal.
      */
     public SnapshotReceiver(
         final int nodeId,
@@ -54,7 +56,7 @@ public final class SnapshotReceiver extends FileReceiver<SnapshotReceipt>
         this.output = output;
     }
 
-    /** Begins to fetch a snapshot as of a txid or a later one, and gives up what was fetched before. */
+    /** Starts downloading a snapshot as of the given txid or a later one, and abandons any download in progress. */
     public void fetch(
         final int fromNodeId, final long market, final long fenceEpoch, final long txid, final long nowNs)
     {
@@ -91,7 +93,7 @@ public final class SnapshotReceiver extends FileReceiver<SnapshotReceipt>
         if (!isAwaited(response.session()) || response.fromNodeId() != sourceNodeId || response.toNodeId() != nodeId ||
             response.marketId() != marketId)
         {
-            return; // Of an earlier question.
+            return; // The response belongs to an earlier request.
         }
 
         if (ResponseCode.OK != response.code())
@@ -135,7 +137,7 @@ public final class SnapshotReceiver extends FileReceiver<SnapshotReceipt>
     {
         if (null != file && !file.headSha256().equals(response.headSha256()))
         {
-            drop(); // The source has another snapshot now.
+            drop(); // The source has switched to another snapshot.
         }
         if (null == file)
         {
@@ -159,7 +161,7 @@ public final class SnapshotReceiver extends FileReceiver<SnapshotReceipt>
         onChunk(response.offset(), buffer, offset, length, nowNs);
         if (!isHeadThere)
         {
-            refuseForeign(); // As soon as the head is there, so that nothing more of it is sent.
+            refuseForeign(); // Check as soon as the head has arrived, to avoid downloading the rest.
         }
     }
 
@@ -168,7 +170,9 @@ public final class SnapshotReceiver extends FileReceiver<SnapshotReceipt>
         return null == file ? null : file.head();
     }
 
-    /** What was given up here must not come back from another node. */
+    /**
+     * Rejects a diverged snapshot, so that a discarded history cannot return from another node. Returns true if it was rejected.
+     */
     private boolean refuseForeign()
     {
         final SnapshotHead head = head();
@@ -202,7 +206,7 @@ public final class SnapshotReceiver extends FileReceiver<SnapshotReceipt>
             return;
         }
 
-        ask(file.totalLength()); // A courtesy: the source would find out by the silence.
+        ask(file.totalLength()); // Lets the source end the transfer before its timeout.
         final SnapshotHead head = head();
         if (null != head && head.isOfEntries())
         {
@@ -228,19 +232,19 @@ public final class SnapshotReceiver extends FileReceiver<SnapshotReceipt>
         throw failure;
     }
 
-    /** In place of a snapshot: what the control entries come to that alone were lacking here, else null. */
+    /** Returns the summary of deleted control entries if one was received instead of a snapshot, otherwise null. */
     public SnapshotHead entries()
     {
         return entries;
     }
 
-    /** Null until it is stored. */
+    /** Returns the snapshot, or null until it has been stored. */
     public StoredSnapshot snapshot()
     {
         return stored;
     }
 
-    /** The other node's last word on the snapshot that it has to give, null before that. */
+    /** Returns the source's latest response that describes a snapshot, or null if there has been none. */
     public SnapshotResponse offer()
     {
         return offer;

@@ -4,14 +4,14 @@ import io.belay.journal.Sha256;
 import io.belay.transfer.FileRequest;
 
 /**
- * Asks for a snapshot, or for more of one.
+ * A request to start or continue a snapshot download.
  *
- * @param epoch        highest that the asker has accepted.
- * @param fromTxid     lowest txid whose state is of use.
- * @param session      of the asker: a new one begins anew at the offset, the same one moves the window.
- * @param offset       all before it is there.
- * @param windowLength how many bytes may be sent from the offset on.
- * @param headSha256   name of the snapshot whose beginning is there, or null.
+ * @param epoch        the highest epoch that the requester has accepted.
+ * @param fromTxid     the lowest snapshot txid that is of use to the requester.
+ * @param session      the requester's session. A new session restarts at the offset; the same session advances the window.
+ * @param offset       the offset before which the requester has all bytes.
+ * @param windowLength the number of bytes that may be sent from the offset onwards.
+ * @param headSha256   identifies the snapshot that the requester has partly received, or null.
  */
 public record SnapshotRequest(
     int fromNodeId,

@@ -4,15 +4,15 @@ import io.belay.journal.Sha256;
 import io.belay.sbe.wal.ResponseCode;
 
 /**
- * An answer to a {@link SnapshotRequest}; the bytes of a chunk are handed over beside it.
+ * The header of a response to a {@link SnapshotRequest}. The chunk's data is passed separately.
  *
- * @param epoch            highest that the answering node has accepted.
- * @param position         of the snapshot, 0 without one.
- * @param txid             of the snapshot; without one the last that is committed.
- * @param totalLength      of the snapshot, head and all; 0 without one.
- * @param headSha256       name of the snapshot, or null.
- * @param areFramesRetired whether the frames from the txid on that was asked for are held no more, so that the snapshot
- *                         is needed.
+ * @param epoch            the highest epoch that the responding node has accepted.
+ * @param position         the log position of the snapshot, or 0 if there is none.
+ * @param txid             the txid of the snapshot, or the last committed txid if there is none.
+ * @param totalLength      the length of the snapshot including its head, or 0 if there is none.
+ * @param headSha256       identifies the snapshot, or null if there is none.
+ * @param areFramesRetired whether retention has deleted the log from the requested txid, so that the requester needs the
+ *                         snapshot.
  */
 public record SnapshotResponse(
     ResponseCode code,

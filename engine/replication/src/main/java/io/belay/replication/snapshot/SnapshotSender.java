@@ -15,7 +15,7 @@ import org.agrona.ErrorHandler;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * Sends snapshots to those who ask for them: the newest one, or what an asker lacks of the one that it has begun with.
+ * Serves snapshot downloads: sends the newest snapshot, or the remainder of one that the requester has partly received.
  */
 public final class SnapshotSender extends FileSender<SnapshotRequest>
 {
@@ -113,7 +113,10 @@ public final class SnapshotSender extends FileSender<SnapshotRequest>
             return null == named || named.totalLength() != request.offset();
         }
 
-        /** The one of which the asker has the beginning, when it is of use and still here, also if there is a newer one. */
+        /**
+         * Returns the snapshot that the requester has partly received, if it is recent enough and still stored, otherwise null.
+         * It takes precedence over a newer snapshot.
+         */
         private StoredSnapshot named()
         {
             return store.list(request.marketId()).stream()
@@ -122,8 +125,9 @@ public final class SnapshotSender extends FileSender<SnapshotRequest>
         }
 
         /**
-         * It is enough for an asker that has all frames before the retained ones, and knows what a head without a snapshot
-         * is. One that does not know takes it for a snapshot, which is right where there was no frame.
+         * Starts sending a head without application data, which is enough for a requester that lacks only deleted control
+         * entries. A requester of an earlier release would mistake the head for a snapshot, which is correct only if no frame
+         * precedes it. Returns false if the head cannot be sent for that reason.
          */
         private boolean beginHeadAlone(final SnapshotHead head)
         {
@@ -134,7 +138,7 @@ public final class SnapshotSender extends FileSender<SnapshotRequest>
                 return false;
             }
 
-            areFramesRetired = true; // As good as: the asker cannot go on without it.
+            areFramesRetired = true; // Strictly only control entries are deleted, but the requester needs the head.
             open(opened, isBegun ? Math.min(request.offset(), opened.snapshot().totalLength()) : 0);
 
             return true;

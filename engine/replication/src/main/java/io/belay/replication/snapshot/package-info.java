@@ -1,14 +1,17 @@
 /**
- * What applications know, kept for the time when the frames behind it are deleted.
+ * Application snapshots, which preserve a market's state after retention has deleted its frames. Begin reading at
+ * {@link io.belay.replication.snapshot.SnapshotIntake} for uploads from clients, and at
+ * {@link io.belay.replication.snapshot.SnapshotCopies} for replication between nodes.
  * <p>
- * A client hands its state over as of a txid; the node adds what the market's history comes to, and stores both in one file
- * with a digest. Other nodes fetch the file in chunks that can be resumed. A node that lacks frames which nobody holds any
- * more goes on behind the snapshot: its head becomes an entry of the journal, so that all that is known of a market stays a
- * function of the journal's own entries. A pointer to the file would have to outlive every restart.
+ * A client uploads its state as of a txid. The node adds a <em>head</em>, which summarises the market's history up to that txid,
+ * and stores both in one file with a digest. Other nodes download the file in resumable chunks. A node that lacks frames which no
+ * node retains rebases its log on the snapshot. The head is then appended to its journal as an entry, so that the market's state
+ * remains a function of the journal alone; a reference to the file would instead have to stay valid across every restart.
  * <p>
- * Snapshots wait for no quorum, but retention waits for snapshots: a market whose standby cannot be filled takes no appends, and
- * a snapshot is the way out. What comes behind the newest one is kept from the moment it is durable.
+ * Storing a snapshot does not wait for a quorum, because a market whose standby cannot catch up accepts no appends, and a
+ * snapshot is the remedy. Retention does wait for snapshots: once a snapshot is durable, the entries after the newest one are
+ * retained.
  * <p>
- * This room has a thread of its own, which may wait for disks; the owner never waits for it.
+ * This package runs on its own thread, which may block on the disk. The owner agent never waits for it.
  */
 package io.belay.replication.snapshot;

@@ -9,9 +9,9 @@ import io.belay.replication.log.Term;
 import io.belay.sbe.wal.Claim;
 
 /**
- * Another node becomes a market's standby, or none does. The old one may hold the right to go on alone, so it must
- * accept, durably, that it is none any more; or an operator vouches that its disk will be wiped. Only then does the new
- * one count.
+ * Replaces or removes a market's standby at an operator's request. The old standby may hold the degraded-mode permit, so it must
+ * first durably accept its release, or the operator must confirm that its disk will be wiped. Only then can the new standby count
+ * towards the quorum.
  */
 final class Assignment implements OwnerChange
 {
@@ -29,21 +29,23 @@ final class Assignment implements OwnerChange
 
     private enum Phase
     {
-        /** What is in flight is committed with the old standby. */
+        /** In-flight entries are being committed with the old standby. */
         DRAINING,
-        /** The old standby accepts that it is released. */
+        /** Waiting for the old standby to accept its release. */
         RELEASING,
-        /** This node goes on alone. */
+        /** This node is starting a term at W=1. */
         PARTING,
-        /** The new one is brought up. */
+        /** The new standby is catching up. */
         JOINING,
         OVER
     }
 
     /**
-     * @param newNodeId      the new standby, {@link MarketDefinition#NOBODY} for nobody.
-     * @param isLossAccepted whether it shall drop what only it holds.
-     * @param isVouched      whether an operator says that the disk of a silent standby is wiped.
+     * Starts the change, and pauses appends.
+     *
+     * @param newNodeId      the new standby, or {@link MarketDefinition#NOBODY} for none.
+     * @param isLossAccepted whether the new standby may discard entries that only it has.
+     * @param isVouched      whether the operator has confirmed that the disk of the unresponsive old standby is wiped.
      */
     Assignment(
         final OwnerMarket market,
@@ -73,7 +75,7 @@ final class Assignment implements OwnerChange
         }
     }
 
-    /** Why it cannot be begun, or null. */
+    /** Returns the reason why the change cannot start, or null if it can. */
     static String whyNot(
         final OwnerMarket market,
         final PeerNodes nodes,
@@ -189,7 +191,10 @@ final class Assignment implements OwnerChange
         }
     }
 
-    /** The old standby is released either way; the new one is counted by itself as soon as it holds all. */
+    /**
+     * Responds when the new standby has not caught up in time. The old standby stays released, and the new one joins
+     * automatically once it has caught up.
+     */
     private void endWithoutSecondCopy()
     {
         final String name = "node '" + nodes.name(newNodeId) + "'";

@@ -8,14 +8,15 @@ import io.belay.replication.log.OwnerState;
 import io.belay.sbe.wal.HandoverCode;
 
 /**
- * Markets that this node has taken over from others that were about to stop. Each goes back to its node once that has the second
- * disk again: so a restart changes nothing, and trading processes that reach one node alone find their markets there.
+ * Hands back the markets that this node took over during another node's graceful shutdown, once that node is their standby again.
+ * A restart thus leaves the placement unchanged, and clients that can reach only one node find their markets there.
  * <p>
- * Known until this node stops. What an operator decides meanwhile stays.
+ * Pending failbacks are kept in memory, so they end when this node stops. An operator's hand-over in the meantime cancels a
+ * market's failback.
  */
 final class BorrowedMarkets
 {
-    /** Clients have settled by then, and so has the node that has just started. */
+    /** The time that a term must be live before a failback, so that clients and the restarted node have settled. */
     private static final long REST_NS = 1_000_000_000L;
     private static final long LOOK_NS = 50_000_000L;
 
@@ -33,7 +34,9 @@ final class BorrowedMarkets
     }
 
     /**
-     * @param countMax how many markets may begin to change now.
+     * Starts the failbacks that are due, and returns their number.
+     *
+     * @param countMax the maximum number of hand-overs to start.
      */
     int giveBack(final int countMax, final long nowNs)
     {
@@ -50,7 +53,7 @@ final class BorrowedMarkets
             final int lenderNodeId = market.changes.lenderNodeId();
             if (MarketDefinition.NOBODY != lenderNodeId && isDue(market, lenderNodeId, nowNs))
             {
-                market.changes.borrowFrom(MarketDefinition.NOBODY); // Tried once: each time is a pause.
+                market.changes.borrowFrom(MarketDefinition.NOBODY); // Only one attempt, because each one pauses appends.
                 market.changes.begin(
                     new Handover(market, node, nodes, null, nodes.publisher(lenderNodeId), node.nextSession()));
                 count++;

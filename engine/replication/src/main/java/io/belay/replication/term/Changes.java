@@ -3,14 +3,14 @@ package io.belay.replication.term;
 import io.belay.replication.MarketDefinition;
 
 /**
- * What an operator or another node changes about who keeps one market: one change at a time.
+ * Runs the {@link OwnerChange}s of one market, at most one at a time.
  */
 final class Changes
 {
-    /** How long appends may wait for a planned change before they are refused. */
+    /** How long a planned change may pause appends before they are rejected. */
     static final long HOLD_NS = 2_000_000_000L;
 
-    /** Long enough for a planned stop, which waits for nothing then. */
+    /** How long a failed takeover is not retried. Longer than a graceful shutdown, which then does not wait for this market. */
     private static final long REFUSED_NS = 5_000_000_000L;
 
     private final PlacedMarket market;
@@ -52,7 +52,9 @@ final class Changes
         return work;
     }
 
-    /** This node owns the market until another one, which is about to stop, is back; {@link MarketDefinition#NOBODY} for good. */
+    /**
+     * Sets the node to which the market fails back after that node's restart, or {@link MarketDefinition#NOBODY} for no failback.
+     */
     void borrowFrom(final int nodeId)
     {
         lenderNodeId = nodeId;
@@ -63,14 +65,14 @@ final class Changes
         return lenderNodeId;
     }
 
-    /** The owner, which is about to stop, cannot hand the market over. */
+    /** Records that the owner, which is shutting down, could not hand the market over. */
     void refuse(final long nowNs)
     {
         isRefused = true;
         refusedNs = nowNs;
     }
 
-    /** Whether it need not be asked again yet. */
+    /** Returns whether a takeover has failed so recently that it should not be retried yet. */
     boolean isRefused(final long nowNs)
     {
         isRefused &= nowNs - refusedNs < REFUSED_NS;

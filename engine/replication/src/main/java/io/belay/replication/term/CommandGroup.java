@@ -3,7 +3,7 @@ package io.belay.replication.term;
 import io.belay.sbe.client.CommandCode;
 
 /**
- * One command about several markets: answered when it has ended for each.
+ * Collects the results of one operator command that applies to several markets, and responds when all have finished.
  */
 final class CommandGroup
 {

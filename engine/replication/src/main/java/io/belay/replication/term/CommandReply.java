@@ -9,7 +9,7 @@ import io.belay.replication.log.OwnerNode;
 import io.belay.sbe.client.CommandCode;
 
 /**
- * The answer that an operator's command awaits. Given once; sent when the operator's stream has room.
+ * The pending response to an operator's command. It is completed once, and sent when the operator's stream accepts it.
  */
 final class CommandReply
 {
@@ -32,8 +32,10 @@ final class CommandReply
     private long durationNs;
 
     /**
-     * @param answered those that are sent as soon as there is room.
-     * @param group    when the command is about several markets, of which this answers for one; else null.
+     * Creates an uncompleted reply.
+     *
+     * @param answered the queue of completed replies that await sending.
+     * @param group    collects this result if it is for one of several markets of a command, otherwise null.
      */
     CommandReply(
         final OwnerNode node,
@@ -52,7 +54,7 @@ final class CommandReply
         startNs = node.nanoTime();
     }
 
-    /** As it stands in the node's history. */
+    /** Sets the command text and the caller for the node's event log. */
     CommandReply of(final String words, final Caller givenBy)
     {
         command = words;
@@ -60,19 +62,19 @@ final class CommandReply
         return this;
     }
 
-    /** It was done. */
+    /** Completes the reply: the change succeeded. */
     void done(final OwnerMarket market, final String remark)
     {
         answer(CommandCode.DONE, market, remark);
     }
 
-    /** Nothing was begun. */
+    /** Completes the reply: the change was rejected without being made. */
     void refused(final OwnerMarket market, final String why)
     {
         answer(CommandCode.REFUSED, market, why);
     }
 
-    /** It was begun, and given up. */
+    /** Completes the reply: the change was started, but did not complete. */
     void failed(final OwnerMarket market, final String why)
     {
         answer(CommandCode.FAILED, market, why);
@@ -99,7 +101,7 @@ final class CommandReply
         }
     }
 
-    /** A node that has handed a market over is its standby from then on. */
+    /** Returns the standby to report. A node that has handed a market over is its standby. */
     private int standbyOf(final OwnerMarket market)
     {
         final boolean isStandby = !market.isOwner() && CommandCode.DONE == code;
@@ -107,13 +109,13 @@ final class CommandReply
         return isStandby ? node.id() : market.standbyNodeId();
     }
 
-    /** All markets of a command have ended. */
+    /** Completes the reply to a command for several markets. */
     void all(final CommandCode how, final String words)
     {
         answer(how, null, words);
     }
 
-    /** False when it must be tried again. */
+    /** Sends the reply. Returns false if the caller must retry. */
     boolean send(final ClientPublisher publisher)
     {
         return session.isClosed() || publisher.commandAnswer(

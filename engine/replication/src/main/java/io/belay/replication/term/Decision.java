@@ -5,13 +5,13 @@ import io.belay.replication.log.Term;
 import io.belay.wire.Epoch;
 
 /**
- * What this node does next with a market: begins a term of its own, or lets another node have it.
+ * The next step for a market: this node either starts a term or follows another node.
  *
- * @param term        that this node begins, or null.
- * @param ownerNodeId the other node, when there is no term.
- * @param basis       an epoch that was established though the own journal may not say so, {@link Epoch#NONE} for none: the
- *                    term goes on from there.
- * @param why         for whoever looks at the market.
+ * @param term        the term that this node starts, or null to follow.
+ * @param ownerNodeId the node to follow if there is no term.
+ * @param basis       an epoch from which the term continues, and which is known to be established even if the local journal does
+ *                    not record that; or {@link Epoch#NONE}.
+ * @param why         the reason, for status output and events.
  */
 record Decision(Term term, int ownerNodeId, long basis, String why)
 {

@@ -9,18 +9,19 @@ import io.belay.sbe.wal.HandoverCode;
 import org.agrona.collections.IntHashSet;
 
 /**
- * Takes leave of the other nodes when this one is about to stop, or while its disk is full: says so again and again. They take
- * over what it owns, and go on alone where it has the second disk; {@link LeavingNodes} does that there.
+ * Repeatedly notifies the other nodes that this node is shutting down gracefully, or that its disk is full. They take over the
+ * markets that it owns, and run degraded where it is the standby; see {@link LeavingNodes}.
  * <p>
- * Whoever ends the node waits until none of them needs it any more, for a moment only: it must bear to be killed.
+ * The thread that stops the node waits until no other node needs it, but only briefly: the cluster must tolerate a killed node
+ * anyway.
  */
 public final class Departure
 {
-    /** In place of a market: all that a node keeps. */
+    /** The market id that makes a Pass message a shutdown notice for all markets. */
     static final long ALL_MARKETS = 0;
 
     private static final long AGAIN_NS = 20_000_000L;
-    /** Whoever hears nothing for longer counts on this node again: see {@link LeavingNodes}. */
+    /** Must be below the timeouts in {@link LeavingNodes}, after which the other nodes count on this one again. */
     private static final long AGAIN_WHILE_FULL_NS = 80_000_000L;
 
     private final OwnerNode node;
@@ -34,7 +35,9 @@ public final class Departure
     private long nextNs;
 
     /**
-     * @param hasRoom whether the own journal has room for more frames.
+     * Creates the notifier.
+     *
+     * @param hasRoom returns whether the local journal has space for more frames.
      */
     Departure(final OwnerNode node, final PeerNodes nodes, final OwnerLinks links, final BooleanSupplier hasRoom)
     {
@@ -44,13 +47,13 @@ public final class Departure
         this.hasRoom = hasRoom;
     }
 
-    /** From any thread: the node is about to stop. */
+    /** Starts the graceful shutdown. Thread-safe. */
     public void begin()
     {
         isWanted = true;
     }
 
-    /** For any thread: whether nobody needs the node any more. */
+    /** Returns whether the shutdown has been started and no other node needs this one. Thread-safe. */
     public boolean isOver()
     {
         return isOver;
@@ -89,10 +92,13 @@ public final class Departure
 
         isOver = isWanted && awaited.isEmpty();
 
-        return 0; // A thread that only says this should park.
+        return 0; // Sending notices is not work, so the thread may park.
     }
 
-    /** Also when nobody needs this node any more: it lives, and must not be counted on before it has ended. */
+    /**
+     * Sends the notice to all reachable nodes. This continues after they have released this node, so that they do not count on it
+     * while it is still running.
+     */
     private void tell()
     {
         for (final int nodeId : nodes.others())
@@ -109,7 +115,10 @@ public final class Departure
         }
     }
 
-    /** Another node needs this one no more, unless it is busy; one of an earlier version does not know what it was told. */
+    /**
+     * Handles a response to the notice. Any code but {@code BUSY} releases this node, including the error from an earlier release
+     * that does not understand the notice.
+     */
     void onAnswer(final int fromNodeId, final long answered, final HandoverCode code)
     {
         if (isWanted && answered == number && HandoverCode.BUSY != code)

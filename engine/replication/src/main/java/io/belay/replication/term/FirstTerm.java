@@ -10,14 +10,17 @@ import io.belay.wire.Epoch;
 import org.agrona.collections.IntHashSet;
 
 /**
- * An owner whose own journal was empty when it started has a new market, or has lost its disk. Then it does not know who
- * kept the market last: the standby that it asks may have been replaced since. Nor does one know whose standby has lost its
- * disk. So all other nodes are asked which epoch they know to be established, before the term begins. For a moment, since a
- * node may be configured before it exists; but until each has answered when the own disk is known to be lost.
+ * Checks with the other nodes before a term starts on possibly outdated knowledge.
+ * <p>
+ * An owner that starts with an empty journal either has a new market or has lost its disk. In the latter case it does not know
+ * the last replica set, because its configured standby may have been replaced. The same applies to an owner whose standby has
+ * lost its disk. The owner therefore asks all other nodes for their newest established epoch. It normally waits only briefly,
+ * because a node may be configured before it exists. If the local disk is known to be lost, it waits until every node has
+ * responded.
  */
 final class FirstTerm
 {
-    /** Of all its questions: an answer is as good as any other. */
+    /** The id of all requests of this check. They need no correlation, because any response is equally valid. */
     static final long INQUIRY = 0;
 
     private static final long ANSWER_NS = 500_000_000L;
@@ -27,7 +30,7 @@ final class FirstTerm
     private final OwnerNode node;
     private final PeerNodes nodes;
     private final MissingOwner missingOwner;
-    /** The newest that any other node knows to be established, as far as they were heard. */
+    /** The newest established epoch that another node has reported. */
     private long heardEpoch = Epoch.NONE;
     private final IntHashSet answered = new IntHashSet();
     private boolean isOver;
@@ -47,27 +50,27 @@ final class FirstTerm
         isOver = !market.log().chain().isEmpty();
     }
 
-    /** A term of this process is established. */
+    /** Ends the check, because this process has established a term. */
     void end()
     {
         isOver = true;
     }
 
-    /** The one that is to be the standby has lost its disk: it may have owned the market since, with another one. */
+    /** Restarts the check, because the intended standby has lost its disk and may have owned the market with another standby. */
     void doubt()
     {
         isOver = false;
     }
 
-    /** A node that was promoted has followed an owner, and so holds what that had. */
+    /** Returns whether the check is unnecessary. That includes a promoted node, which has replicated from the previous owner. */
     private boolean isSure()
     {
         return !market.log().chain().isEmpty() && (isOver || Claim.OWNS != market.term.claim());
     }
 
     /**
-     * Whether an empty journal may be filled from a standby that states a chain. One that was released since may hold what
-     * was never committed, and the histories of others could not follow upon that.
+     * Returns whether an empty journal may be restored from a standby that reports this chain. A standby that has since been
+     * released may have entries that were never committed, and restoring them would diverge from the other nodes' logs.
      */
     boolean mayTakeFrom(final EpochChain stated, final long nowNs)
     {
@@ -87,15 +90,15 @@ final class FirstTerm
         return mayTake && !isStranded;
     }
 
-    /** Whether this node does not know whether it owns the market, and who could tell is silent. */
+    /** Returns whether ownership is undetermined because a node that may know a newer epoch is unresponsive. */
     boolean isStranded()
     {
         return isStranded;
     }
 
     /**
-     * A node that has not answered, or null. Of an old market the newest part may be on that one alone, and what is appended
-     * without it would contradict that.
+     * Returns the name of a node that has not responded, or null. That node may be the only one with the market's newest entries,
+     * and appending without them would make the logs diverge.
      */
     private String silentNode()
     {
@@ -105,7 +108,10 @@ final class FirstTerm
             .mapToObj(nodes::name).findFirst().orElse(null);
     }
 
-    /** Whether nobody is known to hold more of the market; asked again and again until it is so. */
+    /**
+     * Returns whether a term may start, because no node has reported a newer epoch within the waiting time. The caller polls this
+     * method, which sends and repeats the requests.
+     */
     boolean mayBegin(final long nowNs)
     {
         final int standbyNodeId = market.term.linkNodeId();
@@ -127,14 +133,14 @@ final class FirstTerm
             nextNs = nowNs + ASK_AGAIN_NS;
             if (nodes.askHoldings(INQUIRY, market.log().marketId(), standbyNodeId) && endNs - nowNs > ANSWER_NS)
             {
-                endNs = nowNs + ANSWER_NS; // All of them can hear it.
+                endNs = nowNs + ANSWER_NS; // All requests were sent, so a shorter wait is enough.
             }
         }
 
         return nowNs - endNs >= 0;
     }
 
-    /** When a node knows an established epoch that is not known here, the market goes on from there. */
+    /** Handles another node's replica status. If it names a newer established epoch, the market continues from that epoch. */
     Decision onHolding(final Holding holding, final long nowNs)
     {
         answered.add(holding.nodeId());
@@ -147,7 +153,7 @@ final class FirstTerm
 
         heardEpoch = epoch;
         missingOwner.hear(epoch);
-        lastNs = nowNs - ANSWER_NS; // The one that was to be the standby is asked now, too.
+        lastNs = nowNs - ANSWER_NS; // Restart the check, this time including the previously intended standby.
 
         return Epoch.nodeId(epoch) == node.id() ?
             Decision.begin(market.pair(Claim.OWNS, holding.nodeId()), ReplicaWords.isHeld(epoch)) :

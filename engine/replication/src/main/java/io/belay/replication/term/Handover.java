@@ -7,8 +7,10 @@ import io.belay.sbe.wal.Claim;
 import io.belay.sbe.wal.HandoverCode;
 
 /**
- * This node passes a market to its standby: it numbers nothing more, waits until all is committed, says where it ended,
- * and has stepped down once its own journal follows the other node. Taken back only with a new epoch.
+ * The owner's side of a hand-over to its standby. The owner pauses appends, waits until all entries are committed, and sends its
+ * last position in a Pass message. It steps down when its journal follows the new owner.
+ * <p>
+ * After the Pass, the owner may resume only in a new epoch, because the standby may already have started its own.
  */
 final class Handover implements OwnerChange
 {
@@ -27,19 +29,21 @@ final class Handover implements OwnerChange
 
     private enum Phase
     {
-        /** Appends go on, and clients connect to the other node. */
+        /** Appends continue while clients connect to the next owner. */
         ANNOUNCED,
-        /** What is in flight is committed. */
+        /** Appends are paused, and in-flight entries are being committed. */
         DRAINING,
-        /** The other node is told where the market ends, again and again. */
+        /** The Pass message is repeated until the standby responds. */
         PASSING,
-        /** It takes the market over. */
+        /** The standby has accepted the Pass, and is starting its term. */
         ACCEPTED,
         OVER
     }
 
     /**
-     * @param reply to an operator, or null when the other node has asked.
+     * Starts the hand-over, and announces the next owner to the clients.
+     *
+     * @param reply the reply to the operator, or null if no operator requested the hand-over.
      */
     Handover(
         final OwnerMarket market,
@@ -57,7 +61,7 @@ final class Handover implements OwnerChange
         deadlineNs = market.clients.incarnations.announce(target.nodeId(), nodes.name(target.nodeId()), node.nanoTime());
     }
 
-    /** Why a market cannot be passed to a node now, {@link HandoverCode#ACCEPTED} when it can. */
+    /** Returns the reason why the market cannot be handed to a node, or {@link HandoverCode#ACCEPTED} if it can. */
     static HandoverCode whyNot(final OwnerMarket market, final int targetNodeId)
     {
         if (!market.isOwner() || market.rules.isStranded())
@@ -74,7 +78,7 @@ final class Handover implements OwnerChange
             HandoverCode.ACCEPTED : HandoverCode.NOT_IN_SYNC;
     }
 
-    /** Whether a node asks for what it was promised already. */
+    /** Returns whether a node's request is a repeat of the one that started this hand-over. */
     boolean isFor(final int nodeId, final long asked)
     {
         return nodeId == target.nodeId() && asked == handover;

@@ -6,18 +6,19 @@ import io.belay.replication.log.OwnDisk;
 import io.belay.replication.log.OwnerNode;
 
 /**
- * Decides when a standby goes on by itself, without an operator: when the owner has said nothing for as long as the market's
- * configuration allows, and the standby may go on alone.
+ * Decides when a standby fails over automatically: the owner must have been unresponsive for the market's failover timeout, and
+ * the standby must hold the degraded-mode permit.
  * <p>
- * Where that right is always the standby's, nobody is asked: an owner that does not reach this node acknowledges nothing, so
- * nothing is lost when it lives after all. Where an arbiter gives it, the owner has it not. It follows as soon as the two meet.
+ * If the epoch gives the permit to the standby, no vote is needed. An owner that cannot reach its standby acknowledges nothing,
+ * so nothing is lost even if the owner is still running. If the arbiter grants the permit to the standby, the owner does not hold
+ * it. In both cases the old owner steps down when the two nodes reconnect.
  */
 final class Heir
 {
-    /** Of the questions whether an owner lives: only who can store answers them. */
+    /** The request id of a liveness probe. A node whose disk is stalled does not respond to it. */
     static final long SIGN_OF_LIFE = 1;
 
-    /** While the owner was not heard at all, it may be starting, too. */
+    /** Multiplies the timeout until the owner is first heard from, because the owner may still be starting. */
     private static final int START_PATIENCE = 10;
 
     private final PlacedMarket market;
@@ -40,7 +41,7 @@ final class Heir
         patience = (int)((market.definition.failoverAfterNs() + lookNs - 1) / lookNs);
     }
 
-    /** At every look, while another node owns the market: whether this one goes on in its place now. */
+    /** Returns whether this node should take over. Called at every liveness check while another node owns the market. */
     boolean isDue()
     {
         final MarketShelf.Place place = market.place();
@@ -79,18 +80,20 @@ final class Heir
         }
 
         ask(ownerNodeId);
-        final boolean isRightHeld = right.isHeldBy(chain.standbyJournalId(newest), chain); // Who gives it may need a moment.
+        final boolean isRightHeld = right.isHeldBy(chain.standbyJournalId(newest), chain); // Request it early.
         if (looks < limit || !isRightHeld)
         {
-            return false; // The journal itself looks more closely, when the term begins.
+            return false; // Not yet. The journal validates the permit again when the term starts.
         }
 
-        triedLooks = looks; // When the journal refuses, it is asked ever more rarely.
+        triedLooks = looks; // Doubles the timeout, in case the journal rejects the takeover.
 
         return true;
     }
 
-    /** Its heartbeats come by way of the journal, and that may wait for its disk. */
+    /**
+     * Probes the owner directly, because its heartbeats arrive through the local journal agent, which may be blocked on the disk.
+     */
     private void ask(final int ownerNodeId)
     {
         final PeerPublisher owner = nodes.publisher(ownerNodeId);

@@ -5,12 +5,12 @@ import io.belay.replication.log.MarketShelf;
 import io.belay.wire.Epoch;
 
 /**
- * How much of a market is on one node's disk.
+ * The durable state of one node's replica of a market.
  *
- * @param nodeId   of the node.
- * @param epoch    newest one that it knows to be established, {@link Epoch#NONE} when there is none.
- * @param position of its last entry.
- * @param txid     of its last frame.
+ * @param nodeId   the id of the node.
+ * @param epoch    the newest epoch that the node knows to be established, or {@link Epoch#NONE}.
+ * @param position the position of its last durable entry.
+ * @param txid     the txid of its last durable frame.
  */
 public record Holding(int nodeId, long epoch, long position, long txid)
 {
@@ -21,7 +21,10 @@ public record Holding(int nodeId, long epoch, long position, long txid)
         return new Holding(nodeId, place.newestEstablished(), place.durablePosition(), place.durableTxid());
     }
 
-    /** An owner's later epoch goes on from its earlier ones, and entries come to each disk in their order. */
+    /**
+     * Compares by established epoch, then by position. This is valid because a later epoch extends the earlier ones, and each
+     * replica stores entries in order.
+     */
     boolean isMoreThan(final Holding other)
     {
         return epoch > other.epoch || (epoch == other.epoch && position > other.position);

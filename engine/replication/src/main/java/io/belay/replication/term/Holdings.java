@@ -5,8 +5,8 @@ import io.belay.replication.log.OwnerNode;
 import org.agrona.collections.Int2ObjectHashMap;
 
 /**
- * Asks all other nodes what they hold of a market before an operator, who accepts loss, makes this one its owner. A node
- * that kept it before may hold what both of its disks have lost since.
+ * Collects the replica status of all other nodes before a forced promotion. A former replica may still have entries that both
+ * current replicas have lost.
  */
 final class Holdings
 {
@@ -33,7 +33,7 @@ final class Holdings
         endNs = nextNs + ANSWER_NS;
     }
 
-    /** Whether each node has answered, or had its time. */
+    /** Returns whether all nodes have responded or the timeout has expired. Until then, sends and repeats the requests. */
     boolean areKnown(final long nowNs)
     {
         final boolean areKnown = answers.size() == others.length || nowNs - endNs >= 0;
@@ -54,7 +54,7 @@ final class Holdings
         }
     }
 
-    /** The node that holds most, when that is more than this one does; else null. */
+    /** Returns the status of the node that is furthest ahead, or null if no node is ahead of this one. */
     Holding most()
     {
         Holding most = own();
@@ -71,7 +71,7 @@ final class Holdings
         return Holding.of(selfNodeId, market.place());
     }
 
-    /** For the operator. */
+    /** Describes each node's status for the operator. */
     @Override
     public String toString()
     {

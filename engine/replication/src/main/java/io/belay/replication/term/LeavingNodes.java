@@ -12,22 +12,25 @@ import io.belay.sbe.wal.HandoverCode;
 import org.agrona.collections.Long2LongHashMap;
 
 /**
- * Other nodes that are about to stop or have a full disk, as they say themselves. Where a market may be alone, this node takes it
- * over from them, or goes on without their disk, and appends pause for the moment that this takes.
+ * Reacts to other nodes' notices that they are shutting down or have a full disk. For each market that is configured for
+ * automatic failover or degradation, this node takes the market over or continues without that standby. Appends pause briefly.
  * <p>
- * That a node leaves gives no right to anything. While it lives it agrees, durably, to what is done without it. Where it is gone
- * before, the market waits for as long as with one that died.
+ * A shutdown notice grants no permit. The stopping node must durably accept each change that needs its consent. If it exits
+ * before that, the market waits for the same timeout as after a crash.
  */
 final class LeavingNodes
 {
-    /** A node that says nothing any more has ended. When it comes back it may be needed again. */
+    /** A node whose notices stop for this long has exited or has free space again. When it returns, it is treated normally. */
     private static final long SILENCE_NS = 500_000_000L;
-    /** Each market pauses for the few that change beside it, not for thousands. */
+    /** Limits concurrent changes, so that a market's pause does not grow with the total number of markets. */
     private static final int CHANGES_MAX = 32;
     private static final long LOOK_NS = 1_000_000L;
-    /** While nothing can be done: a disk may be full for hours, and markets be thousands. */
+    /** The check interval while no change is running. A disk may be full for hours, and there may be thousands of markets. */
     private static final long IDLE_LOOK_NS = 25_000_000L;
-    /** Clients find the new owner meanwhile, so that they see two short pauses, and not a long one. */
+    /**
+     * The minimum time that a term is live before the next change. Clients reconnect meanwhile, and see two short pauses instead
+     * of one long one. Also the maximum age of a notice that starts a takeover.
+     */
     private static final long REST_NS = 100_000_000L;
 
     private final OwnerNode node;
@@ -54,7 +57,7 @@ final class LeavingNodes
         nextNs = node.nanoTime();
     }
 
-    /** A node says that it is about to stop: whether it is still needed. */
+    /** Handles a shutdown notice. Returns {@code BUSY} while a market still needs the stopping node. */
     HandoverCode onWord(final int nodeId, final long nowNs)
     {
         nodes.leavingNs.put(nodeId, nowNs);
@@ -67,7 +70,7 @@ final class LeavingNodes
         return canGoOn() && isNeeded(nodeId, nowNs) ? HandoverCode.BUSY : HandoverCode.ACCEPTED;
     }
 
-    /** A loop, as all that appends wait for: the first stream or lambda of a process takes milliseconds. */
+    /** Uses a plain loop because appends wait for this code, and the first stream or lambda in a process takes milliseconds. */
     private boolean isNeeded(final int nodeId, final long nowNs)
     {
         for (int i = markets.size() - 1; i >= 0; i--)
@@ -81,7 +84,7 @@ final class LeavingNodes
         return false;
     }
 
-    /** One that leaves itself, or whose disk stands still, can take nothing over. */
+    /** Returns whether this node can take over, which it cannot while it is shutting down or its disk is full or stalled. */
     private boolean canGoOn()
     {
         return !departure.isBegun() && !node.disk().isStalled();
@@ -124,7 +127,7 @@ final class LeavingNodes
 
     private boolean goOnWithout(final int nodeId, final OwnerMarket market, final long nowNs)
     {
-        if (!market.isOwner() && nowNs - nodes.leavingNs.get(nodeId) < REST_NS) // Else its heir looks for it.
+        if (!market.isOwner() && nowNs - nodes.leavingNs.get(nodeId) < REST_NS) // Otherwise normal failover applies.
         {
             market.changes.begin(new Promotion(market, node, nodes, null, false));
         }
@@ -136,7 +139,10 @@ final class LeavingNodes
         return market.changes.isBusy();
     }
 
-    /** The other node without which a market that may be alone cannot go on now; {@link MarketDefinition#NOBODY} for none. */
+    /**
+     * Returns the other node on which the market currently depends, or {@link MarketDefinition#NOBODY} if there is none or the
+     * market cannot change automatically.
+     */
     private int neededBy(final OwnerMarket market, final long nowNs)
     {
         if ((!market.definition.degrades() && 0 == market.definition.failoverAfterNs()) || market.changes.isRefused(nowNs))

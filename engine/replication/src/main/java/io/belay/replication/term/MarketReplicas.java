@@ -11,7 +11,7 @@ import io.belay.replication.log.OwnerNode;
 import io.belay.sbe.wal.Claim;
 
 /**
- * The disks that keep a market which this node owns: the own journal's, and that of one other node.
+ * Manages the replicas of a market that this node owns: the local journal, and the journal of at most one other node.
  */
 final class MarketReplicas
 {
@@ -32,7 +32,9 @@ final class MarketReplicas
         own = quorum.own();
     }
 
-    /** A term begins: what it writes goes to the own journal and one other node, or to nobody else. */
+    /**
+     * Starts a term whose entries go to the local journal and to the given node, which may be {@link MarketDefinition#NOBODY}.
+     */
     void begin(final int nodeId)
     {
         link = links.to(nodeId);
@@ -40,7 +42,7 @@ final class MarketReplicas
         feed(nodeId);
     }
 
-    /** From now on a node is fed, and no other. */
+    /** Replicates to the given node, and stops replicating to any other. */
     void feed(final int nodeId)
     {
         final long nowNs = node.nanoTime();
@@ -57,14 +59,14 @@ final class MarketReplicas
         }
     }
 
-    /** The market is owned by another node. */
+    /** Stops replicating, because this node has stepped down. */
     void end()
     {
         own.close(Long.MAX_VALUE);
         feed(MarketDefinition.NOBODY);
     }
 
-    /** An operator accepts that a node drops what only it holds, to become the standby. */
+    /** Records that an operator allows a node to discard the entries that only it has, in order to become the standby. */
     void letGiveUp(final int nodeId)
     {
         givingUpNodeId = nodeId;
@@ -75,7 +77,7 @@ final class MarketReplicas
         return open(own, link, nowNs);
     }
 
-    /** Asks a replica what it holds, when its time has come. */
+    /** Sends a request to open a session with a replica, if one is due. Returns the number of messages sent. */
     int open(final ReplicaSlot slot, final OwnerLink on, final long nowNs)
     {
         if (nowNs - slot.retryTimeNs < 0)
@@ -83,7 +85,7 @@ final class MarketReplicas
             return 0;
         }
 
-        // A node that shall become the standby is asked with the number that the next epoch will have at least.
+        // A node that is to join as the standby gets the lowest number that the next epoch can have.
         final boolean isOfTerm = on == link;
         final boolean isAsked = ReplicaSlot.State.OPENING == slot.state();
         final long session = isAsked ? slot.session : node.nextSession();
@@ -99,7 +101,7 @@ final class MarketReplicas
         return 1;
     }
 
-    /** The own journal goes on from all that it holds; false when that cannot be sent now. */
+    /** Matches the local journal at its last entry. Returns false under back pressure. */
     boolean matchOwn()
     {
         final MarketLog log = market.log();
@@ -112,7 +114,7 @@ final class MarketReplicas
         return isSent;
     }
 
-    /** Whether the term has another replica than the own journal, if only to release it. */
+    /** Returns whether the term involves a second replica, even if only to release it. */
     boolean isPair()
     {
         return MarketDefinition.NOBODY != market.term.linkNodeId();
@@ -133,13 +135,13 @@ final class MarketReplicas
         return MarketDefinition.NOBODY == market.term.standbyNodeId() ? 0 : quorum.standby().slot().journalId;
     }
 
-    /** Whether the standby holds all that was written; before, the one disk that does must not be lost. */
+    /** Returns whether the standby has every written entry. Until it does, the local journal has the only copy of some. */
     boolean areLevel()
     {
         return isStandbyReady() && quorum.standby().isLevelWith(market.log().lastPosition());
     }
 
-    /** Longest entry that this owner may write. */
+    /** Returns the maximum length of an entry that this owner may write. */
     int entryLengthMax()
     {
         return link.publisher.ownEntryLengthMax();

@@ -11,8 +11,8 @@ import io.belay.sbe.wal.Claim;
 import io.belay.wire.Epoch;
 
 /**
- * Sees to it that a market does not stay without an owner: a node that follows notices that nobody speaks of the market
- * any more, and whoever made its newest established epoch goes on.
+ * Recovers a market that has no owner. When a follower stops receiving heartbeats for the market, it notifies the node that
+ * created the newest established epoch, and that node starts a new term.
  */
 final class MissingOwner
 {
@@ -32,16 +32,18 @@ final class MissingOwner
         this.nodes = nodes;
     }
 
-    /** Another node holds an established epoch; the own journal may never come to know it, when others keep the market. */
+    /**
+     * Records an established epoch that another node has reported. The local journal never sees it if this node is not a replica.
+     */
     void hear(final long epoch)
     {
         heardEpoch = Math.max(heardEpoch, epoch);
     }
 
     /**
-     * Nobody has come to own the market for a while. A hand-over came to nothing, or an owner has lost the entry that
-     * says that its epoch was established, or two nodes have stepped down for each other: who made the newest epoch that
-     * is known to be goes on.
+     * Checks periodically whether the market has been without an owner for too long. That happens if a hand-over fails, if an
+     * owner loses the entry that marks its epoch as established, or if two nodes step down for each other. The creator of the
+     * newest established epoch is then notified; if that is this node, its next term is returned.
      */
     Decision beat(final long nowNs)
     {
@@ -54,7 +56,7 @@ final class MissingOwner
         heardCountSeen = heardCount;
         if (isHeard && MarketDefinition.NOBODY == place.foreignNodeId())
         {
-            foreignNodeId = MarketDefinition.NOBODY; // Mended: when it happens again, it is said again.
+            foreignNodeId = MarketDefinition.NOBODY; // Resolved, so report a recurrence.
         }
 
         if (Epoch.NONE == epoch || !isQuiet || node.disk().isStalled())
@@ -81,7 +83,9 @@ final class MissingOwner
         return null;
     }
 
-    /** An owner speaks of a few markets in each heartbeat, in turn: of many it is silent for longer. */
+    /**
+     * Returns the timeout, which grows with the number of markets because each heartbeat covers only some of them, in rotation.
+     */
     private long patienceNs()
     {
         return 2 * node.config().replicaTimeoutNs() +
@@ -89,8 +93,9 @@ final class MissingOwner
     }
 
     /**
-     * An epoch of this node is known to be established, here or elsewhere: it owns the market, unless it follows
-     * another node, and not the one that says so. When its disk was replaced since, that node gives it back what it held.
+     * Handles the notice that this node created the newest established epoch. Returns a new term, unless this node follows an
+     * owner other than the sender or knows a newer epoch of another node. If the local disk has been replaced, the sender becomes
+     * the standby and restores the log.
      */
     Decision onHello(final int fromNodeId, final long epoch, final long originJournalId)
     {
@@ -115,7 +120,7 @@ final class MissingOwner
 
         final EpochChain chain = market.log().chain();
         final int index = chain.indexOf(epoch);
-        final int newest = Math.max(index, chain.newestEstablished()); // Whoever asks may not know it yet.
+        final int newest = Math.max(index, chain.newestEstablished()); // The sender may not know the newest epoch.
         if (index < 0 || isFollowingBesides(fromNodeId) || node.id() != Epoch.nodeId(chain.epoch(newest)))
         {
             return null;
@@ -125,7 +130,7 @@ final class MissingOwner
             market.again(chain.w(newest), chain.standbyNodeId(newest)), "nobody else has come to own it");
     }
 
-    /** While this node follows, nobody else says that the other one's journal is another cluster's. */
+    /** Reports once that a node's journal belongs to another cluster. On a follower no other component reports this. */
     private void meetForeign(final int nodeId)
     {
         if (MarketDefinition.NOBODY != nodeId && nodeId != foreignNodeId)

@@ -16,7 +16,7 @@ import io.belay.sbe.client.Command;
 import io.belay.sbe.wal.HandoverCode;
 
 /**
- * What operators ask a node to change: checks whether it can be, begins it, and keeps the answers until they are sent.
+ * Validates and starts the changes that operators request, and queues the replies until they are sent.
  */
 public final class OperatorCommands
 {
@@ -49,7 +49,7 @@ public final class OperatorCommands
         }
     }
 
-    /** An operator's command: answered when it has ended. */
+    /** Handles an operator's command. The reply is sent when the change has finished or has been rejected. */
     public void onCommand(final ClientSession session, final OperatorCommand request)
     {
         final Command command = request.type();
@@ -143,7 +143,10 @@ public final class OperatorCommands
         }
     }
 
-    /** Whoever promotes a node wants appends to go on: when they do not, that it is the owner is no success. */
+    /**
+     * Responds to the promotion of a node that is already the owner. The operator wants the market to accept appends, so this
+     * counts as success only if the market is live.
+     */
     private void tellOwner(final OwnerMarket market, final CommandReply reply)
     {
         final String wasOwner = "it was the owner already";

@@ -3,35 +3,35 @@ package io.belay.replication.term;
 import io.belay.sbe.wal.HandoverCode;
 
 /**
- * A change of who keeps a market that an operator, or another node, has asked for. One at a time for each market; it
- * answers whoever asked when it has ended. Of the owner agent's thread.
+ * A change of a market's owner or standby that an operator or another node has requested. A market runs one change at a time, and
+ * the change responds to its requester when it finishes. Runs on the owner agent's thread.
  */
 interface OwnerChange
 {
     int step(long nowNs);
 
-    /** Whether it has ended. */
+    /** Returns whether the change has finished, successfully or not. */
     boolean isOver();
 
-    /** Another node answers a request or a pass. */
+    /** Called when another node responds to a HandoverRequest or a Pass. */
     default void onAnswer(final int fromNodeId, final long handover, final HandoverCode code, final long nowNs)
     {
     }
 
-    /** A term of this node is established. */
+    /** Called when a term of this node has been established. */
     default void onLive(final long nowNs)
     {
     }
 
-    /** This node owns the market no more, or was not made its owner. */
+    /** Called when this node has lost ownership of the market, or has failed to obtain it. */
     default void onSteppedDown(final String why)
     {
     }
 
     /**
-     * Whether the own journal holds what it must for the change; asked before the term begins.
+     * Verifies that the local journal contains what the change requires. Called before the term's EpochStart is written.
      *
-     * @return false when the change was given up.
+     * @return false if the check failed and the change has been abandoned.
      */
     default boolean isAsExpected()
     {

@@ -19,8 +19,8 @@ import io.belay.replication.log.OwnerNode;
 import io.belay.replication.log.OwnerState;
 
 /**
- * One market at one node with all its parts. {@link Terms} and {@link ReplicaReports} lead these; the others know each other only
- * as far as they are given to each other here.
+ * One market at one node, with all its owner-side components. {@link Terms} and {@link ReplicaReports} drive the components; the
+ * others depend only on what the constructor passes to them.
  */
 public final class OwnerMarket extends PlacedMarket implements FedMarket
 {
@@ -38,7 +38,9 @@ public final class OwnerMarket extends PlacedMarket implements FedMarket
     private long appendCountSeen;
 
     /**
-     * @param unsettled of the node's markets, those that have something to do.
+     * Creates the market's components.
+     *
+     * @param unsettled the node's list of markets that have pending work.
      */
     OwnerMarket(
         final MarketDefinition definition,
@@ -75,7 +77,7 @@ public final class OwnerMarket extends PlacedMarket implements FedMarket
         }
     }
 
-    /** Goes on with what is not settled. */
+    /** Does the market's pending work, and returns the work count. */
     int step(final long nowNs)
     {
         final int answered = clients.answers.isOwed() ? clients.answers.answer(nowNs) : 0;
@@ -83,7 +85,10 @@ public final class OwnerMarket extends PlacedMarket implements FedMarket
         return answered + terms.step(nowNs) + clients.admission.step(nowNs);
     }
 
-    /** When nothing is to be done until a message comes. */
+    /**
+     * Marks the market as idle if it has no work until the next message. Returns true if the caller should remove it from the
+     * list.
+     */
     boolean settle()
     {
         isUnsettled = !isSettled();
@@ -97,7 +102,7 @@ public final class OwnerMarket extends PlacedMarket implements FedMarket
             clients.admission.isIdle() && !changes.isBusy() && join.isIdle();
     }
 
-    /** Every now and then: what no message tells. */
+    /** Does the periodic checks that no message triggers. */
     void beat(final long nowNs)
     {
         terms.beat(nowNs);
@@ -109,7 +114,10 @@ public final class OwnerMarket extends PlacedMarket implements FedMarket
         }
     }
 
-    /** Whether a client may append at any moment. While appends are held, a change waits for the log to stand still. */
+    /**
+     * Returns whether a client may append at any moment. False while appends are paused, because a change is waiting for the log
+     * to drain.
+     */
     boolean expectsAppends(final long nowNs)
     {
         return OwnerState.LIVE == state() && clients.incarnations.isOpen() && !clients.admission.isHeld(nowNs);

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /**
- * The markets of a node, whoever owns them: lets time pass for each that has something to do.
+ * All markets that are configured on a node, whichever node owns them. Drives those that have pending work, and runs the timers.
  */
 public final class OwnerMarkets
 {
@@ -39,7 +39,9 @@ public final class OwnerMarkets
     private int nextAsked;
 
     /**
-     * @param hasRoom whether the own journal has room for more frames.
+     * Creates an empty collection.
+     *
+     * @param hasRoom returns whether the local journal has space for more frames.
      */
     public OwnerMarkets(
         final OwnerNode node,
@@ -59,7 +61,7 @@ public final class OwnerMarkets
         leaving = new LeavingNodes(node, nodes, links, all, departure);
     }
 
-    /** A market that this node keeps, or may come to keep. Its links and peers are known by now. */
+    /** Adds a market of which this node is or may become a replica. The links and peers must already be registered. */
     public OwnerMarket add(final MarketDefinition definition, final MarketHistory history)
     {
         final PendingAppends pending = new PendingAppends(node.config().marketWindowMax());
@@ -79,7 +81,7 @@ public final class OwnerMarkets
         return market;
     }
 
-    /** The market of an id, or null when it is not configured here. */
+    /** Returns the market with the given id, or null if it is not configured on this node. */
     public OwnerMarket get(final long marketId)
     {
         return byId.get(marketId);
@@ -90,7 +92,7 @@ public final class OwnerMarkets
         return all;
     }
 
-    /** Who owns a market may have fallen silent. */
+    /** Runs one liveness check, of the local disk and of the other owners. Called several times per heartbeat interval. */
     public void look(final long nowNs)
     {
         nodes.silent.look();
@@ -127,16 +129,16 @@ public final class OwnerMarkets
     }
 
     /**
-     * Raises the ceilings that are about to run out, of all markets that clients have open, in one duty cycle. What finds no
-     * room in its stream is due the next time, too.
+     * Renews the expiring timestamp upper bounds of all markets that clients have open. Doing so in one duty cycle lets the
+     * entries share an fsync. A market whose stream is back pressured remains due.
      *
-     * @return how many entries were written.
+     * @return the number of entries written.
      */
     public int renewQuietCeilings(final long nowNs)
     {
         if (!canStore.getAsBoolean())
         {
-            return 0; // Appends are refused anyway, and the room that is left is for changes of owner.
+            return 0; // Appends are rejected anyway, and the remaining space is reserved for changes of owner.
         }
 
         final long nowMs = node.clock().nowMs();
@@ -153,7 +155,7 @@ public final class OwnerMarkets
         return count;
     }
 
-    /** The own journal does not hear meanwhile who has gone on with a market. */
+    /** Asks the standbys whether they have taken over, because the stalled local journal cannot learn of a new owner. */
     private void askForSuccessors()
     {
         for (int i = Math.min(SUCCESSORS_ASKED_MAX, all.size()); i > 0; i--)
@@ -168,7 +170,7 @@ public final class OwnerMarkets
         }
     }
 
-    /** How many are looked at in each step. */
+    /** Returns the number of markets that have pending work, and so are polled in each duty cycle. */
     public int unsettledCount()
     {
         return unsettled.size();

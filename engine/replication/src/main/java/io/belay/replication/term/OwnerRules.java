@@ -11,11 +11,13 @@ import io.belay.sbe.wal.Claim;
 import io.belay.wire.Epoch;
 
 /**
- * Decides who shall own one market, and on how many disks: whoever the configuration names at first, then whoever made the newest
- * established epoch. An owner goes on alone when the right to do so is its own.
+ * Decides which node should own a market, and at which W. The configuration names the owner of an empty market; after that the
+ * owner is the node that created the newest established epoch. An owner degrades to W=1 only if it holds the degraded-mode
+ * permit.
  * <p>
- * Told what happens, it answers with what this node does next, or null, and leaves the market as it is. Nothing else decides; but
- * a term begins only where the replicas let it, so a wrong answer never makes two owners that both acknowledge.
+ * The event methods return the node's next step, or null for no change, and do not change the market's state themselves. Safety
+ * does not depend on the choice of owner: a term starts only if its replicas accept it, so a wrong choice cannot produce two
+ * owners that both acknowledge.
  */
 final class OwnerRules
 {
@@ -52,7 +54,7 @@ final class OwnerRules
         replacement = new StandbyReplacement(market, links, nodes);
     }
 
-    /** The node starts: its first term, or null when another node owns the market. */
+    /** Returns the node's first term after startup, or null if another node owns the market. */
     Term onStart()
     {
         final MarketDefinition definition = market.definition;
@@ -60,13 +62,13 @@ final class OwnerRules
         return node.id() == definition.ownerNodeId() ? market.again(definition.w(), definition.standbyNodeId()) : null;
     }
 
-    /** Whether this node has taken appends for the market since it started. */
+    /** Returns whether the market has been live on this node since the node started. */
     boolean hasBeenLive()
     {
         return hasBeenLive;
     }
 
-    /** Often, while another node owns the market and nobody changes that. */
+    /** Checks for failover. Called at every liveness check while another node owns the market and no change is running. */
     Decision onLook()
     {
         if (!heir.isDue())
@@ -83,16 +85,16 @@ final class OwnerRules
         return Decision.begin(next, why);
     }
 
-    /** Now and then, while another node owns the market and nobody changes that. */
+    /** Checks for a missing owner. Called periodically while another node owns the market and no change is running. */
     Decision onBeat(final long nowNs)
     {
         return missingOwner.beat(nowNs);
     }
 
     /**
-     * The second disk of this node's term is away or behind. The market goes on alone when that was agreed upon, or when it was
-     * alone before and the other disk has not come to be counted. Of two clusters' nodes either may be the wrong one, and both
-     * would go on.
+     * Decides whether to degrade to W=1 while the standby is unreachable or lagging. The market degrades if it is configured to,
+     * or if it was already at W=1 and the standby's join has not completed. It does not degrade at the start of a term if the
+     * standby belongs to another cluster: either node may be the wrong one, and both would continue.
      */
     Decision onStandbyAway(final long nowNs)
     {
@@ -128,31 +130,40 @@ final class OwnerRules
         return Decision.begin(Term.solo(Claim.OWNS, market.term.partnerNodeId()), "going on alone");
     }
 
-    /** Now and then, while this node is alone with a market and nobody changes that. */
+    /**
+     * Checks whether to replace the standby. Called periodically while this node runs the market at W=1 and no change is running.
+     */
     Decision onAlone(final long nowNs)
     {
         return replacement.look(nowNs);
     }
 
-    /** The one that is to be the standby has lost its disk: it may have owned the market since, with another one. */
+    /**
+     * Called when the intended standby has lost its disk. That node may have owned the market with another standby in the
+     * meantime.
+     */
     void onEmptyStandby()
     {
         firstTerm.doubt();
     }
 
-    /** Another node holds an established epoch; the own journal may never come to know it, when others keep the market. */
+    /**
+     * Records an established epoch that another node has reported. The local journal never sees it if this node is not a replica.
+     */
     void onHeard(final long epoch)
     {
         missingOwner.hear(epoch);
     }
 
-    /** Another node's journal says that this one owns the market, and nobody changes that. */
+    /**
+     * Handles another node's notice that this node is the owner according to its journal. Called only while no change is running.
+     */
     Decision onHello(final int fromNodeId, final long epoch, final long originJournalId)
     {
         return missingOwner.onHello(fromNodeId, epoch, originJournalId);
     }
 
-    /** Another node says what it holds, since it was asked before a term began. */
+    /** Handles a replica status that was requested before a term, or while the local disk is stalled. */
     Decision onHolding(final Holding holding, final long nowNs)
     {
         return isSucceededBy(holding) ?
@@ -162,14 +173,17 @@ final class OwnerRules
             firstTerm.onHolding(holding, nowNs);
     }
 
-    /** While the own disk stands still the own journal hears of no other owner. Alone, this node holds what others lack. */
+    /**
+     * Returns whether the sender has taken over while the local disk is stalled, which the local journal cannot observe. This
+     * does not apply at W=1, where this node has entries that the others lack.
+     */
     private boolean isSucceededBy(final Holding holding)
     {
         return node.disk().isStalled() && market.isOwner() && 2 == market.term.w() &&
             holding.nodeId() == Epoch.nodeId(holding.epoch()) && holding.epoch() > market.epochs.present();
     }
 
-    /** A term of this node is established, or has all its disks again. */
+    /** Called when a term of this node has been established, or when its standby has caught up again. */
     void onLive()
     {
         hasBeenLive = true;
@@ -182,42 +196,45 @@ final class OwnerRules
         }
     }
 
-    /** Whether a term without a standby may begin, which another node might begin as well; asked again and again. */
+    /**
+     * Returns whether this node holds the permit to start a term at W=1, and requests it if necessary. The caller polls this
+     * method.
+     */
     boolean mayBeginAlone()
     {
         return right.isHeld();
     }
 
-    /** Another node owns the market now. */
+    /** Called when this node has stepped down. */
     void onSteppedDown()
     {
         isStandbyAway = false;
     }
 
-    /** Whether a term may begin as far as other nodes are concerned; asked again and again until it is so. */
+    /** Returns whether the check with the other nodes allows a term to start. The caller polls this method. */
     boolean mayBegin(final long nowNs)
     {
         return firstTerm.mayBegin(nowNs);
     }
 
-    /** Whether an empty journal may be filled from a replica that states these epochs. */
+    /** Returns whether an empty journal may be restored from a replica that reports this epoch chain. */
     boolean mayTakeFrom(final EpochChain stated, final long nowNs)
     {
         return firstTerm.mayTakeFrom(stated, nowNs);
     }
 
-    /** Whether this node does not know whether it owns the market, and who could tell is silent. */
+    /** Returns whether ownership is undetermined because a node that may know a newer epoch is unresponsive. */
     boolean isStranded()
     {
         return firstTerm.isStranded();
     }
 
     /**
-     * An operator promotes this node, and the owner does not hand the market over.
+     * Returns the W=1 term for a failover, or for a promotion in which the owner does not hand the market over.
      *
-     * @param isLossAccepted  whether the operator accepts that what only the owner holds is lost.
-     * @param formerNodeId    who was taken for the owner.
-     * @param isFormerAlive   whether that one answers.
+     * @param isLossAccepted whether the operator accepts the loss of entries that only the previous owner has.
+     * @param formerNodeId   the node that was believed to be the owner.
+     * @param isFormerAlive  whether that node responds.
      */
     Term onPromoted(final boolean isLossAccepted, final int formerNodeId, final boolean isFormerAlive)
     {
@@ -226,8 +243,8 @@ final class OwnerRules
     }
 
     /**
-     * Who shall hold the second copy when this node goes on without one that has fallen silent: a node that lives, or
-     * that one again. Nobody for a market that has none.
+     * Chooses the future standby after a takeover from an unresponsive node: another reachable node if there is one, otherwise
+     * the previous replica. Returns {@link MarketDefinition#NOBODY} for a market that is configured without a standby.
      */
     private int partnerBeside(final int silentNodeId)
     {

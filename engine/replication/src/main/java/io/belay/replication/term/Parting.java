@@ -6,8 +6,8 @@ import io.belay.replication.log.Term;
 import io.belay.sbe.wal.Claim;
 
 /**
- * The node of the second disk is about to stop, or can store nothing more, and the market goes on alone. Where that node has the
- * right to go on alone, it accepts first, durably, that it is no standby any more.
+ * Degrades a market to W=1 because its standby is shutting down or has a full disk. Unless the epoch already gives the
+ * degraded-mode permit to this node, the standby must first durably accept its release.
  */
 final class Parting implements OwnerChange
 {
@@ -18,11 +18,11 @@ final class Parting implements OwnerChange
 
     private enum Phase
     {
-        /** What is in flight is committed on both disks. */
+        /** In-flight entries are being committed on both replicas. */
         DRAINING,
-        /** The standby accepts that it is none. */
+        /** Waiting for the standby to accept its release. */
         RELEASING,
-        /** The own disk is enough from here on. */
+        /** This node is starting a term at W=1. */
         PARTING,
         OVER
     }
@@ -69,7 +69,10 @@ final class Parting implements OwnerChange
             nowNs, "going on alone, since the standby is about to stop, or its disk is full");
     }
 
-    /** It ended too early: then the market waits for it as for one that died. */
+    /**
+     * Abandons the change after its timeout, typically because the standby exited too early. The market then treats it as
+     * crashed.
+     */
     private void giveUp(final long nowNs)
     {
         final Phase last = phase;

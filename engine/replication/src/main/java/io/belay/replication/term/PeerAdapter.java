@@ -17,7 +17,8 @@ import io.belay.wire.MessageGuard;
 import org.agrona.DirectBuffer;
 
 /**
- * Decodes what other nodes' owners ask of this one, or answer, when a market changes its owner, and sees to it.
+ * Decodes and handles the ownership messages that other nodes' owner agents send: hand-overs, shutdown notices and status
+ * queries.
  */
 public final class PeerAdapter implements MessageHandler
 {
@@ -67,13 +68,13 @@ public final class PeerAdapter implements MessageHandler
         return true;
     }
 
-    /** Another node asks for a market. */
+    /** Handles another node's request that a market be handed over to it. */
     private void onRequest(final HandoverRequestDecoder asked)
     {
         final PeerPublisher asker = nodes.publisher(asked.fromNodeId());
         if (asked.toNodeId() != node.id() || null == asker || node.disk().isStalled())
         {
-            return; // Whoever asks goes on without this node, when it may.
+            return; // The requester times out, and takes over without this node if it is permitted to.
         }
 
         final OwnerMarket market = markets.get(asked.marketId());
@@ -90,14 +91,14 @@ public final class PeerAdapter implements MessageHandler
         if (HandoverCode.ACCEPTED == code && !isAgain)
         {
             final boolean isItsOwn = asked.fromNodeId() == market.changes.lenderNodeId() && markets.departure.isBegun();
-            market.changes.begin(new Handover( // What was borrowed goes back unasked, so that nobody borrows it in turn.
+            market.changes.begin(new Handover( // A new id makes a failback look unsolicited, so that it does not cause another.
                 market, node, nodes, null, asker, isItsOwn ? node.nextSession() : asked.handover()));
         }
 
         asker.handoverAnswer(asked.handover(), asked.marketId(), market.epoch(), code);
     }
 
-    /** An owner passes a market on to this node. */
+    /** Handles a Pass, by which an owner hands a market over to this node or announces its shutdown. */
     private void onPass(final PassDecoder passed)
     {
         final PeerPublisher owner = nodes.publisher(passed.fromNodeId());
@@ -115,7 +116,7 @@ public final class PeerAdapter implements MessageHandler
         }
     }
 
-    /** Only from the node that was asked for the market or, unasked, from the one that owns it. */
+    /** Accepts a Pass only from the node to which the request was sent or, if there was no request, from the current owner. */
     private HandoverCode take(final OwnerMarket market, final PassDecoder passed)
     {
         final int fromNodeId = passed.fromNodeId();
@@ -145,7 +146,7 @@ public final class PeerAdapter implements MessageHandler
         return HandoverCode.ACCEPTED;
     }
 
-    /** Another node answers a request or a pass. */
+    /** Handles the response to a HandoverRequest or a Pass. */
     private void onAnswer(final HandoverAnswerDecoder said)
     {
         final OwnerMarket market = markets.get(said.marketId());
@@ -159,7 +160,7 @@ public final class PeerAdapter implements MessageHandler
         }
     }
 
-    /** Another node is about to own a market that it may not know all of, or asks whether it is a spare. */
+    /** Handles a request for this node's replica status, a liveness probe, or a node's query whether it is a spare. */
     private void onHoldingRequest(final HoldingRequestDecoder asked)
     {
         final PeerPublisher asker = nodes.publisher(asked.fromNodeId());
@@ -169,7 +170,7 @@ public final class PeerAdapter implements MessageHandler
             final OwnerMarket market = markets.get(asked.marketId());
             if (SpareCheck.REQUEST != asked.inquiry())
             {
-                // The request is repeated if the answer is lost.
+                // The request is repeated if the response is lost.
                 final Holding own = null == market ? Holding.NOTHING : Holding.of(node.id(), market.place());
                 asker.holding(asked.inquiry(), asked.marketId(), own.epoch(), own.position(), own.txid());
             }
@@ -211,7 +212,10 @@ public final class PeerAdapter implements MessageHandler
         }
     }
 
-    /** Another node's journal says that this one owns a market: no term can begin with one that is not configured. */
+    /**
+     * Handles the notice that this node is the owner. An unconfigured sender is ignored, because no term could use it as the
+     * standby.
+     */
     private void onHello(final OwnerHelloDecoder said)
     {
         final OwnerMarket market = markets.get(said.marketId());

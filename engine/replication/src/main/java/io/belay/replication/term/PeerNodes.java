@@ -6,7 +6,7 @@ import org.agrona.collections.Int2ObjectHashMap;
 import org.agrona.collections.Long2LongHashMap;
 
 /**
- * The nodes of the cluster as their owner agents know them: names, streams to the others, and which of them are silent or leave.
+ * The owner agent's view of the cluster's nodes: their names, the streams to them, and which are unresponsive or shutting down.
  */
 public final class PeerNodes
 {
@@ -14,7 +14,7 @@ public final class PeerNodes
     private final Int2ObjectHashMap<String> names = new Int2ObjectHashMap<>();
     private final Int2ObjectHashMap<PeerPublisher> publishers = new Int2ObjectHashMap<>();
     final SilentOwners silent = new SilentOwners();
-    /** When each node that is about to stop, or has a full disk, last said so. */
+    /** The time of the last notice from each node that is shutting down or has a full disk. */
     final Long2LongHashMap leavingNs = new Long2LongHashMap(0);
 
     public PeerNodes(final int selfNodeId)
@@ -32,7 +32,7 @@ public final class PeerNodes
         publishers.put(nodeId, new PeerPublisher(selfNodeId, nodeId, stream));
     }
 
-    /** The stream to a node, or null when it is not configured. */
+    /** Returns the publisher to another node, or null if the node is this one or is not configured. */
     PeerPublisher publisher(final int nodeId)
     {
         return publishers.get(nodeId);
@@ -43,18 +43,18 @@ public final class PeerNodes
         return leavingNs.containsKey(nodeId);
     }
 
-    /** Whether there are other nodes than one and this. */
+    /** Returns whether the cluster has a node other than this one and the given one. */
     boolean isAnyBeside(final int nodeId)
     {
         return publishers.size() > (publishers.containsKey(nodeId) ? 1 : 0);
     }
 
     /**
-     * Asks all other nodes but one what they hold of a market.
+     * Requests the replica status of a market from the other nodes.
      *
-     * @param inquiry   that their answers name.
-     * @param butNodeId who is not asked, {@link MarketDefinition#NOBODY} for nobody.
-     * @return whether the question has left to each of them.
+     * @param inquiry   the request id, which the responses repeat.
+     * @param butNodeId a node to skip, or {@link MarketDefinition#NOBODY}.
+     * @return whether every request was sent.
      */
     boolean askHoldings(final long inquiry, final long marketId, final int butNodeId)
     {
@@ -67,7 +67,7 @@ public final class PeerNodes
         return isAsked;
     }
 
-    /** The ids of all other nodes, in order. */
+    /** Returns the ids of all other nodes in ascending order. */
     int[] others()
     {
         return publishers.keySet().stream().mapToInt(Integer::intValue).sorted().toArray();
@@ -80,13 +80,13 @@ public final class PeerNodes
         return null == name ? "" : name;
     }
 
-    /** For people, who may not have a name for it. */
+    /** Describes a node for messages, by name if it is configured and otherwise by id. */
     String inWords(final int nodeId)
     {
         return names.containsKey(nodeId) ? "node '" + names.get(nodeId) + "'" : "node " + nodeId;
     }
 
-    /** Of a name that no node has. */
+    /** Returns the error message for an unknown node name. */
     String notConfigured(final String name)
     {
         return "node '" + name + "' is not configured here; " +
@@ -94,7 +94,7 @@ public final class PeerNodes
             "this node again";
     }
 
-    /** The id of a node, or {@link MarketDefinition#NOBODY} when there is none of that name. */
+    /** Returns the id of a node, or {@link MarketDefinition#NOBODY} if no node has that name. */
     int idOf(final String name)
     {
         for (final Int2ObjectHashMap<String>.EntryIterator i = names.entrySet().iterator(); i.hasNext();)

@@ -12,7 +12,7 @@ import io.belay.transport.OutboundStream;
 import org.agrona.ExpandableArrayBuffer;
 
 /**
- * Encodes what one node's owner agent says to another's. Each call answers false when there is no room now.
+ * Encodes the messages from this node's owner agent to that of one other node. Each method returns false under back pressure.
  */
 public final class PeerPublisher
 {

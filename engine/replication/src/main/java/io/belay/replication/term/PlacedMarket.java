@@ -15,8 +15,8 @@ import io.belay.sbe.wal.Claim;
 import io.belay.wire.Epoch;
 
 /**
- * Who keeps a market, as far as this node knows, and how far it is with its own term. While another node owns the market, that is
- * what the own journal holds, which may not know the newest term yet.
+ * This node's view of a market's placement, and the state of its own term. While another node owns the market, the view comes
+ * from the local journal, which may not contain the newest epoch yet.
  */
 public abstract class PlacedMarket implements ServedMarket
 {
@@ -28,9 +28,9 @@ public abstract class PlacedMarket implements ServedMarket
     private final MarketShelf.Place place;
     private final MarketShelf.Place.OwnerNotes notes;
     private OwnerState state = OwnerState.FOLLOWING;
-    /** What the newest term of this node asks for; null before the first one. */
+    /** The parameters of this node's newest term, or null before the first one. */
     Term term;
-    /** This node when it owns the market; else who is said to. */
+    /** This node while it owns the market, otherwise the owner that was configured or reported when this node stepped down. */
     private int toldNodeId;
     boolean isOwnRefusing;
     private String trouble = "";
@@ -63,13 +63,13 @@ public abstract class PlacedMarket implements ServedMarket
         return log;
     }
 
-    /** What the own journal's agent lets this market know. */
+    /** Returns the per-market shared state, in which the journal agent publishes its progress. */
     public MarketShelf.Place place()
     {
         return place;
     }
 
-    /** What that agent and others are let know. */
+    /** Returns the writer through which the owner agent publishes to the per-market shared state. */
     public MarketShelf.Place.OwnerNotes notes()
     {
         return notes;
@@ -81,7 +81,7 @@ public abstract class PlacedMarket implements ServedMarket
         return state;
     }
 
-    /** The one way from state to state. */
+    /** Changes the state, after validating the transition. No other code assigns the state. */
     void become(final OwnerState next)
     {
         if (!state.canBecome(next))
@@ -92,7 +92,7 @@ public abstract class PlacedMarket implements ServedMarket
         state = next;
     }
 
-    /** Whether no entry of the present epoch was written yet. */
+    /** Returns whether the term is opening its standby, and so has not written an entry in its epoch yet. */
     public boolean isBetweenTerms()
     {
         return OwnerState.OPENING_STANDBY == state;
@@ -122,7 +122,7 @@ public abstract class PlacedMarket implements ServedMarket
         return nodes.inWords(nodeId);
     }
 
-    /** The node that owns the market when this one does not, as far as is known. */
+    /** Returns the node that is believed to own the market, disregarding an attempt by this node that is not yet established. */
     int ownerBesides()
     {
         final int followed = place.followedNodeId();
@@ -131,20 +131,20 @@ public abstract class PlacedMarket implements ServedMarket
             return followed;
         }
 
-        final int told = ownerNodeId(); // A node that has stepped down may know of an owner that feeds others.
+        final int told = ownerNodeId(); // After stepping down, this node may know an owner that does not replicate to it.
         final EpochChain chain = log.chain();
         final int newest = chain.newestEstablished();
 
         return (!isOwner() && told != followed) || newest < 0 ? told : Epoch.nodeId(chain.epoch(newest));
     }
 
-    /** Whether this node owns the market by an epoch of its own, and does not merely try to. */
+    /** Returns whether this node owns the market by an established epoch, rather than only attempting to. */
     boolean isOwnerByEpoch()
     {
         return isOwner() && node.id() == ownerBesides();
     }
 
-    /** Whether the own journal takes the market from another node, or from none yet. */
+    /** Returns whether the local journal follows another node, or none yet. */
     boolean isFollowingAnother()
     {
         return node.id() != place.followedNodeId();
@@ -165,7 +165,7 @@ public abstract class PlacedMarket implements ServedMarket
         return isOwner() ? term.w() : newest < 0 ? definition.w() : known.w(newest);
     }
 
-    /** The node whose disk counts beside the owner's. */
+    /** Returns the standby that counts towards the quorum, or {@link MarketDefinition#NOBODY} if there is none. */
     public int standbyNodeId()
     {
         if (isOwner())
@@ -180,20 +180,23 @@ public abstract class PlacedMarket implements ServedMarket
         return 2 == w() && ownerNodeId() != standby ? standby : MarketDefinition.NOBODY;
     }
 
-    /** Two disks, by the policy of this market. */
+    /** Returns a term at W=2 that assigns the degraded-mode permit as the market's configuration specifies. */
     Term pair(final Claim claim, final int standbyNodeId)
     {
         return Term.pair(claim, standbyNodeId, definition.alone());
     }
 
-    /** The owner goes on. When it was alone it asks its partner first, too: that may have been promoted meanwhile. */
+    /**
+     * Returns the term with which an owner resumes. An owner that ran degraded first contacts its intended standby too, because
+     * that node may have been promoted in the meantime.
+     */
     Term again(final int w, final int partnerNodeId)
     {
         return 1 == w && MarketDefinition.NOBODY == partnerNodeId ? Term.solo(Claim.OWNS, partnerNodeId) :
             pair(Claim.OWNS, partnerNodeId);
     }
 
-    /** How an owned market comes to have two disks, when it has not and shall have. */
+    /** Returns advice for the operator on how the owned market gets a second replica, or an empty string if it needs none. */
     String secondDiskInWords()
     {
         return ReplicaWords.secondDisk(name(), w(), OwnerState.LIVE == state, nodes.name(term.partnerNodeId()),
@@ -206,7 +209,7 @@ public abstract class PlacedMarket implements ServedMarket
         return isOwnRefusing;
     }
 
-    /** Why the market is not live, empty when nothing is known to be wrong. */
+    /** Returns the reason why the market is not live, or an empty string if no problem is known. */
     public String trouble()
     {
         return trouble;

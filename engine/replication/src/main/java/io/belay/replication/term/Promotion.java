@@ -10,8 +10,8 @@ import io.belay.sbe.wal.Claim;
 import io.belay.sbe.wal.HandoverCode;
 
 /**
- * This node becomes a market's owner. The owner is asked first: when it answers it hands the market over, and nothing
- * is lost. When it is silent, the token of the newest epoch decides, or an operator who accepts loss.
+ * Makes this node the owner of a market. The current owner is asked first; if it responds, it hands the market over without loss.
+ * If it is unresponsive, this node needs the degraded-mode permit, or an operator who accepts loss.
  */
 final class Promotion implements OwnerChange
 {
@@ -24,17 +24,17 @@ final class Promotion implements OwnerChange
     private final OwnerNode node;
     private final PeerNodes nodes;
     private final CommandReply reply;
-    /** Whether the owner has asked for it, since it is about to stop. */
+    /** Whether the promotion was triggered by the owner's shutdown notice. */
     private final boolean isOwnerLeaving;
-    /** Null unless an operator accepts loss. */
+    /** The survey of the other nodes' replicas, or null unless an operator accepts loss. */
     private final Holdings holdings;
     private final PeerPublisher owner;
     private final int ownerNodeId;
-    /** Whether the owner gets the market back when it is there again. */
+    /** Whether the market fails back when the previous owner returns. */
     private boolean isBorrowed;
-    /** Whether the node that was taken for the owner says that it is not. */
+    /** Whether the presumed owner has responded that it does not own the market. */
     private boolean isDenied;
-    /** What each node held when loss was accepted, for the operator. */
+    /** Each node's status at the time of a forced promotion, for the reply to the operator. */
     private String before = "";
     private long handover;
     private long lastPosition;
@@ -45,19 +45,19 @@ final class Promotion implements OwnerChange
 
     private enum Phase
     {
-        /** The owner has not answered yet. */
+        /** Waiting for the owner's response. */
         ASKING,
-        /** It has accepted, and numbers its last entries. */
+        /** The owner has accepted, and is committing its last entries. */
         AWAITING_PASS,
-        /** The own term begins. */
+        /** This node is starting its term. */
         CLAIMING,
         OVER
     }
 
     /**
-     * By an operator, or because the owner is about to stop.
+     * Starts a promotion that an operator has requested, or that the owner's shutdown has triggered.
      *
-     * @param reply null when no operator waits for it.
+     * @param reply the reply to the operator, or null for a shutdown.
      */
     Promotion(
         final OwnerMarket market,
@@ -80,7 +80,7 @@ final class Promotion implements OwnerChange
         nextAskNs = nowNs;
     }
 
-    /** By an owner that passes the market on unasked. */
+    /** Starts a promotion in response to an unsolicited Pass from the owner. */
     Promotion(
         final OwnerMarket market,
         final OwnerNode node,
@@ -127,7 +127,7 @@ final class Promotion implements OwnerChange
         return Phase.OVER == phase;
     }
 
-    /** The owner has ended too early: that is a death like any other. */
+    /** Abandons the promotion because the owner exited before handing over. Automatic failover then treats that as a crash. */
     private int leaveToHeir()
     {
         final boolean hasBegun = Phase.CLAIMING == phase;
@@ -210,7 +210,7 @@ final class Promotion implements OwnerChange
                 true);
             default ->
             {
-                if (!isOwnerLeaving) // Else it is asked again.
+                if (!isOwnerLeaving) // During a shutdown the request is repeated instead.
                 {
                     end(ownerInWords() + " answers " + code + "; try again in a moment", true);
                 }
@@ -218,7 +218,7 @@ final class Promotion implements OwnerChange
         }
     }
 
-    /** Another node says what it holds. */
+    /** Handles another node's replica status. */
     void onHolding(final long inquiry, final Holding holding)
     {
         if (null != holdings)
@@ -227,7 +227,7 @@ final class Promotion implements OwnerChange
         }
     }
 
-    /** The owner has numbered its last entry. */
+    /** Handles the Pass, which gives the owner's last entry, and starts this node's term. */
     HandoverCode onPass(final int fromNodeId, final long passed, final long position, final long txid)
     {
         if (fromNodeId != ownerNodeId)
@@ -240,7 +240,7 @@ final class Promotion implements OwnerChange
             return HandoverCode.ACCEPTED;
         }
 
-        isBorrowed = isOwnerLeaving && passed == handover; // Else it comes unasked, and for good.
+        isBorrowed = isOwnerLeaving && passed == handover; // An unsolicited Pass is permanent.
         handover = passed;
         lastPosition = position;
         lastTxid = txid;
@@ -264,7 +264,10 @@ final class Promotion implements OwnerChange
         return false;
     }
 
-    /** The own journal ends where the owner has ended; but for starts of own epochs, when this is not the first try. */
+    /**
+     * Returns whether the local journal ends exactly at the owner's last entry, disregarding epochs that this node started in
+     * earlier attempts.
+     */
     private boolean isPassedOn()
     {
         final MarketHistory history = market.log().history();
@@ -317,7 +320,7 @@ final class Promotion implements OwnerChange
         if (Claim.HANDED == market.term.claim() &&
             (OwnerState.OPENING_OWN == market.state() || OwnerState.OPENING_STANDBY == market.state()))
         {
-            market.terms.stepDown(ownerNodeId, why); // The other node has taken it back long ago, or will when it comes again.
+            market.terms.stepDown(ownerNodeId, why); // The previous owner has cancelled the hand-over, or will on its return.
         }
 
         return 1;

@@ -16,7 +16,7 @@ import io.belay.sbe.wal.StateReason;
 import io.belay.wire.Epoch;
 
 /**
- * What the replicas of one market say to its owner when a session begins, or when they do not follow.
+ * Handles the status messages that a market's replicas send to the owner when a session opens, fails or is rejected.
  */
 public final class ReplicaReports
 {
@@ -36,19 +36,19 @@ public final class ReplicaReports
         quorum = market.quorum;
     }
 
-    /** Which entries of the standby the own history lacks, so that it does not follow; empty when there are none. */
+    /** Describes the standby's entries that have diverged from the local log, or returns an empty string if there are none. */
     String onlyThere()
     {
         return onlyThere;
     }
 
-    /** A replica said what it holds, or why it does not follow. */
+    /** Handles a replica's status, which describes its log or gives the reason why it does not follow this owner. */
     public void onStatement(final Statement said, final long nowNs)
     {
         final ReplicaSlot slot = market.isOwner() ? quorum.ofNode(said.replicaNodeId) : null;
         if (null == slot || said.session != slot.session)
         {
-            return; // Of a session that is over: what it says was dealt with, or is asked again.
+            return; // The session has ended, and its successor requests a new status.
         }
 
         if (slot != quorum.own())
@@ -58,7 +58,7 @@ public final class ReplicaReports
 
         if (StateReason.GAP == said.reason || StateReason.NO_SESSION == said.reason)
         {
-            // A node that takes the market over follows itself from now on.
+            // During a hand-over this is expected: the next owner's journal follows its own node.
             if (OwnerState.PASSING != market.state() && (ReplicaSlot.State.STATED == slot.state() || slot.isMatched()))
             {
                 market.trouble(nodes.inWords(said.replicaNodeId) + " says " + said.reason + " at position " + said.position);
@@ -123,8 +123,8 @@ public final class ReplicaReports
     }
 
     /**
-     * The own journal says what it holds. What it lacks was never committed; where it holds other entries, another owner
-     * has gone on without this node hearing of it, and nothing can be promised for what was written here before.
+     * Replaces the owner's history with the one that the local journal reports. If that is a prefix, the missing tail was never
+     * committed. Otherwise another owner has written to the market unnoticed, and the outcome of every pending append is unknown.
      */
     void replaceHistory(final MarketHistory stated, final long nowNs)
     {
@@ -149,10 +149,10 @@ public final class ReplicaReports
     }
 
     /**
-     * A standby that states nothing, though the market has a history, has lost its disk: who else may have kept the market
-     * is asked before it goes on.
+     * Handles a standby that reports an empty log although the market has a history. The standby has lost its disk, so the other
+     * nodes are asked for newer epochs before the term starts.
      *
-     * @return whether the term begins anew for that, with a number that no lost attempt had.
+     * @return whether the term was restarted, with an epoch above any that the lost disk may have seen.
      */
     private boolean askOthers(final long position, final long nowNs)
     {
@@ -205,7 +205,10 @@ public final class ReplicaReports
         }
     }
 
-    /** An attempt that came to nothing, another node's or an own one of before: the next one goes above it. */
+    /**
+     * Handles a fence that an unsuccessful attempt has left, by another node or by this one. Restarts the term with a higher
+     * epoch.
+     */
     private void fenced(final ReplicaSlot slot, final long fenceEpoch, final long nowNs)
     {
         final boolean isOwn = slot == quorum.own() || market.epochs.isOwn(fenceEpoch);
@@ -218,7 +221,7 @@ public final class ReplicaReports
             nodes.inWords(slot.nodeId) + " has heard of epoch " + Epoch.toString(fenceEpoch));
     }
 
-    /** A replica does not follow: said once, tried again later. */
+    /** Ends the session with a replica that cannot follow this owner, reports the reason once, and schedules a retry. */
     void reject(final ReplicaSlot slot, final String why, final RuntimeException cause)
     {
         final String who = slot == quorum.own() ? "own journal" : "standby " + quorum.standby().link().standbyName;
@@ -246,7 +249,7 @@ public final class ReplicaReports
         market.terms.repair();
     }
 
-    /** The standby's node is silent or was started again. */
+    /** Handles a standby whose node is unresponsive or has restarted. */
     void onStandbyLost(final long nowNs, final String why)
     {
         quorum.standby().slot().isForeign = false;

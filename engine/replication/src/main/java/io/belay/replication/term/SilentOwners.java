@@ -3,8 +3,8 @@ package io.belay.replication.term;
 import org.agrona.collections.Int2IntHashMap;
 
 /**
- * For how many looks in a row each node has said nothing of the markets that it owns. Looks of this node, not time: one that
- * stood still itself takes nobody for dead.
+ * Tracks how long each owner has been unresponsive. Time is counted in local liveness checks (ticks) rather than by a clock, so
+ * that a pause of this process does not make other nodes appear dead.
  */
 final class SilentOwners
 {
@@ -19,25 +19,25 @@ final class SilentOwners
         look++;
     }
 
-    /** A node says something. */
+    /** Records a heartbeat or a probe response from a node. */
     void hear(final int nodeId)
     {
         heardLooks.put(nodeId, look);
     }
 
-    /** Whether a node was heard since this one has started. */
+    /** Returns whether a node has been heard from since this node started. */
     boolean wasHeard(final int nodeId)
     {
         return heardLooks.containsKey(nodeId);
     }
 
-    /** Since the last word of a node, or since this one has started. */
+    /** Returns the ticks since a node was last heard from, or since this node started if it never was. */
     int looksSince(final int nodeId)
     {
         return look - (wasHeard(nodeId) ? heardLooks.get(nodeId) : 0);
     }
 
-    /** Whether a node is to be asked for a sign of life: once a look, however many markets it owns. */
+    /** Returns whether a node may be probed. True once per tick, however many markets the node owns. */
     boolean mayAsk(final int nodeId)
     {
         return look != askedLooks.put(nodeId, look);

@@ -6,7 +6,9 @@ import io.belay.replication.log.Arbiter;
 import io.belay.sbe.wal.Alone;
 import io.belay.sbe.wal.Claim;
 
-/** Whether a journal may go on alone with a market: by what its epochs say, or since an arbiter lets it. */
+/**
+ * Determines whether a journal holds a market's degraded-mode permit, either by its epoch chain or by a grant from the arbiter.
+ */
 final class SoloRight
 {
     private final PlacedMarket market;
@@ -20,20 +22,23 @@ final class SoloRight
         this.arbiter = arbiter;
     }
 
-    /** Where the arbiter has to be asked this is false until it has answered. */
+    /**
+     * Returns whether a journal holds the permit. If the arbiter decides, requests the permit and returns false until it is
+     * granted.
+     */
     boolean isHeldBy(final long journalId, final EpochChain chain)
     {
         return chain.mayGoAlone(journalId) ||
             (chain.mayBeLetAlone(journalId) && arbiter.mayGoAlone(market.log().marketId(), journalId, chain));
     }
 
-    /** The same, for the own journal, which states that history. */
+    /** Returns whether the local journal holds the permit, according to the owner's epoch chain. */
     boolean isHeld()
     {
         return isHeldBy(own.journalId, market.log().chain());
     }
 
-    /** By what right this node goes on in the place of an owner that is silent. */
+    /** Returns the claim with which this node takes over from an unresponsive owner. */
     Claim claim()
     {
         final EpochChain chain = market.place().chain();
@@ -42,7 +47,9 @@ final class SoloRight
         return newest >= 0 && chain.mayBeLetAlone(chain.standbyJournalId(newest)) ? Claim.GRANTED : Claim.TOKEN;
     }
 
-    /** The market has two disks, and this node is in touch with the other one. */
+    /**
+     * Releases any permit from the arbiter. Called while the market is at W=2 and this node is in contact with the other replica.
+     */
     void rest(final long journalId, final EpochChain chain)
     {
         if (Alone.ARBITER == market.definition.alone())

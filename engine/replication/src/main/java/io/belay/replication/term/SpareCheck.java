@@ -5,21 +5,23 @@ import io.belay.replication.log.OwnerNode;
 import io.belay.replication.log.OwnerState;
 
 /**
- * Finds out whether this node is a spare for a market. A node that receives no entries cannot tell that from its own journal: it
- * may be a standby that the owner has not reached yet. So it asks the other nodes, and only a live owner answers.
+ * Determines whether this node is a spare for a market. A node that receives no entries cannot infer that from its journal,
+ * because it may be a standby that the owner has not reached yet. It therefore asks the other nodes, and only a live owner
+ * responds.
  * <p>
- * The result is for monitoring. No replication decision depends on it. Runs on the owner agent's thread and allocates nothing.
+ * The result is used only for monitoring; no replication decision depends on it. Runs on the owner agent's thread and does not
+ * allocate.
  */
 public final class SpareCheck
 {
-    /** The inquiry of the request. Earlier versions return it unchanged, which confirms nothing. */
+    /** The request id of the query. Earlier releases return it unchanged, which does not count as a confirmation. */
     static final long REQUEST = 2;
 
     private static final long SPARE_AT_W1 = 3;
     private static final long SPARE_AT_W2 = 4;
 
     private static final long INTERVAL_NS_MIN = 500_000_000L;
-    /** Limits the requests that an owner gets from one spare to 500 a second. */
+    /** Limits the requests that an owner receives from one spare to 500 per second. */
     private static final long INTERVAL_NS_PER_MARKET = 2_000_000L;
     /** A confirmation outlasts a hand-over or a lost message, but not a dead owner. */
     private static final int VALID_INTERVALS = 4;
@@ -41,9 +43,9 @@ public final class SpareCheck
     }
 
     /**
-     * Sends a request if one is due, and drops a confirmation that is out of date. Call it several times a second.
+     * Sends a request if one is due, and discards an expired confirmation. Must be called several times per second.
      *
-     * @param isUnfed whether no owner sends the market to this node's journal.
+     * @param isUnfed whether no owner replicates the market to this node's journal.
      */
     public void poll(final boolean isUnfed)
     {
@@ -75,13 +77,13 @@ public final class SpareCheck
         }
     }
 
-    /** The owner that has confirmed that this node is a spare; {@link MarketDefinition#NOBODY} without a confirmation. */
+    /** Returns the owner that has confirmed that this node is a spare, or {@link MarketDefinition#NOBODY} if none has. */
     public int ownerNodeId()
     {
         return ownerNodeId;
     }
 
-    /** The market's W according to that owner. */
+    /** Returns the market's W according to the confirming owner. */
     public int w()
     {
         return w;
@@ -92,7 +94,7 @@ public final class SpareCheck
         return Math.max(INTERVAL_NS_MIN, node.marketCount * INTERVAL_NS_PER_MARKET);
     }
 
-    /** At the owner. A node that is to be the standby again once it has caught up is not a spare. */
+    /** Handles the query at the owner. A node that becomes the standby once it has caught up is not a spare. */
     void onRequest(final PeerPublisher asker)
     {
         if (OwnerState.LIVE == market.state() && !node.disk().isStalled() && asker.nodeId() != market.term.partnerNodeId())

@@ -7,17 +7,20 @@ import io.belay.replication.log.OwnerState;
 import io.belay.sbe.wal.Claim;
 
 /**
- * Brings the second copy of a market up while that is alone, and begins the term with two disks once both hold all.
+ * Catches up the standby of a degraded market, and starts a term at W=2 once both replicas have all entries.
  * <p>
- * Appends go on meanwhile. They wait only for the last entries, as soon as those can be sent in no time; and every now
- * and then when the other disk has not come nearer for half a second, so that it comes under any load.
+ * Appends continue during the catch-up. They are paused for the last entries, once the lag is small enough to be sent quickly.
+ * They are also paused briefly if the lag has not decreased for half a second, so that the standby catches up under any load.
  */
 final class StandbyJoin
 {
     private static final long RETRY_NS = 500_000_000L;
     private static final long LOOK_NS = 20_000_000L;
     private static final long LAG_ENTRIES = 256;
-    /** A process that has just started takes long for the first entries: they need not hold up appends. */
+    /**
+     * A process that has just started is slow to store its first entries. Appends are not paused for it until this many checks
+     * have passed.
+     */
     private static final int SLOW_LOOKS_MAX = 25;
 
     private final PlacedMarket market;
@@ -48,7 +51,7 @@ final class StandbyJoin
         reset(nowNs);
     }
 
-    /** Not before a time. */
+    /** Restarts the join, no earlier than the given time. */
     void reset(final long earliestNs)
     {
         isClosing = false;
@@ -62,7 +65,7 @@ final class StandbyJoin
         vainLooks = 0;
     }
 
-    /** Whether nothing is to be done until a message comes. */
+    /** Returns whether there is no work until a message arrives. */
     boolean isIdle()
     {
         return !isClosing && (OwnerState.LIVE != market.state() || 1 != market.w() || !isReachable());
@@ -75,7 +78,7 @@ final class StandbyJoin
         return null != feed && feed.link().isAlive() && !nodes.isLeaving(feed.slot().nodeId);
     }
 
-    /** The term with two disks once both hold all, else null. */
+    /** Advances the catch-up. Returns the term at W=2 once both replicas have all entries, otherwise null. */
     Decision step(final long nowNs)
     {
         if (!isReachable() || nowNs - nextNs < 0)
@@ -135,7 +138,7 @@ final class StandbyJoin
             admission.hold(nowNs + LOOK_NS);
         }
 
-        if (vainLooks < SLOW_LOOKS_MAX) // From then on the load is to blame, and no moment of the standby.
+        if (vainLooks < SLOW_LOOKS_MAX) // At the limit, the lag is due to load rather than to a brief stall.
         {
             vainLooks = lag < leastLag ? 0 : vainLooks + 1;
             leastLag = Math.min(leastLag, lag);
@@ -154,7 +157,7 @@ final class StandbyJoin
         final StandbyFeed feed = quorum.standby();
         if (null != feed && feed.isReady())
         {
-            feed.lose(nextNs); // It lacked nothing, so it was not fed, and lacks what comes now.
+            feed.lose(nextNs); // The standby was up to date, so its catch-up has ended and would miss new entries.
         }
     }
 }

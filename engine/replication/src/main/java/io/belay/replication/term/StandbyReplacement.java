@@ -7,8 +7,8 @@ import io.belay.replication.log.Term;
 import io.belay.sbe.wal.Claim;
 
 /**
- * Gives a market that is alone another node for the second copy, when the one that had it stays away. An owner that is alone has
- * the right to be, so that nobody else need agree: the one that was away finds itself replaced, whenever it comes.
+ * Chooses another standby for a degraded market whose previous standby stays unavailable. An owner at W=1 already holds the
+ * degraded-mode permit, so it needs no other node's consent. The previous standby learns of its replacement when it returns.
  */
 final class StandbyReplacement
 {
@@ -25,7 +25,10 @@ final class StandbyReplacement
         this.nodes = nodes;
     }
 
-    /** Every now and then, while the market is alone. */
+    /**
+     * Returns a term with a new standby if the replacement is due, otherwise null. Called periodically while the market is
+     * degraded.
+     */
     Decision look(final long nowNs)
     {
         final int gone = market.term.partnerNodeId();

@@ -14,12 +14,12 @@ import io.belay.sbe.wal.Claim;
 import io.belay.wire.Epoch;
 
 /**
- * The life of one market at this node, from term to term.
+ * The state machine that takes one market at this node from term to term.
  * <p>
- * {@link #proceed} leads a term from its opening to the live market: it asks the own journal, then the standby, what they hold,
- * writes the start of its epoch, and lets frames be numbered once that is durable on W disks. A live market may be passed on
- * ({@link #pass}), or wait for its standby ({@link #repair}). From any state {@link #begin} leads into another term of this
- * node, and {@link #stepDown} to another owner.
+ * {@link #proceed} makes a term live: it obtains the status of the local journal and then of the standby, writes the EpochStart,
+ * and admits appends once that entry is durable on W replicas. A live market can be handed over ({@link #pass}) or can wait for
+ * its standby ({@link #repair}). From any state, {@link #begin} starts a new term of this node, and {@link #stepDown} yields to
+ * another owner.
  */
 final class Terms
 {
@@ -44,13 +44,13 @@ final class Terms
         quorum = market.quorum;
     }
 
-    /** When the newest epoch was established. */
+    /** Returns the time at which this node's newest epoch was established. */
     long liveNs()
     {
         return liveNs;
     }
 
-    /** Leads the market from state to state; {@link OwnerState} says which ones may follow upon each other. */
+    /** Advances the state machine, and returns the work count. {@link OwnerState} defines the valid transitions. */
     int step(final long nowNs)
     {
         if (market.isOwner() && quorum.own().isMatched() && market.isFollowingAnother())
@@ -67,7 +67,7 @@ final class Terms
         return market.changes.step(nowNs) + keepDisks(nowNs) + proceed(nowNs);
     }
 
-    /** The second disk may be lost, or come back: then another term begins. */
+    /** Starts a new term if the standby has been lost and the market degrades, or if the standby has caught up. */
     private int keepDisks(final long nowNs)
     {
         return switch (market.state())
@@ -79,7 +79,7 @@ final class Terms
         };
     }
 
-    /** How a term comes to be live, and to be so again. */
+    /** Advances a term towards the live state, initially or after a repair. */
     private int proceed(final long nowNs)
     {
         return switch (market.state())
@@ -121,7 +121,10 @@ final class Terms
         return replicas.isPair() ? become(OwnerState.OPENING_STANDBY) : 1 + startEpoch();
     }
 
-    /** The own journal refuses other owners meanwhile, so it must not be for long. */
+    /**
+     * Waits for the arbiter's grant, and steps down on timeout. The wait is short because the local journal fences other owners
+     * meanwhile.
+     */
     private int awaitGrant(final long nowNs)
     {
         if (nowNs - grantDeadlineNs < 0)
@@ -148,7 +151,7 @@ final class Terms
             return 0;
         }
 
-        final Term present = market.term.again(); // A later attempt begins by the right of the owner that this one made.
+        final Term present = market.term.again(); // If the term restarts, this node claims it as the established owner.
         market.term = present;
         market.clients.admission.release();
         become(OwnerState.LIVE);
@@ -166,13 +169,13 @@ final class Terms
         return 1;
     }
 
-    /** All is numbered that this owner will number, until it has passed the market on or taken it back. */
+    /** Stops assigning txids until the hand-over has completed or has been cancelled. */
     void pass()
     {
         become(OwnerState.PASSING);
     }
 
-    /** The standby is away or behind: nothing is numbered until it holds all again. */
+    /** Stops assigning txids until the unreachable or lagging standby has caught up. */
     void repair()
     {
         if (replicas.isPair() && (OwnerState.LIVE == market.state() || OwnerState.PASSING == market.state()))
@@ -181,7 +184,7 @@ final class Terms
         }
     }
 
-    /** The node starts: the configuration, or the journal, makes it the owner. */
+    /** Starts the first term after startup, if the configuration or the journal makes this node the owner. */
     void start()
     {
         final Term first = market.rules.onStart();
@@ -197,7 +200,7 @@ final class Terms
         }
     }
 
-    /** A live market gets another disk: appends wait for that, and are not refused. */
+    /** Applies a change of standby to a live market. Appends are paused during the change rather than rejected. */
     private int change(final Decision decision, final long nowNs)
     {
         if (null != decision)
@@ -208,7 +211,7 @@ final class Terms
         return obey(decision, nowNs);
     }
 
-    /** Does what was decided. */
+    /** Applies a decision, which may be null. Returns the work count. */
     int obey(final Decision decision, final long nowNs)
     {
         if (null == decision)
@@ -226,7 +229,7 @@ final class Terms
 
         if (!market.isOwner() && place.chain().isEmpty())
         {
-            log.replace(new MarketHistory(log.marketId())); // What was taken back for an earlier term was not stored.
+            log.replace(new MarketHistory(log.marketId())); // Entries that were fetched for an earlier term were never stored.
         }
 
         log.chain().establish(decision.basis());
@@ -240,7 +243,7 @@ final class Terms
         return 1;
     }
 
-    /** Begins another term of this node, with an epoch of its own. */
+    /** Starts a new term of this node, with an epoch above all that it has seen. */
     void begin(final Term next, final long openTimeNs, final String why)
     {
         market.trouble(why);
@@ -256,16 +259,17 @@ final class Terms
         enter(next);
     }
 
-    /** Begins the present term anew. */
+    /** Restarts the current term, with the same parameters and a new epoch. */
     void beginAgain(final long openTimeNs, final String why)
     {
         begin(market.term, openTimeNs, why);
     }
 
     /**
-     * Numbers leap over those that others may have seen, when nobody is asked who could tell.
+     * Skips epoch numbers that other nodes may have seen, if the term contacts no replica that could report them. A forced
+     * promotion skips far ahead, so that its history wins when the nodes reconnect.
      *
-     * @return whether they did, because this node is alone with a market that has a history.
+     * @return whether numbers were skipped because this node starts a term on an existing market without a second replica.
      */
     private boolean leap(final Term next)
     {
@@ -289,13 +293,13 @@ final class Terms
         become(OwnerState.OPENING_OWN);
     }
 
-    /** Another node owns the market, or nobody does: this one takes no appends. */
+    /** Gives up ownership and stops accepting appends, because another node owns the market or this node may not. */
     void stepDown(final int newOwnerNodeId, final String why)
     {
         market.trouble(why);
         if (OwnerState.PASSING != market.state())
         {
-            // A restarted owner normally learns that its standby has taken over. One that is PASSING was asked to step down.
+            // A restarted owner is expected to find that its standby has taken over. In PASSING, the step down was requested.
             market.reportCondition(why, !market.rules.hasBeenLive());
         }
 
@@ -327,7 +331,7 @@ final class Terms
         return 1;
     }
 
-    /** Several times between heartbeats. */
+    /** Runs the failover check. Called several times per heartbeat interval. */
     void look(final long nowNs)
     {
         if (!market.isOwner() && !market.changes.isBusy())
@@ -336,7 +340,7 @@ final class Terms
         }
     }
 
-    /** Every now and then: what no message tells. */
+    /** Does the periodic checks that no message triggers. */
     void beat(final long nowNs)
     {
         if (!market.isOwner() && !market.changes.isBusy())
@@ -353,7 +357,7 @@ final class Terms
         }
     }
 
-    /** Whether another history outdoes the one that this node goes on with. */
+    /** Returns whether a diverged history with a higher established epoch has superseded this node's term. */
     private boolean isSucceeded()
     {
         return market.isOwner() && place.successor() > market.epochs.present();

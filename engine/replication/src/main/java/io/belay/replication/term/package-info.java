@@ -1,17 +1,30 @@
 /**
- * Who owns a market, and when a term begins.
+ * Decides which node owns a market, and starts and ends that node's terms.
  * <p>
- * {@code PlacedMarket} is what a node knows of a market: who keeps it, and how far the node's own term is. The other parts of a
- * market read that, and {@link io.belay.replication.term.OwnerMarket} puts them together. {@code Terms} lead a market from state
- * to state. {@code MarketReplicas} are the own journal and the standby's, where a term writes.
+ * Begin reading at {@link io.belay.replication.term.Terms}, the state machine of one market.
+ * {@link io.belay.replication.term.PlacedMarket} is the node's view of the market's placement and of its own term. The other
+ * components read that view, and {@link io.belay.replication.term.OwnerMarket} wires them together.
+ * {@link io.belay.replication.term.MarketReplicas} manages the replicas to which a term writes: the local journal and the
+ * standby's.
  * <p>
- * {@code OwnerRules} are asked who shall own the market: whoever made the newest established epoch. {@code Promotion},
- * {@code Handover} and {@code Assignment} are changes that an operator or another node asks for, one at a time for each market.
+ * {@link io.belay.replication.term.OwnerRules} decides ownership: the owner is the node that created the newest established
+ * epoch. {@link io.belay.replication.term.Promotion}, {@link io.belay.replication.term.Handover} and
+ * {@link io.belay.replication.term.Assignment} are changes that an operator or another node requests. Each market runs one change
+ * at a time.
  * <p>
- * A term begins in {@code Terms.begin}, the first one of a process in {@code Terms.start}. It takes four steps: the own journal
- * says what it holds; the standby does, and is brought up; the start of a new epoch is written; once W disks hold that, frames
- * are numbered. Epochs have one maker each, so two nodes never begin the same one. Replicas refuse an owner whose epoch is
- * below the highest that they accepted: of two nodes that both want a market, one finds no disks. Whoever goes on alone needs
- * the right to, which the newest epoch gives to one of the two journals.
+ * A term starts in four steps. The local journal reports its log. The standby reports its log and is caught up. The owner writes
+ * the EpochStart of a new epoch. Once that entry is durable on W replicas, the epoch is <em>established</em> and the owner
+ * assigns txids.
+ * <p>
+ * Invariants:
+ * <ul>
+ * <li>Every change of owner, standby or W, and every restart of the owner, starts a new epoch. An epoch number contains the id of
+ *     the node that created it, so two nodes never start the same epoch.</li>
+ * <li>An owner assigns txids only in an established epoch.</li>
+ * <li>A replica rejects an owner whose epoch is below the highest that it has accepted. Of two nodes that compete for a market,
+ *     at most one can therefore reach its quorum.</li>
+ * <li>Running degraded, at W=1, requires the degraded-mode permit, which at most one of the two journals holds. An operator can
+ *     override this only by accepting loss or by confirming that the other disk is wiped.</li>
+ * </ul>
  */
 package io.belay.replication.term;
