@@ -71,11 +71,11 @@ class ChangeCommandTest
         assertRefused("does not know the market", run("promote", "--node", BETA, "--market", "XRP-USD"));
         assertRefused("node 'alpha' does",
             run("handover", "--node", BETA, "--market", "BTC-USD", "--to", ALPHA));
-        assertRefused("'gamma' is not its standby",
+        assertRefused("'gamma' is not the market's standby",
             run("handover", "--node", ALPHA, "--market", "BTC-USD", "--to", "gamma"));
         assertRefused("'delta' is not configured here",
             run("assign", "--node", ALPHA, "--market", "BTC-USD", "--standby", "delta"));
-        assertRefused("'gamma' is silent",
+        assertRefused("'gamma' is unresponsive",
             run("assign", "--node", ALPHA, "--market", "BTC-USD", "--standby", "gamma"));
         final CommandRun wrong = run("promote", "--node", BETA, "--all-of", GAMMA);
         assertRefused("owns no market", wrong);
@@ -108,7 +108,7 @@ class ChangeCommandTest
         assertRefused("it takes no appends until node 'beta' has caught up. When that never comes back, " +
             "'belay assign --market BTC-USD --standby NODE --old-disk-is-wiped' gives",
             run("promote", "--node", ALPHA, "--market", "BTC-USD", "--accept-loss"));
-        assertRefused("vouch that its disk is wiped",
+        assertRefused("confirm that its disk is wiped",
             run("assign", "--node", ALPHA, "--market", "BTC-USD", "--standby", "none"));
 
         final CommandRun release = run(

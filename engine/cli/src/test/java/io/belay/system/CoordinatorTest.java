@@ -79,14 +79,14 @@ class CoordinatorTest
             belay.coordination.members = c1@127.0.0.1:9100
             """);
         assertRefusal(2, "'belay.coordination.member' is not set", "coordinator", file.toString());
-        assertRefusal(2, "'belay.coordination.member=c2' (-D) is none of the members, which are c1",
+        assertRefusal(2, "'belay.coordination.member=c2' (-D) is not one of the configured coordinators: c1",
             "coordinator", file.toString(), "-Dbelay.coordination.member=c2");
         assertRefusal(2, "unknown key 'belay.coordination.dirctory' (-D); did you mean 'belay.coordination.directory'?",
             "coordinator", file.toString(), "-Dbelay.coordination.member=c1", "-Dbelay.coordination.directory=x",
             "-Dbelay.coordination.dirctory=x");
         assertRefusal(2, "it has no default. Is 'belay.coordination.membres' (-D) a misspelling of it?",
             "coordinator", "-Dbelay.coordination.member=c1", "-Dbelay.coordination.membres=c1@127.0.0.1:9100");
-        assertRefusal(2, "names 4 members; a group has 1, 3 or 5",
+        assertRefusal(2, "names 4 members; a coordinator cluster needs 1, 3 or 5",
             "coordinator", "-Dbelay.coordination.members=a@h:1,b@i:1,c@j:1,d@k:1");
     }
 
@@ -171,7 +171,7 @@ class CoordinatorTest
         final Child again = coordinator(members, "c1").awaitLine("READY");
         final Child second = coordinator(members, "c1");
         assertEquals(6, second.awaitExit(), second::output);
-        assertTrue(second.output().contains("is in use: a member runs in it already"), second::output);
+        assertTrue(second.output().contains("is in use by a running coordinator"), second::output);
         assertEquals(143, again.terminate(), again::output);
     }
 }

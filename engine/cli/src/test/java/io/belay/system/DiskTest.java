@@ -324,7 +324,7 @@ class DiskTest
             {
                 final long[] number = {1};
                 Await.until("appends go on", () -> append(atBeta, ++number[0]).isDurable(), alpha::output);
-                alpha.awaitLine("belay: the disk stands still");
+                alpha.awaitLine("belay: the disk is stalled");
                 assertTrue(append(atBeta, ++number[0]).isDurable(), holding::toString);
             }
 

@@ -103,6 +103,6 @@ class GivenUpHistoryTest
         final Change change = atBeta.operator().assign(BTC, ALPHA, true, false, TIMEOUT_NS);
         assertTrue(change.isDone(), change::toString);
         assertRestored(alpha, 2, "goes on");
-        assertTrue(alpha.err().contains("as of txid 3 is of a history that was given up"), alpha::err);
+        assertTrue(alpha.err().contains("as of txid 3 belongs to a discarded history"), alpha::err);
     }
 }

@@ -127,7 +127,7 @@ class NodeCoordinatorTest
         cluster.with(DIRECTORY, elsewhere.toString());
         try (Coordinator other = coordinator(cluster, "c1", elsewhere))
         {
-            assertRefused(elsewhere + " is in use: a member runs in it already", cluster);
+            assertRefused(elsewhere + " is in use by a running coordinator", cluster);
             assertEquals(membersOf(cluster).all().get(0).toString(), other.toString());
         }
 
@@ -135,7 +135,7 @@ class NodeCoordinatorTest
         final GroupMembers others = GroupMembers.parse("c9@127.0.0.1:" + UdpPorts.free(GroupMembers.PORT_COUNT));
         Coordinator.prepare(others, "c9", ofAnother, MediaDriver::launch, (error) -> {}, () -> {}).close();
         cluster.with(DIRECTORY, ofAnother.toString());
-        assertRefused(ofAnother + " is the directory of member c9 of c9, and not of c1 of c1", cluster);
+        assertRefused(ofAnother + " belongs to coordinator c9 of c9, not to c1 of c1", cluster);
 
         cluster.common().remove(DIRECTORY);
         cluster.start(ALPHA).awaitLive(BTC);

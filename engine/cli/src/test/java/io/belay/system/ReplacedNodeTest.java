@@ -96,7 +96,7 @@ class ReplacedNodeTest extends ArbitratedPair
         assertTrue(promoted.out().contains("'belay cluster status' shows who keeps it"), promoted::out);
         final CommandRun refused = change("assign", ALPHA, "--standby", "none", "--old-disk-is-wiped");
         assertEquals(1, refused.code(), refused::toString);
-        assertTrue(refused.out().contains("the coordinators do not let this node go on alone"), refused::out);
+        assertTrue(refused.out().contains("the coordinators do not permit this node to run degraded"), refused::out);
 
         final CommandRun forced = change("assign", ALPHA, "--standby", "none", "--old-disk-is-wiped", "--accept-loss");
         assertEquals(0, forced.code(), forced::toString);

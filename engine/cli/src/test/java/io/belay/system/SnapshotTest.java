@@ -159,7 +159,7 @@ class SnapshotTest
             "--format", "json", file.toString());
         assertEquals(1, early.code(), early::toString);
         assertTrue(early.out().contains("\"result\":\"NOT_COMMITTED\""), early::out);
-        assertTrue(early.out().contains("txid 99 is not committed: wait until its append is answered"), early::out);
+        assertTrue(early.out().contains("txid 99 is not committed: wait for the DURABLE outcome of its append"), early::out);
     }
 
     @Test

@@ -281,8 +281,8 @@ public final class CoordinationState
         final Defect defect = MessageGuard.check(buffer, offset, length);
         if (Defect.NONE != defect || GroupStateDecoder.TEMPLATE_ID != Entry.templateId(buffer, offset))
         {
-            throw new IllegalArgumentException("no state of a group: " +
-                (Defect.NONE == defect ? "another message" : defect.name()));
+            throw new IllegalArgumentException("invalid coordinator state: " +
+                (Defect.NONE == defect ? "unexpected message type" : defect.name()));
         }
 
         final GroupStateDecoder state = new GroupStateDecoder().wrapAndApplyHeader(buffer, offset, headerDecoder);

@@ -223,8 +223,8 @@ class NodeConfigTest
         final ConfigText text = new ConfigText().with("belay.market.standby.lost", "ARBITER");
         assertEquals("'belay.market.standby.lost=ARBITER' (properties) requires coordinators to decide which node may run " +
             "degraded, but none are configured: set belay.coordination.members", refusal(text));
-        assertEquals("'belay.coordination.members=c1@a:1,c2@b:1' (properties) names 2 members; a group has 1, 3 or 5: it " +
-            "decides as long as more than half of them are there, and an even number bears no more losses than one less",
+        assertEquals("'belay.coordination.members=c1@a:1,c2@b:1' (properties) names 2 members; a coordinator cluster needs 1, " +
+            "3 or 5: decisions require a majority, so an even number tolerates no more failures than the odd number below it",
             refusal(text.with("belay.coordination.members", "c1@a:1,c2@b:1")));
         assertEquals("'belay.market.failover.after=0ns' (properties) disables automatic failover for market 'BTC-USD', so the " +
             "coordinators have nothing to decide: remove this setting, or set belay.market.standby.lost=DEGRADE",
@@ -252,7 +252,7 @@ class NodeConfigTest
         final ConfigText text = new ConfigText().with("belay.coordination.member", "c2");
         assertEquals("'belay.coordination.members' is not set; it has no default", refusal(text));
         text.with("belay.coordination.members", "c1@a:1");
-        assertEquals("'belay.coordination.member=c2' (properties) is none of the members, which are c1", refusal(text));
+        assertEquals("'belay.coordination.member=c2' (properties) is not one of the configured coordinators: c1", refusal(text));
 
         final CoordinatorConfig inside = text.with("belay.coordination.member", "c1").read().coordinator();
         assertEquals("c1", inside.name());

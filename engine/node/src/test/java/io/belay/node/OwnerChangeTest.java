@@ -128,7 +128,8 @@ class OwnerChangeTest
         final Change change = client.operator().promote(BTC, false, TIMEOUT_NS);
         assertTrue(change.isDone(), change::toString);
         assertEquals(1, change.w(), change::toString);
-        assertTrue(change.text().contains("alone, until node 'alpha' has caught up; when that does not come back, " +
+        assertTrue(change.text().contains("running on one replica, until node 'alpha' has caught up; when that does not come " +
+            "back, " +
             "'belay assign --market BTC-USD --standby NODE' gives"), change::text);
         final Market market = client.market(BTC);
         appendDurably(market, "b", 1);
@@ -178,7 +179,7 @@ class OwnerChangeTest
         Await.until("alpha is a spare", () -> alpha.market(BTC).isConfirmedSpare(), () -> alpha.status().markets());
         final Change change = cluster.connect(ALPHA).operator().promote(BTC, false, TIMEOUT_NS);
         assertEquals(Change.Ending.REFUSED, change.ending(), change::toString);
-        assertTrue(change.text().contains("node 'beta' owns the market and lives"), change::text);
+        assertTrue(change.text().contains("node 'beta' owns the market and is running"), change::text);
         final Market market = client.market(BTC);
         for (int i = 0; i < 500; i++)
         {

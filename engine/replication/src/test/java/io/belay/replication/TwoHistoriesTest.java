@@ -37,7 +37,7 @@ class TwoHistoriesTest
 
         assertTrue(beta.command(Command.PROMOTE, BTC, TestNodes.BETA).startsWith("REFUSED"));
         final String forced = beta.command(Command.PROMOTE, BTC, "beta", true, false);
-        assertTrue(forced.startsWith("DONE W=1") && forced.contains("'alpha' does not answer"), forced);
+        assertTrue(forced.startsWith("DONE W=1") && forced.contains("'alpha' does not respond"), forced);
         assertEquals("DURABLE W=1", beta.append(BTC, "d"));
     }
 

@@ -99,8 +99,8 @@ public record GroupMembers(List<Member> all)
 
         if (0 == unnumbered.size() % 2 || unnumbered.size() > 5)
         {
-            throw new IllegalArgumentException("names " + unnumbered.size() + " members; a group has 1, 3 or 5: it " +
-                "decides as long as more than half of them are there, and an even number bears no more losses than one less");
+            throw new IllegalArgumentException("names " + unnumbered.size() + " members; a coordinator cluster needs 1, 3 or " +
+                "5: decisions require a majority, so an even number tolerates no more failures than the odd number below it");
         }
 
         unnumbered.sort(Comparator.comparing(Member::name));
@@ -125,8 +125,9 @@ public record GroupMembers(List<Member> all)
         final int port = Integer.parseInt(matcher.group(3));
         if (0 == port || port > PORT_MAX - PORT_COUNT + 1)
         {
-            throw new IllegalArgumentException("'" + entry + "' has no port of 1 to " + (PORT_MAX - PORT_COUNT + 1) +
-                ": a member uses " + PORT_COUNT + ", from this one on");
+            throw new IllegalArgumentException("'" + entry + "' has a port outside the range 1 to " +
+                (PORT_MAX - PORT_COUNT + 1) + ": a coordinator uses " + PORT_COUNT +
+                " consecutive ports, starting with this one");
         }
 
         return new Member(matcher.group(1), 0, matcher.group(2), port);
@@ -141,8 +142,8 @@ public record GroupMembers(List<Member> all)
 
         if (member.host.equals(other.host) && Math.abs(member.port - other.port) < PORT_COUNT)
         {
-            throw new IllegalArgumentException("has " + other + " and " + member + " on the same ports: each uses " +
-                PORT_COUNT + ", from its own on");
+            throw new IllegalArgumentException("has " + other + " and " + member + " on overlapping ports: each uses " +
+                PORT_COUNT + " consecutive ports, starting with the configured one");
         }
     }
 
@@ -156,7 +157,7 @@ public record GroupMembers(List<Member> all)
     public Member named(final String name)
     {
         return all.stream().filter((member) -> member.name.equals(name)).findFirst().orElseThrow(() ->
-            new IllegalArgumentException("is none of the members, which are " + names()));
+            new IllegalArgumentException("is not one of the configured coordinators: " + names()));
     }
 
     /**

@@ -208,7 +208,7 @@ final class Comeback
         catch (final IOException ex)
         {
             throw new CoordinatorRefusedException(
-                "member " + self + " cannot delete its old log, to take the others': " + ex, ex);
+                "coordinator " + self + " cannot delete its old log before copying the leader's: " + ex, ex);
         }
 
         recordings(archive).forEach(archive::purgeRecording);
@@ -231,8 +231,8 @@ final class Comeback
                 if (position.isClosed() || System.nanoTime() - startNs > REFILL_TIMEOUT_NS || isToEnd.getAsBoolean())
                 {
                     throw new CoordinatorRefusedException(
-                        "member " + self + " lacks what the others have deleted, and could not " +
-                        "take their snapshot: start it again", null);
+                        "coordinator " + self + " needs log entries that the other coordinators have purged, and could not " +
+                            "install their snapshot: restart the coordinator", null);
                 }
 
                 LockSupport.parkNanos(backup, LOOK_NS);

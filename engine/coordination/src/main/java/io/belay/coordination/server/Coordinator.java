@@ -119,7 +119,7 @@ public final class Coordinator implements AutoCloseable
             final InetSocketAddress address = new InetSocketAddress(self.host(), self.port() + i);
             if (address.isUnresolved())
             {
-                throw new CoordinatorRefusedException("no address is known for the host of " + self, null);
+                throw new CoordinatorRefusedException("the host name of coordinator " + self + " cannot be resolved", null);
             }
 
             try (DatagramSocket socket = new DatagramSocket(null))
@@ -128,7 +128,7 @@ public final class Coordinator implements AutoCloseable
             }
             catch (final SocketException ex)
             {
-                throw new CoordinatorRefusedException("member " + self + " cannot listen at UDP port " + address.getPort() +
+                throw new CoordinatorRefusedException("coordinator " + self + " cannot listen at UDP port " + address.getPort() +
                     ", one of the " + GroupMembers.PORT_COUNT + " that it uses: " + ex.getMessage(), ex);
             }
         }
@@ -139,9 +139,9 @@ public final class Coordinator implements AutoCloseable
     {
         if (place.getUsableSpace() < ROOM_BYTES)
         {
-            throw new CoordinatorRefusedException("member " + self + " takes up to " + (ROOM_BYTES >> 20) + " MB of memory in " +
-                place + ", and " + (place.getUsableSpace() >> 20) + " MB are free there: make room, or give it " +
-                "more (a container: --shm-size)", null);
+            throw new CoordinatorRefusedException("coordinator " + self + " needs up to " + (ROOM_BYTES >> 20) +
+                " MB of shared memory in " + place + ", but only " + (place.getUsableSpace() >> 20) +
+                " MB are free: free up space or enlarge the file system (in a container: --shm-size)", null);
         }
     }
 

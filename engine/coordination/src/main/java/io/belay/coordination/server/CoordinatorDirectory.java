@@ -45,7 +45,7 @@ final class CoordinatorDirectory implements AutoCloseable
             lock = LOCKS.tryHold(path.resolve(LOCK), LOCK_WAIT_NS);
             if (null == lock)
             {
-                throw new CoordinatorRefusedException(path + " is in use: a member runs in it already", null);
+                throw new CoordinatorRefusedException(path + " is in use by a running coordinator", null);
             }
 
             requireOwn(path, self.name() + " of " + members.names());
@@ -101,8 +101,8 @@ final class CoordinatorDirectory implements AutoCloseable
         final String known = Files.readString(file).strip();
         if (!known.equals(name))
         {
-            throw new CoordinatorRefusedException(path + " is the directory of member " + known + ", and not of " + name +
-                ": names stay, hosts and ports may change", null);
+            throw new CoordinatorRefusedException(path + " belongs to coordinator " + known + ", not to " + name +
+                ": the hosts and ports of coordinators may change, but not their names", null);
         }
     }
 

@@ -153,7 +153,7 @@ final class CoordinatorLife implements AutoCloseable
             }
             catch (final IOException ex)
             {
-                throw new CoordinatorRefusedException(directory + " cannot be closed to others: " + ex, ex);
+                throw new CoordinatorRefusedException(directory + " cannot be made private to this user: " + ex, ex);
             }
         }
     }
@@ -179,15 +179,15 @@ final class CoordinatorLife implements AutoCloseable
     /** Terminates the coordinator after one of its threads has died. Aeron would otherwise keep running the other threads. */
     private void die(final Error cause, final Path memory)
     {
-        onError(new IllegalStateException("one of its threads has died of " + cause + "; that happens when " + memory +
-            " is full, where " + (memory.toFile().getUsableSpace() >> 20) + " MB are free now", cause));
+        onError(new IllegalStateException("a coordinator thread has terminated with " + cause + "; this can happen when " +
+            memory + " is full (free space now: " + (memory.toFile().getUsableSpace() >> 20) + " MB)", cause));
         end();
     }
 
     private void leaveTheLead()
     {
-        onError(new IllegalStateException("the disk of " + directory.path() + " stands still, and this member leads: it ends, " +
-            "so that another one leads, and takes part again when the disk goes on"));
+        onError(new IllegalStateException("the disk of " + directory.path() + " is stalled while this coordinator is the " +
+            "leader: the coordinator stops so that another one is elected, and can rejoin when the disk recovers"));
         end();
     }
 

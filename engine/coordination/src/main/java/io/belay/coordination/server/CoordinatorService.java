@@ -111,7 +111,8 @@ final class CoordinatorService implements ClusteredService
         {
             if (snapshot.isClosed() && !snapshot.isEndOfStream())
             {
-                throw new IllegalStateException("the snapshot's stream has ended after " + length[0] + " bytes, before its end");
+                throw new IllegalStateException("the coordinator snapshot is incomplete: its stream closed after " + length[0] +
+                    " bytes");
             }
 
             idleStrategy.idle(snapshot.poll(
@@ -145,7 +146,8 @@ final class CoordinatorService implements ClusteredService
             }
             else if (ExclusivePublication.BACK_PRESSURED != result && ExclusivePublication.ADMIN_ACTION != result)
             {
-                throw new IllegalStateException("nobody stores the snapshot from " + offset + " of " + length + " bytes on");
+                throw new IllegalStateException("the coordinator snapshot cannot be stored: recording stopped at " + offset +
+                    " of " + length + " bytes");
             }
 
             idleStrategy.idle(result > 0 ? 1 : 0);

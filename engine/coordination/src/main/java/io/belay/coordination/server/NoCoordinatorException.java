@@ -10,8 +10,8 @@ public final class NoCoordinatorException extends RuntimeException
     NoCoordinatorException(final GroupMembers members, final Throwable cause)
     {
         super(
-            "none of the coordinators " + members.names() + " answers as their leader; until one does, " +
-                "no other market goes on alone",
+            "no leader among coordinators " + members.names() + "; until a leader is reachable, no further market can run " +
+                "degraded (W=1)",
             cause);
     }
 }

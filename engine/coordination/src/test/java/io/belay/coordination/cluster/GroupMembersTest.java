@@ -16,12 +16,13 @@ class GroupMembersTest
         "c1 | 'c1' is not name@host:port",
         "c1@h | 'c1@h' is not name@host:port",
         "c 1@h:9100 | 'c 1@h:9100' is not name@host:port",
-        "c1@h:0 | 'c1@h:0' has no port of 1 to 65531: a member uses 5, from this one on",
-        "c1@h:65532 | 'c1@h:65532' has no port of 1 to 65531",
-        "c1@h:9100,c2@i:9100 | names 2 members; a group has 1, 3 or 5",
-        "a@h:1,b@i:1,c@j:1,d@k:1,e@l:1,f@m:1,g@n:1 | names 7 members; a group has 1, 3 or 5",
+        "c1@h:0 | 'c1@h:0' has a port outside the range 1 to 65531: a coordinator uses 5 consecutive ports, starting with this " +
+            "one",
+        "c1@h:65532 | 'c1@h:65532' has a port outside the range 1 to 65531",
+        "c1@h:9100,c2@i:9100 | names 2 members; a coordinator cluster needs 1, 3 or 5",
+        "a@h:1,b@i:1,c@j:1,d@k:1,e@l:1,f@m:1,g@n:1 | names 7 members; a coordinator cluster needs 1, 3 or 5",
         "c1@h:9100,c1@i:9100,c3@j:9100 | names c1 twice",
-        "c1@h:9100,c2@h:9104,c3@j:9100 | has c1@h:9100 and c2@h:9104 on the same ports: each uses 5"})
+        "c1@h:9100,c2@h:9104,c3@j:9100 | has c1@h:9100 and c2@h:9104 on overlapping ports: each uses 5"})
     void shouldSayWhyTheyAreNoGroup(final String text, final String why)
     {
         final String message = assertThrows(IllegalArgumentException.class, () -> GroupMembers.parse(text)).getMessage();

@@ -28,7 +28,7 @@ class CoordinatorServiceTest
         {
             final String message = assertThrows(
                 IllegalStateException.class, () -> service.onTakeSnapshot(snapshot)).getMessage();
-            assertTrue(message.contains("nobody stores the snapshot from 0 of"), message);
+            assertTrue(message.contains("the coordinator snapshot cannot be stored: recording stopped at 0 of"), message);
         }
     }
 

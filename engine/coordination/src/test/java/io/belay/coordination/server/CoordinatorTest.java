@@ -67,12 +67,12 @@ class CoordinatorTest
         group = new Group(3, directory);
         group.start("c1");
         final CoordinatorRefusedException inUse = assertThrows(CoordinatorRefusedException.class, () -> group.start("c1"));
-        assertTrue(inUse.getMessage().contains("is in use: a member runs in it already"), inUse::getMessage);
+        assertTrue(inUse.getMessage().contains("is in use by a running coordinator"), inUse::getMessage);
 
         group.stop("c1");
         final CoordinatorRefusedException others = assertThrows(CoordinatorRefusedException.class, () -> Group.launch(
             group.members(), "c2", directory.resolve("c1"), (error) -> {}, () -> {}));
-        assertTrue(others.getMessage().contains("is the directory of member c1 of c1, c2, c3, and not of c2 of"),
+        assertTrue(others.getMessage().contains("belongs to coordinator c1 of c1, c2, c3, not to c2 of"),
             others::getMessage);
     }
 
@@ -114,7 +114,7 @@ class CoordinatorTest
         final GroupMembers.Member member = Group.onFreePorts(1).all().get(0);
         final String message = assertThrows(
             CoordinatorRefusedException.class, () -> Coordinator.requireRoom(member, new File("/proc"))).getMessage();
-        assertTrue(message.contains("takes up to 40 MB of memory in /proc, and 0 MB are free there"), message);
+        assertTrue(message.contains("needs up to 40 MB of shared memory in /proc, but only 0 MB are free"), message);
     }
 
     @Test
@@ -157,7 +157,7 @@ class CoordinatorTest
             assertTrue(hasEnded.await(40, TimeUnit.SECONDS));
         }
 
-        assertTrue(errors.stream().anyMatch((error) -> error.contains("one of its threads has died of") &&
+        assertTrue(errors.stream().anyMatch((error) -> error.contains("a coordinator thread has terminated with") &&
             error.contains("no such page")), errors::toString);
     }
 

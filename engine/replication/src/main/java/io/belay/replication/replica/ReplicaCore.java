@@ -193,8 +193,8 @@ public final class ReplicaCore
         if (commonPosition > history.lastPosition())
         {
             breakSession(market, ResponseCode.SERVER_INTERNAL, new IllegalStateException(
-                "market " + market.name + ": owner says that position " + commonPosition + " is common, but " +
-                history.lastPosition() + " is the last one here"));
+                "market " + market.name + ": the owner reports a common position of " + commonPosition + ", but the local " +
+                    "journal ends at position " + history.lastPosition()));
         }
         else if (commonPosition == history.lastPosition())
         {
@@ -220,7 +220,7 @@ public final class ReplicaCore
         {
             errorHandler.onError(new ReplicationException("market " + market.name + ": txids " + (commonTxid + 1) +
                 " to " + market.history.lastTxid() + ", up to position " + market.history.lastPosition() +
-                ", are given up, as an operator accepts; the journal keeps them as superseded", null));
+                ", are discarded because an operator has accepted the loss; the journal keeps them, marked as superseded", null));
             market.forgetCommittedBehind(commonTxid);
         }
 
@@ -250,12 +250,13 @@ public final class ReplicaCore
         if (head.isOfEntries() && commonTxid < head.numbers().txid())
         {
             errorHandler.onError(new ReplicationException("market " + market.name + ": txids " + (commonTxid + 1) +
-                " to " + head.numbers().txid() + " are retired at the other node: store a snapshot there", null));
+                " to " + head.numbers().txid() + " have been deleted by retention at the other node: store a snapshot there",
+                null));
         }
         else if (common < history.lastPosition() && !market.maySupersedeBehind(common, commonTxid))
         {
-            errorHandler.onError(new ReplicationException("market " + market.name + ": a snapshot of another history " +
-                "than the one in the own journal is not used; keep a copy of both journals before you empty one", null));
+            errorHandler.onError(new ReplicationException("market " + market.name + ": a snapshot is ignored because its " +
+                "history has diverged from the local journal; back up both journals before you empty either", null));
         }
         else if ((!head.isOfEntries() || common == history.lastPosition() || stored.supersede(market, common, commonTxid)) &&
             stored.goOnBehind(market, head))

@@ -90,7 +90,7 @@ public final class ReplicaMarket
     {
         if (epoch < fenceEpoch)
         {
-            throw new IllegalStateException("market " + name + ": the fence cannot fall from epoch " +
+            throw new IllegalStateException("market " + name + ": the fence cannot be lowered from epoch " +
                 Epoch.toString(fenceEpoch) + " to " + Epoch.toString(epoch));
         }
 

@@ -102,8 +102,8 @@ final class TailSender
                 market.notes.retired(SnapshotHead.ofEntries(market.history, retiredPosition, 0, sink.journalId()));
             }
 
-            return new ReplicationException("market " + market.name + ": the owner asks for position " +
-                nextPosition() + ", which is stored here no more; retention has deleted it, or the file is gone", null);
+            return new ReplicationException("market " + market.name + ": the owner requests position " +
+                nextPosition() + ", which is not in the local journal; retention has deleted it, or the file is missing", null);
         }
 
         void close()

@@ -127,7 +127,7 @@ final class FrameSearch implements MarketReader.Handler, AutoCloseable
     private SnapshotException retired()
     {
         return new SnapshotException(SnapshotException.Reason.GONE, "the frame with txid " + txid +
-            " is held no more: retention has deleted it. Take a newer snapshot");
+            " has been deleted by retention. Take a newer snapshot");
     }
 
     @Override

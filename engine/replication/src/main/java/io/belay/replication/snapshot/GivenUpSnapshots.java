@@ -100,7 +100,7 @@ public final class GivenUpSnapshots
         {
             final Path file = store.setAside(snapshot);
             errorHandler.onError(new ReplicationException("market " + market.name() + ": the snapshot as of txid " +
-                snapshot.txid() + " is of a history that was given up, and is used no more; it is kept as " + file +
+                snapshot.txid() + " belongs to a discarded history and has been set aside; it is kept as " + file +
                 " until you delete it", null));
         }
         finally

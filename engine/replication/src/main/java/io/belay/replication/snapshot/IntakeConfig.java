@@ -16,7 +16,8 @@ public record IntakeConfig(int putsMax, long silenceNs)
         if (putsMax < 1 || silenceNs < 1)
         {
             throw new IllegalArgumentException(
-                putsMax + " snapshots at once and silence of " + silenceNs + " ns must both be at least 1");
+                "the number of concurrent snapshot uploads (" + putsMax + ") and their timeout (" + silenceNs +
+                    " ns) must both be at least 1");
         }
     }
 }

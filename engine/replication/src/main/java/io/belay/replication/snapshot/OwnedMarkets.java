@@ -171,7 +171,7 @@ public final class OwnedMarkets implements SnapshotMarkets, AutoCloseable
         {
             asked.remove(errand.marketId);
             throw new SnapshotException(SnapshotException.Reason.FAILED,
-                "another node has come to own the market meanwhile: store the snapshot there");
+                "the market's owner changed during the upload: store the snapshot at the new owner");
         }
     }
 

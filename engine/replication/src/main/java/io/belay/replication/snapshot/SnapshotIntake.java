@@ -130,13 +130,13 @@ public final class SnapshotIntake
     {
         return switch (code)
         {
-            case NOT_COMMITTED -> "txid " + txid + " is not committed: wait until its append is answered DURABLE; " +
-                "'belay status' shows the last txid that is";
-            case NOT_OWNER -> "another node owns the market, and takes its snapshots: ask that one; at each node " +
-                "'belay status' shows whether it is the owner";
+            case NOT_COMMITTED -> "txid " + txid + " is not committed: wait for the DURABLE outcome of its append; 'belay " +
+                "status' shows the last committed txid";
+            case NOT_OWNER -> "another node owns the market: store the snapshot at the owner; 'belay status' on each node " +
+                "shows whether that node is the owner";
             case UNKNOWN_MARKET ->
-                "this node knows no such market; belay.markets in its configuration lists those that it knows";
-            case BAD_REQUEST -> "no frame has txid " + txid + ": the first one of a market has txid 1";
+                "the market is not configured on this node; check belay.markets in the node's configuration";
+            case BAD_REQUEST -> "no frame has txid " + txid + ": the first frame of a market has txid 1";
             default -> "";
         };
     }

@@ -117,12 +117,13 @@ public final class SnapshotReceiver extends FileReceiver<SnapshotReceipt>
         switch (response.code())
         {
             case UNKNOWN_MARKET -> giveUp("node " + sourceNodeId + " has no snapshot at or after txid " + fromTxid +
-                " and the frames from there on no more, or does not know the market: ask another node, or store a snapshot");
+                " and has deleted the frames from that txid onwards, or does not know the market: use another node, or store a " +
+                "snapshot");
             case NOT_STANDBY -> giveUp("node " + sourceNodeId + (response.epoch() > epoch ?
-                " has heard of a later owner of the market (epoch " + Epoch.toString(response.epoch()) + ") than this node " +
-                    "(epoch " + Epoch.toString(epoch) + "), and gives it nothing until both follow the same one; " +
-                    "a node that was released need not have it" :
-                " does not keep the market: ask another node"));
+                " knows a later owner of the market (epoch " + Epoch.toString(response.epoch()) + ") than this node " +
+                    "(epoch " + Epoch.toString(epoch) + "), and sends no snapshot until both follow the same owner; a released " +
+                    "standby does not need the snapshot" :
+                " is not a replica of the market: use another node"));
             case BAD_FRAME -> onBadRequest(nowNs);
             default -> onFailure(nowNs);
         }
@@ -154,7 +155,7 @@ public final class SnapshotReceiver extends FileReceiver<SnapshotReceipt>
         else if (response.totalLength() != file.totalLength() || response.headLength() != file.headLength())
         {
             throw new SnapshotException(SnapshotException.Reason.DAMAGED, "node " + sourceNodeId +
-                " says different lengths of one snapshot");
+                " reports different lengths for the same snapshot");
         }
 
         final boolean isHeadThere = null != head();
@@ -180,8 +181,8 @@ public final class SnapshotReceiver extends FileReceiver<SnapshotReceipt>
         if (isRefused)
         {
             drop();
-            giveUp("the snapshot as of txid " + head.numbers().txid() + " of node " + sourceNodeId + " is of another " +
-                "history than the journal here, and is not taken: 'belay status' says on both nodes which one goes on");
+            giveUp("the snapshot as of txid " + head.numbers().txid() + " from node " + sourceNodeId + " is rejected because " +
+                "its history has diverged from the local journal: 'belay status' on both nodes shows which history is current");
         }
 
         return isRefused;

@@ -86,14 +86,13 @@ final class Assignment implements OwnerChange
     {
         if (MarketDefinition.NOBODY != newNodeId && !isAlive)
         {
-            return "node '" + nodes.name(newNodeId) + "' is silent; start it first";
+            return "node '" + nodes.name(newNodeId) + "' is unresponsive; start it first";
         }
 
         if (MarketDefinition.NOBODY != newNodeId && newNodeId == market.term.partnerNodeId() && !isLossAccepted)
         {
-            return "node '" + nodes.name(newNodeId) + "' holds " + market.reports.onlyThere() +
-                ", which this history lacks and which may have been acknowledged there; accept their loss " +
-                "(--accept-loss), or leave its journal as it is";
+            return "node '" + nodes.name(newNodeId) + "' has " + market.reports.onlyThere() + ", which the owner's log lacks " +
+                "and which may have been acknowledged there; accept their loss (--accept-loss), or leave that journal unchanged";
         }
 
         if (OwnerState.LIVE == market.state() || mayGoAlone(market))
@@ -104,8 +103,8 @@ final class Assignment implements OwnerChange
         final String standby = "the standby '" + nodes.name(market.term.partnerNodeId()) + "'";
         if (!isVouched)
         {
-            return standby + " does not follow now, and may hold the right to go on alone: start it again or, when " +
-                "it will never come back, vouch that its disk is wiped (--old-disk-is-wiped)" +
+            return standby + " is not replicating, and may hold the degraded-mode permit: restart it or, if it will never " +
+                "return, confirm that its disk is wiped (--old-disk-is-wiped)" +
                 (market.trouble().isEmpty() ? "" : "; " + market.trouble());
         }
 
@@ -113,13 +112,13 @@ final class Assignment implements OwnerChange
         final long journalId = market.quorum.own().journalId;
         if (!chain.isNewestHeldBy(journalId))
         {
-            return "this node's journal is not known to hold all that was acknowledged; " + standby + " may";
+            return "this node's journal is not known to contain all acknowledged entries; " + standby + " may have more";
         }
 
         return isLossAccepted || !chain.mayBeLetAlone(journalId) || market.rules.mayBeginAlone() ? null :
-            "the coordinators do not let this node go on alone, for others may have kept the market since: start one of those " +
-            "that 'belay cluster status' shows or, when none will ever come back, accept the loss of what this node lacks " +
-            "(--accept-loss)";
+            "the coordinators do not permit this node to run degraded (W=1), because other nodes may have newer entries: start " +
+            "one of the replicas that 'belay cluster status' shows or, if none will ever return, accept the loss of the " +
+            "entries that this node lacks (--accept-loss)";
     }
 
     private static boolean mayGoAlone(final OwnerMarket market)
@@ -141,7 +140,7 @@ final class Assignment implements OwnerChange
     private void part(final Term term, final long nowNs)
     {
         enter(Phase.PARTING, nowNs + STEP_NS);
-        market.terms.begin(term, nowNs, "going on without the old standby");
+        market.terms.begin(term, nowNs, "continuing without the old standby");
     }
 
     @Override
@@ -182,8 +181,8 @@ final class Assignment implements OwnerChange
             return;
         }
 
-        reply.failed(market, "the old standby has not accepted that it is released: " + market.trouble() +
-            "; it stays the standby. When it will never come back, vouch that its disk is wiped (--old-disk-is-wiped)");
+        reply.failed(market, "the old standby has not accepted its release: " + market.trouble() +
+            "; it remains the standby. If it will never return, confirm that its disk is wiped (--old-disk-is-wiped)");
         market.clients.admission.release();
         if (Phase.RELEASING == last)
         {
@@ -201,11 +200,11 @@ final class Assignment implements OwnerChange
         final StandbyFeed feed = market.quorum.standby();
         if (null != feed && feed.link().isAlive())
         {
-            reply.done(market, "alone, until " + name + " has caught up; 'belay status' shows how far it is");
+            reply.done(market, "running on one replica, until " + name + " has caught up; 'belay status' shows its progress");
         }
         else
         {
-            reply.failed(market, name + " is silent; the market goes on alone, and counts it once it has caught up");
+            reply.failed(market, name + " is unresponsive; the market runs degraded (W=1) until that node has caught up");
         }
     }
 
@@ -228,15 +227,15 @@ final class Assignment implements OwnerChange
             enter(MarketDefinition.NOBODY == newNodeId ? Phase.OVER : Phase.JOINING, nowNs + JOIN_NS);
             if (Phase.OVER == phase)
             {
-                reply.done(market, "alone, with no standby");
+                reply.done(market, "running with no standby");
             }
         }
         else if (Phase.JOINING == phase && 2 == market.w())
         {
             phase = Phase.OVER;
             market.replicas.letGiveUp(MarketDefinition.NOBODY);
-            reply.done(market, givenUp.isEmpty() ? "" : "node '" + nodes.name(newNodeId) + "' has given up " +
-                givenUp + ", which only it held; its journal keeps them as superseded");
+            reply.done(market, givenUp.isEmpty() ? "" : "node '" + nodes.name(newNodeId) + "' has discarded " + givenUp +
+                ", which no other node had; its journal keeps them, marked as superseded");
         }
     }
 

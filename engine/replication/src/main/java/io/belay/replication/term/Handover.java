@@ -139,7 +139,7 @@ final class Handover implements OwnerChange
         {
             phase = Phase.OVER;
             market.clients.admission.release();
-            fail("what is in flight was not committed: " + market.trouble());
+            fail("in-flight entries were not committed: " + market.trouble());
 
             return 1;
         }
@@ -160,7 +160,7 @@ final class Handover implements OwnerChange
     private void takeBack(final long nowNs, final String why)
     {
         phase = Phase.OVER;
-        market.terms.begin(market.pair(Claim.OWNS, target.nodeId()), nowNs, "taken back: " + why);
+        market.terms.begin(market.pair(Claim.OWNS, target.nodeId()), nowNs, "hand-over cancelled: " + why);
         fail(why);
     }
 
@@ -197,7 +197,7 @@ final class Handover implements OwnerChange
         }
         else
         {
-            takeBack(nowNs, targetInWords() + " answers " + code);
+            takeBack(nowNs, targetInWords() + " responded with " + code);
         }
     }
 

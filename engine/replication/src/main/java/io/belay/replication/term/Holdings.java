@@ -75,12 +75,12 @@ final class Holdings
     @Override
     public String toString()
     {
-        final StringBuilder words = new StringBuilder("this node holds ").append(own());
+        final StringBuilder words = new StringBuilder("this node has ").append(own());
         for (final int nodeId : others)
         {
             final Holding holding = answers.get(nodeId);
             words.append(", '").append(nodes.name(nodeId)).append("' ")
-                .append(null == holding ? "does not answer" : holding);
+                .append(null == holding ? "does not respond" : holding);
         }
 
         return words.toString();

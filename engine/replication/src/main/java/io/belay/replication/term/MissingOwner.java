@@ -115,7 +115,7 @@ final class MissingOwner
         if (held.isEmpty())
         {
             return Decision.begin(
-                market.pair(Claim.OWNS, fromNodeId), "the own disk was replaced since this node came to own it");
+                market.pair(Claim.OWNS, fromNodeId), "the local disk was replaced after this node became the owner");
         }
 
         final EpochChain chain = market.log().chain();
@@ -127,7 +127,7 @@ final class MissingOwner
         }
 
         return Decision.beginFrom(chain.epoch(newest),
-            market.again(chain.w(newest), chain.standbyNodeId(newest)), "nobody else has come to own it");
+            market.again(chain.w(newest), chain.standbyNodeId(newest)), "no other node has become the owner");
     }
 
     /** Reports once that a node's journal belongs to another cluster. On a follower no other component reports this. */

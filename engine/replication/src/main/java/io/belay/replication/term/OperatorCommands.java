@@ -61,7 +61,7 @@ public final class OperatorCommands
         final OwnerMarket market = markets.get(marketId);
         if (session.isRemote)
         {
-            reply.refused(market, "commands are taken on the node's own machine only");
+            reply.refused(market, "operator commands are accepted only from the node's own host");
         }
         else if (null != decision.refusal())
         {
@@ -77,13 +77,13 @@ public final class OperatorCommands
         }
         else if (market.changes.isBusy())
         {
-            reply.refused(market, "another change of this market is under way");
+            reply.refused(market, "another change of this market is in progress");
         }
         else if (node.disk().isStalled())
         {
-            reply.refused(market, "the disk of this node stands still" + (Command.HANDOVER == command ?
-                ": 'belay promote --node " + nodeName + " --market " + market.name() + "' makes that one the owner" :
-                ", so it can take no market over; try again when the disk goes on"));
+            reply.refused(market, "the disk of this node is stalled" + (Command.HANDOVER == command ?
+                ": 'belay promote --node " + nodeName + " --market " + market.name() + "' makes that node the owner" :
+                ", so the node cannot take over a market; try again when the disk has recovered"));
         }
         else
         {
@@ -110,7 +110,7 @@ public final class OperatorCommands
         {
             reply.refused(null, MarketDefinition.NOBODY == ownerNodeId ? nodes.notConfigured(ownerName) :
                 "node '" + ownerName + "' " + (node.id() == ownerNodeId ?
-                    "is this node itself; name the node that the markets are to be taken from" :
+                    "is the node being promoted; name the node that currently owns the markets" :
                     "owns no market that this node knows"));
 
             return;
@@ -122,7 +122,7 @@ public final class OperatorCommands
             final CommandReply one = new CommandReply(node, nodes, replies, session, correlationId, group);
             if (market.changes.isBusy())
             {
-                one.refused(market, "another change of this market is under way");
+                one.refused(market, "another change of this market is in progress");
             }
             else
             {
@@ -149,16 +149,17 @@ public final class OperatorCommands
      */
     private void tellOwner(final OwnerMarket market, final CommandReply reply)
     {
-        final String wasOwner = "it was the owner already";
+        final String wasOwner = "this node is already the owner";
         final String secondDisk = market.secondDiskInWords();
         if (OwnerState.LIVE == market.state())
         {
-            reply.done(market, wasOwner + (1 == market.w() ? ", alone" : "") + secondDisk);
+            reply.done(market, wasOwner + (1 == market.w() ? ", running on one replica" : "") + secondDisk);
         }
         else
         {
             reply.refused(
-                market, wasOwner + (1 == market.w() ? "; it takes no appends yet: " + market.trouble() : secondDisk));
+                market, wasOwner + (1 == market.w() ? "; the market does not accept appends yet: " + market.trouble() :
+                    secondDisk));
         }
     }
 
@@ -174,8 +175,8 @@ public final class OperatorCommands
         {
             reply.refused(market, HandoverCode.NOT_OWNER == code ? notOwner(market) :
                 MarketDefinition.NOBODY == nodeId ? nodes.notConfigured(nodeName) :
-                node.id() == nodeId ? "node '" + nodeName + "' owns it already" :
-                "node '" + nodeName + "' is not its standby, or does not hold all of it" +
+                node.id() == nodeId ? "node '" + nodeName + "' already owns the market" :
+                "node '" + nodeName + "' is not the market's standby, or has not caught up" +
                     (market.trouble().isEmpty() ? "" : ": " + market.trouble()));
         }
     }
@@ -204,7 +205,7 @@ public final class OperatorCommands
         }
         else if (nodeId == market.term.partnerNodeId() && market.reports.onlyThere().isEmpty())
         {
-            reply.done(market, isNobody ? "it had no standby already" : "it was the standby already");
+            reply.done(market, isNobody ? "the market already has no standby" : "that node is already the standby");
         }
         else
         {

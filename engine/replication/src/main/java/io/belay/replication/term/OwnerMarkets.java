@@ -21,8 +21,8 @@ import java.util.function.BooleanSupplier;
 public final class OwnerMarkets
 {
     private static final int SUCCESSORS_ASKED_MAX = 256;
-    private static final String STALLED = "the disk stands still: the journal does not finish what it was given. " +
-        "Meanwhile this node takes no appends, and standbys with failover.after go on in its place";
+    private static final String STALLED = "the disk is stalled: a journal write has taken longer than belay.disk.timeout. " +
+        "Until it completes this node accepts no appends, and standbys with failover.after take over its markets";
 
     private final OwnerNode node;
     private final PeerNodes nodes;
@@ -104,7 +104,7 @@ public final class OwnerMarkets
             }
             else
             {
-                node.reportEnd(STALLED, "the disk has finished what it was given, and goes on");
+                node.reportEnd(STALLED, "the disk has recovered: the stalled journal write has completed");
             }
         }
 

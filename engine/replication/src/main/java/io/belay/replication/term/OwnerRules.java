@@ -77,8 +77,8 @@ final class OwnerRules
         }
 
         final Term next = onPromoted(false, market.ownerBesides(), false);
-        final String why = "the owner is silent, and this node goes on in its place, alone (W=1) until node " +
-            nodes.name(next.partnerNodeId()) + " holds all of it";
+        final String why = "the owner is unresponsive; this node takes over and runs degraded (W=1) until node " +
+            nodes.name(next.partnerNodeId()) + " has caught up";
         market.report(why, null);
         node.events.onFailover(market.log().marketId());
 
@@ -122,12 +122,12 @@ final class OwnerRules
             return null;
         }
 
-        market.reportCondition("the standby is away, and this node goes on alone: W=1",
+        market.reportCondition("the standby is unavailable; this node runs degraded (W=1)",
             !hasBeenLive || links.hasAnnouncedStop(market.term.partnerNodeId()));
         joinPatience = wasAlone ? Math.min(2 * joinPatience, JOIN_PATIENCE_MAX) : 1;
         isStandbyAway = false;
 
-        return Decision.begin(Term.solo(Claim.OWNS, market.term.partnerNodeId()), "going on alone");
+        return Decision.begin(Term.solo(Claim.OWNS, market.term.partnerNodeId()), "degrading to W=1");
     }
 
     /**

@@ -66,7 +66,7 @@ final class Parting implements OwnerChange
         phase = next;
         market.terms.begin(
             Phase.RELEASING == next ? Term.release(standbyNodeId, standbyNodeId) : Term.solo(Claim.OWNS, standbyNodeId),
-            nowNs, "going on alone, since the standby is about to stop, or its disk is full");
+            nowNs, "degrading to W=1, because the standby is shutting down or its disk is full");
     }
 
     /**
@@ -80,7 +80,7 @@ final class Parting implements OwnerChange
         market.clients.admission.release();
         if (Phase.RELEASING == last && OwnerState.LIVE != market.state())
         {
-            market.terms.begin(market.pair(Claim.OWNS, standbyNodeId), nowNs, "the standby has ended before it was released");
+            market.terms.begin(market.pair(Claim.OWNS, standbyNodeId), nowNs, "the standby stopped before it was released");
         }
     }
 

@@ -62,7 +62,7 @@ public final class PeerAdapter implements MessageHandler
             case HoldingRequestDecoder.TEMPLATE_ID ->
                 onHoldingRequest(holdingRequest.wrapAndApplyHeader(buffer, offset, header));
             case HoldingDecoder.TEMPLATE_ID -> onHolding(holding.wrapAndApplyHeader(buffer, offset, header));
-            default -> defects.add("a node", "a message that no node sends to another");
+            default -> defects.add("a node", "unexpected message type");
         }
 
         return true;

@@ -89,9 +89,9 @@ public final class PeerNodes
     /** Returns the error message for an unknown node name. */
     String notConfigured(final String name)
     {
-        return "node '" + name + "' is not configured here; " +
-            String.join(", ", names.values().stream().sorted().toList()) + " are. Add it to the file of this node, and start " +
-            "this node again";
+        return "node '" + name + "' is not configured here; the configured nodes are " +
+            String.join(", ", names.values().stream().sorted().toList()) + ". Add the node to this node's configuration file, " +
+            "and restart this node";
     }
 
     /** Returns the id of a node, or {@link MarketDefinition#NOBODY} if no node has that name. */

@@ -115,7 +115,7 @@ final class Promotion implements OwnerChange
         {
             case ASKING -> ask(nowNs);
             case AWAITING_PASS -> nowNs - deadlineNs < 0 ? 0 :
-                end(ownerInWords() + " accepted to hand the market over, but has not passed it on", false);
+                end(ownerInWords() + " accepted the hand-over, but did not complete it", false);
             case CLAIMING -> nowNs - deadlineNs < 0 ? 0 : giveUp();
             case OVER -> 0;
         };
@@ -134,7 +134,7 @@ final class Promotion implements OwnerChange
         phase = Phase.OVER;
         if (hasBegun)
         {
-            market.terms.stepDown(ownerNodeId, ownerInWords() + " has ended before it had handed the market over");
+            market.terms.stepDown(ownerNodeId, ownerInWords() + " stopped before it had handed the market over");
         }
 
         return 1;
@@ -163,12 +163,12 @@ final class Promotion implements OwnerChange
         final Holding most = null == holdings ? null : holdings.most();
         if (null != most)
         {
-            return end("node '" + nodes.name(most.nodeId()) + "' holds the later history: promote that one, or stop it if " +
-                "its copy shall be given up (" + holdings + ")", true);
+            return end("node '" + nodes.name(most.nodeId()) + "' has a more recent log: promote that node, or stop it if its " +
+                "entries are to be discarded (" + holdings + ")", true);
         }
 
-        before = null == holdings ? "" : "; before that " + holdings +
-            "; a node that comes back with more follows once 'belay assign --accept-loss' drops that";
+        before = null == holdings ? "" : "; before the promotion: " + holdings + "; a node that returns with additional " +
+            "entries rejoins once 'belay assign --accept-loss' has discarded them";
         claim(market.rules.onPromoted(null != holdings, ownerNodeId, isDenied));
 
         return 1;
@@ -204,15 +204,15 @@ final class Promotion implements OwnerChange
                 deadlineNs = nowNs + PASS_NS;
             }
             case NOT_OWNER, UNKNOWN_MARKET -> isDenied = true;
-            case NOT_IN_SYNC -> end(ownerInWords() + " owns the market and lives, but this node does not hold all of " +
-                "it, or the owner cannot go on itself. 'belay status' of the owner says which, and why. A node that is " +
-                "RELEASED has to be assigned as the standby first; an owner that cannot go on has to be stopped first",
+            case NOT_IN_SYNC -> end(ownerInWords() + " owns the market and is running, but this node has not caught up, or the " +
+                "owner itself cannot make progress. 'belay status' on the owner shows which, and why. A node that is RELEASED " +
+                "must first be assigned as the standby; an owner that cannot make progress must first be stopped",
                 true);
             default ->
             {
                 if (!isOwnerLeaving) // During a shutdown the request is repeated instead.
                 {
-                    end(ownerInWords() + " answers " + code + "; try again in a moment", true);
+                    end(ownerInWords() + " responded with " + code + "; try again in a moment", true);
                 }
             }
         }
@@ -258,8 +258,8 @@ final class Promotion implements OwnerChange
         }
 
         owner.handoverAnswer(handover, market.log().marketId(), market.epoch(), HandoverCode.NOT_IN_SYNC);
-        market.terms.stepDown(ownerNodeId, ownerInWords() + " passed the market on at txid " + lastTxid +
-            ", but the own journal ends at txid " + market.log().lastTxid());
+        market.terms.stepDown(ownerNodeId, ownerInWords() + " handed the market over at txid " + lastTxid +
+            ", but the local journal ends at txid " + market.log().lastTxid());
 
         return false;
     }
@@ -297,7 +297,7 @@ final class Promotion implements OwnerChange
 
             if (null != reply)
             {
-                reply.done(market, 1 == market.w() ? "alone" +
+                reply.done(market, 1 == market.w() ? "running on one replica" +
                     market.secondDiskInWords() + before : "");
             }
         }

@@ -61,7 +61,7 @@ public final class ReplicaReports
             // During a hand-over this is expected: the next owner's journal follows its own node.
             if (OwnerState.PASSING != market.state() && (ReplicaSlot.State.STATED == slot.state() || slot.isMatched()))
             {
-                market.trouble(nodes.inWords(said.replicaNodeId) + " says " + said.reason + " at position " + said.position);
+                market.trouble(nodes.inWords(said.replicaNodeId) + " reports " + said.reason + " at position " + said.position);
                 lose(slot, nowNs);
             }
         }
@@ -117,7 +117,7 @@ public final class ReplicaReports
             quorum.standby().stated(said);
             if (replicas.isPair() && !market.isBetweenTerms() && said.journalId != newestStandbyJournalId())
             {
-                market.terms.beginAgain(nowNs, "the standby came back with another journal");
+                market.terms.beginAgain(nowNs, "the standby returned with a different journal");
             }
         }
     }
@@ -165,7 +165,7 @@ public final class ReplicaReports
         final boolean isFirst = market.epochs.leap();
         if (isFirst)
         {
-            market.terms.beginAgain(nowNs, "the standby's disk is empty, and knows of no earlier attempts");
+            market.terms.beginAgain(nowNs, "the standby's journal is empty, and has no record of earlier epochs");
         }
 
         return isFirst;
@@ -218,13 +218,13 @@ public final class ReplicaReports
         }
 
         market.terms.beginAgain(nowNs + (isOwn ? 0 : node.config().retryIntervalNs()),
-            nodes.inWords(slot.nodeId) + " has heard of epoch " + Epoch.toString(fenceEpoch));
+            nodes.inWords(slot.nodeId) + " has already accepted epoch " + Epoch.toString(fenceEpoch));
     }
 
     /** Ends the session with a replica that cannot follow this owner, reports the reason once, and schedules a retry. */
     void reject(final ReplicaSlot slot, final String why, final RuntimeException cause)
     {
-        final String who = slot == quorum.own() ? "own journal" : "standby " + quorum.standby().link().standbyName;
+        final String who = slot == quorum.own() ? "local journal" : "standby " + quorum.standby().link().standbyName;
         final String text = who + ": " + why;
         if (!text.equals(market.trouble()))
         {

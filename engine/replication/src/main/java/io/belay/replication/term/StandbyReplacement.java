@@ -55,7 +55,7 @@ final class StandbyReplacement
         }
 
         isAway = false;
-        final String why = "standby " + nodes.name(gone) + " stays away, and " + nodes.name(next) + " takes its place";
+        final String why = "standby " + nodes.name(gone) + " remains unavailable, and is replaced by " + nodes.name(next);
         market.report(why, null);
 
         return Decision.begin(Term.solo(Claim.OWNS, next), why);

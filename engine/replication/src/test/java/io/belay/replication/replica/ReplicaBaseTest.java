@@ -71,7 +71,7 @@ class ReplicaBaseTest
         replica.core.onBase(head(SECOND_EPOCH, 1));
 
         assertEquals(2, replica.market.history.lastTxid());
-        assertTrue(replica.errors.get(0).getMessage().contains("another history"), replica.errors::toString);
+        assertTrue(replica.errors.get(0).getMessage().contains("its history has diverged"), replica.errors::toString);
     }
 
     @Test

@@ -21,7 +21,7 @@ class ReplicaMarketChecksTest
         market.raiseFence(HIGHER, 2);
 
         assertEquals(
-            "market BTC-USD: the fence cannot fall from epoch " + Epoch.toString(HIGHER) + " to " + Epoch.toString(LOWER),
+            "market BTC-USD: the fence cannot be lowered from epoch " + Epoch.toString(HIGHER) + " to " + Epoch.toString(LOWER),
             assertThrows(IllegalStateException.class, () -> market.raiseFence(LOWER, 3)).getMessage());
         assertEquals(HIGHER, market.fenceEpoch);
         assertEquals(2, market.fenceInstance);

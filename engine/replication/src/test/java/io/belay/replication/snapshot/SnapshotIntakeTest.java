@@ -138,7 +138,7 @@ class SnapshotIntakeTest
         final Map<SnapshotCode, String> words = new EnumMap<>(Map.of(
             SnapshotCode.NOT_COMMITTED, "txid 500 is not committed: wait",
             SnapshotCode.NOT_OWNER, "another node owns the market",
-            SnapshotCode.UNKNOWN_MARKET, "this node knows no such market",
+            SnapshotCode.UNKNOWN_MARKET, "the market is not configured on this node",
             SnapshotCode.BAD_REQUEST, "no frame has txid 500",
             SnapshotCode.CLOSING, ""));
         words.forEach((code, why) ->

@@ -54,7 +54,7 @@ class SnapshotReceiverTest
         answer(ResponseCode.UNKNOWN_MARKET, 1);
 
         assertEquals(FetchState.GIVEN_UP, receiver.state());
-        assertTrue(receiver.words().contains("ask another node"), receiver.words());
+        assertTrue(receiver.words().contains("use another node"), receiver.words());
         assertEquals(0, receiver.doWork(10_000 * MS));
     }
 
@@ -64,7 +64,7 @@ class SnapshotReceiverTest
         answer(ResponseCode.NOT_STANDBY, 1);
 
         assertEquals(FetchState.GIVEN_UP, receiver.state());
-        assertEquals("node 1 does not keep the market: ask another node", receiver.words());
+        assertEquals("node 1 is not a replica of the market: use another node", receiver.words());
     }
 
     @Test
@@ -73,8 +73,8 @@ class SnapshotReceiverTest
         answer(ResponseCode.NOT_STANDBY, Epoch.next(TestSnapshots.EPOCH, 3), 1);
 
         assertEquals(FetchState.GIVEN_UP, receiver.state());
-        assertEquals("node 1 has heard of a later owner of the market (epoch 6.3) than this node (epoch 5.1), and gives " +
-            "it nothing until both follow the same one; a node that was released need not have it", receiver.words());
+        assertEquals("node 1 knows a later owner of the market (epoch 6.3) than this node (epoch 5.1), and sends no snapshot " +
+            "until both follow the same owner; a released standby does not need the snapshot", receiver.words());
     }
 
     @Test

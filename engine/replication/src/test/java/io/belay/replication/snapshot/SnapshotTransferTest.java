@@ -57,7 +57,7 @@ class SnapshotTransferTest
         nodes.fetch(100);
 
         assertEquals(FetchState.GIVEN_UP, nodes.run(STEPS_MAX));
-        assertTrue(nodes.receiver.words().contains("another history"), nodes.receiver.words());
+        assertTrue(nodes.receiver.words().contains("its history has diverged"), nodes.receiver.words());
         assertEquals(List.of(), nodes.askerStore.list(MARKET_ID));
         assertNull(nodes.askerStore.resume(MARKET_ID), "nothing to go on with");
         assertTrue(nodes.toAsker.offeredBytes < BYTES.length / 2, "sent: " + nodes.toAsker.offeredBytes);

@@ -63,7 +63,7 @@ class BusyDiskTest
         beta.errors.clear();
 
         assertEquals(1, termsOfAStart(beta));
-        final String away = "market BTC-USD: the standby is away, and this node goes on alone: W=1";
+        final String away = "market BTC-USD: the standby is unavailable; this node runs degraded (W=1)";
         assertEquals(1, beta.errors.stream().filter(away::equals).count(), beta.errors::toString);
     }
 }

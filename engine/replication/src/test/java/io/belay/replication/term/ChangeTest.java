@@ -84,7 +84,7 @@ class ChangeTest
     {
         kill(gamma);
 
-        assertAnswer("'gamma' is silent", alpha.command(Command.ASSIGN, BTC, TestNodes.GAMMA));
+        assertAnswer("'gamma' is unresponsive", alpha.command(Command.ASSIGN, BTC, TestNodes.GAMMA));
         assertEquals("DURABLE W=2", alpha.append(BTC, "a"));
     }
 
@@ -222,8 +222,8 @@ class ChangeTest
 
         final String refused = beta.command(Command.PROMOTE, BTC, "beta", true, false);
         assertAnswer("REFUSED", refused);
-        assertAnswer("node 'gamma' holds the later history", refused);
-        assertAnswer("this node holds nothing, 'alpha' does not answer, 'gamma' txid 2 of epoch ", refused);
+        assertAnswer("node 'gamma' has a more recent log", refused);
+        assertAnswer("this node has nothing, 'alpha' does not respond, 'gamma' txid 2 of epoch ", refused);
 
         assertAnswer("'beta' nothing", gamma.command(Command.PROMOTE, BTC, "gamma", true, false));
         assertEquals("lossAccepted=T vouched=F", saidByOperator(gamma));
@@ -329,29 +329,30 @@ class ChangeTest
     @Test
     void shouldRefuseToPromoteAnOwnerThatTakesNoAppends()
     {
-        assertEquals("DONE W=2 it was the owner already", alpha.command(Command.PROMOTE, BTC, TestNodes.ALPHA));
+        assertEquals("DONE W=2 this node is already the owner", alpha.command(Command.PROMOTE, BTC, TestNodes.ALPHA));
         kill(beta);
 
-        assertAnswer("REFUSED W=2 it was the owner already; it takes no appends until node 'beta' has caught up. When",
+        assertAnswer("REFUSED W=2 this node is already the owner; it takes no appends until node 'beta' has caught up. When",
             alpha.command(Command.PROMOTE, BTC, "alpha", true, false));
         assertAnswer("DONE W=1", alpha.command(Command.ASSIGN, BTC, "", false, true));
         assertEquals(
-            "DONE W=1 it was the owner already, alone", alpha.command(Command.PROMOTE, BTC, TestNodes.ALPHA));
+            "DONE W=1 this node is already the owner, running on one replica", alpha.command(Command.PROMOTE, BTC,
+                TestNodes.ALPHA));
     }
 
     @Test
     void shouldSayWhichNodeCannotBe()
     {
-        assertEquals("REFUSED W=2 node 'delta' is not configured here; alpha, beta, gamma are. Add it to the file of this " +
-            "node, and start this node again",
+        assertEquals("REFUSED W=2 node 'delta' is not configured here; the configured nodes are alpha, beta, gamma. Add the " +
+            "node to this node's configuration file, and restart this node",
             alpha.command(Command.ASSIGN, BTC, "delta", false, false));
         assertEquals("REFUSED W=2 node 'alpha' owns the market, and cannot be its standby too; name another node",
             alpha.command(Command.ASSIGN, BTC, TestNodes.ALPHA));
-        assertEquals("REFUSED W=0 node 'delta' is not configured here; alpha, beta, gamma are. Add it to the file of this " +
-            "node, and start this node again", promoteAllOf("delta"));
+        assertEquals("REFUSED W=0 node 'delta' is not configured here; the configured nodes are alpha, beta, gamma. Add the " +
+            "node to this node's configuration file, and restart this node", promoteAllOf("delta"));
         assertEquals("REFUSED W=0 node 'gamma' owns no market that this node knows", promoteAllOf("gamma"));
         assertEquals("DONE W=0 2 of 2 markets", promoteAllOf("alpha"));
-        assertEquals("REFUSED W=0 node 'beta' is this node itself; name the node that the markets are to be taken from",
+        assertEquals("REFUSED W=0 node 'beta' is the node being promoted; name the node that currently owns the markets",
             promoteAllOf("beta"));
     }
 
