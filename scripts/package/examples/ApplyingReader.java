@@ -13,12 +13,12 @@ import java.util.Map;
 import java.util.Properties;
 
 /**
- * A reader that applies each frame once, though it is killed and started again. Here a frame changes two sums. They lie in one
- * file with the reader's positions, so that both are always of the same moment.
+ * A reader that applies each frame exactly once, even if it is killed and restarted. Its state is two totals, of frames and of
+ * bytes. It saves them in the same file as the reader's positions, so that state and positions are always consistent.
  * <pre>
  *   ApplyingReader DRIVER FILE
  * </pre>
- * DRIVER is the directory of the media driver that a node of this machine uses.
+ * DRIVER is the directory of the media driver that a node on this machine uses. FILE stores the totals and the positions.
  */
 public final class ApplyingReader
 {
@@ -73,7 +73,7 @@ public final class ApplyingReader
                 kept.load(in);
             }
 
-            frames = Long.parseLong((String)kept.remove(" frames")); // No market's name has a blank.
+            frames = Long.parseLong((String)kept.remove(" frames")); // Market names contain no spaces, so these keys are safe.
             bytes = Long.parseLong((String)kept.remove(" bytes"));
             kept.forEach((market, position) -> positions.put((String)market, ReadPosition.parse((String)position)));
         }
@@ -81,7 +81,10 @@ public final class ApplyingReader
         return positions;
     }
 
-    /** As a whole: whoever is killed meanwhile leaves the file before or this one. */
+    /**
+     * Replaces the file atomically, so that a killed process leaves either the old or the new content. To survive a power failure
+     * as well, fsync the new file before the rename.
+     */
     private void store(final Map<String, ReadPosition> positions) throws IOException
     {
         final Properties kept = new Properties();

@@ -12,18 +12,22 @@ import java.util.List;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * A trading process whose orders are stored once each, in their order, though the owner of its market dies, or it is killed
- * itself and started again.
+ * A trading process whose orders are stored exactly once and in order, even if the market's owner dies, or this process is killed
+ * and restarted.
  * <pre>
  *   TradingProcess DRIVER NODE MARKET FILE COUNT
  * </pre>
- * DRIVER is the directory of the media driver. Each order is written to FILE before it is appended. COUNT is how many there are.
+ * DRIVER is the directory of the media driver, and NODE is the node to connect to first. Each order is written to FILE before it
+ * is appended to MARKET. COUNT is the total number of orders.
+ * <p>
+ * This example expects both nodes to use the same media driver. To follow the owner to another machine, add {@code remote(true)}
+ * to the context. FILE is not fsynced, so it survives a killed process but not a power failure.
  */
 public final class TradingProcess
 {
-    /** Of this process alone, and the same whenever it is started: by it the market knows what it has appended before. */
+    /** Unique to this application and the same on every start, so that the market can deduplicate retries after a restart. */
     private static final long CLIENT_ID = 4711;
-    /** How many appends may await their outcome. A market remembers the last 2,048 of a client. */
+    /** The maximum number of appends in flight. A market can deduplicate only the last 2,048 appends of a client. */
     private static final int WINDOW = 64;
     private static final long MILLISECOND_NS = 1_000_000;
 
@@ -40,10 +44,10 @@ public final class TradingProcess
     {
         final BelayClient.Context context = new BelayClient.Context()
             .aeronDirectoryName(args[0])
-            .node(args[1]) // It leads to the owner of each market.
+            .node(args[1]) // The first node to contact; the client finds each market's owner.
             .clientId(CLIENT_ID)
             .window(WINDOW)
-            .resendBufferLength(1 << 20) // When the owner changes, the client sends again what has no outcome yet.
+            .resendBufferLength(1 << 20) // After a change of owner, the client resends the appends in flight.
             .outcomeHandler(TradingProcess::onOutcome);
         try (BelayClient client = BelayClient.connect(context))
         {
@@ -57,8 +61,8 @@ public final class TradingProcess
     }
 
     /**
-     * The process before this one may not have heard of its last orders: a window full of them, and one that waited for room.
-     * What the market has is not stored again.
+     * Retries the orders whose outcome the previous process may have missed: one full window, and one more that was waiting for
+     * space in the window. Retries are idempotent, so the market does not store an order twice.
      */
     private void repeat(final List<String> written)
     {
@@ -70,21 +74,21 @@ public final class TradingProcess
                 client.await(MILLISECOND_NS);
             }
 
-            awaitOutcomes(); // One by one, so that they keep their order.
+            awaitOutcomes(); // Retry one at a time to preserve the order.
         }
     }
 
-    /** Before anything new is appended: the market counts the orders of a client, and the file must have as many. */
+    /** Checks that the file has as many orders as the market has from this client id, before anything new is appended. */
     private void requireAllOf(final Path file, final int writtenCount)
     {
         long next = market.claim(1);
-        while (Market.TRY_LATER == next) // The market changes its owner.
+        while (Market.TRY_LATER == next) // A change of owner is in progress.
         {
             client.await(MILLISECOND_NS);
             next = market.claim(1);
         }
 
-        market.abort(); // It was only asked.
+        market.abort(); // The claim served only to learn the next sequence.
         if (next != writtenCount + 1)
         {
             throw new IllegalStateException("market " + market.name() + " has " + (next - 1) + " orders of client id " +
@@ -97,11 +101,11 @@ public final class TradingProcess
     {
         for (int number = writtenCount + 1; number <= count; number++)
         {
-            final String text = "order " + number; // Yours come from elsewhere.
+            final String text = "order " + number; // A real application gets its orders from elsewhere.
             Files.writeString(file, text + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
             final UnsafeBuffer order = bytes(text);
             long sequence = market.append(order, 0, order.capacity());
-            while (Market.TRY_LATER == sequence) // The window is full, or the market changes its owner.
+            while (Market.TRY_LATER == sequence) // The window is full, or a change of owner is in progress.
             {
                 client.await(MILLISECOND_NS);
                 sequence = market.append(order, 0, order.capacity());
@@ -121,12 +125,12 @@ public final class TradingProcess
         }
     }
 
-    /** Called by poll and await, once for each append. The outcome is valid until this returns. */
+    /** Called by poll and await, once for each append. The outcome is valid only during this call. */
     private static void onOutcome(final Outcome outcome)
     {
         if (!outcome.isDurable())
         {
-            // It is refused for good, or no node has taken it for two minutes. Start this process again when the cause is gone.
+            // Refused permanently, or no owner for two minutes. Fix the cause, then restart this process.
             throw new IllegalStateException(outcome.toString());
         }
 

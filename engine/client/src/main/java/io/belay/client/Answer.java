@@ -1,7 +1,7 @@
 package io.belay.client;
 
 /**
- * The answer to the one question that a client may have asked and that is still open.
+ * The response to a session's current request. A session has at most one such request outstanding.
  */
 final class Answer
 {
@@ -10,7 +10,7 @@ final class Answer
     private String ownerName = "";
     private Change change;
 
-    /** Begins the next question; answers to earlier ones are stale from now on. */
+    /** Starts a new request and returns its correlation id. Responses to earlier requests are ignored from then on. */
     long ask()
     {
         code = null;

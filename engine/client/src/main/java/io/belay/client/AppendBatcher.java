@@ -32,7 +32,7 @@ final class AppendBatcher
     private long runIncarnation;
     private long runRefusalsSeen;
     private int runCount;
-    /** Whether the message is complete, but the stream was full. */
+    /** Whether the batch is fully encoded but could not be sent because of back pressure. */
     private boolean isBlocked;
 
     AppendBatcher(final OutboundStream stream, final long sessionId)
@@ -49,7 +49,10 @@ final class AppendBatcher
         return EMPTY_LENGTH + 2L * (RUN_LENGTH + Integer.BYTES + (long)length) <= message.capacity();
     }
 
-    /** Adds an append that {@link #accepts} allows. Returns false if the batch before it cannot be sent now. */
+    /**
+     * Adds an append whose length {@link #accepts} allows. Returns false if the previous batch must be sent first and is back
+     * pressured.
+     */
     boolean add(
         final Market market,
         final long refusalsSeen,
@@ -63,7 +66,7 @@ final class AppendBatcher
             return false;
         }
 
-        // This comes first, so that an invalid range of the caller's buffer leaves the batch unchanged.
+        // The payload is copied first, so that an invalid range in the caller's buffer leaves the batch unchanged.
         payloads.putBytes(payloadsLength + Integer.BYTES, buffer, offset, length);
         payloads.putInt(payloadsLength, length, LITTLE_ENDIAN);
         if (0 == payloadsLength)
@@ -96,7 +99,7 @@ final class AppendBatcher
         return used + RUN_LENGTH + Integer.BYTES + length <= message.capacity();
     }
 
-    /** Sends the batch, if there is one. Returns false if the stream is full. */
+    /** Sends the pending batch, if any. Returns false on back pressure. */
     boolean flush()
     {
         if (0 == payloadsLength)

@@ -14,14 +14,14 @@ import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * The appends of one client: numbers each, sends it to the node that owns its market, and hands over how it ended. Of one
- * thread.
+ * The core of a {@link BelayClient}: assigns each append its client sequence, sends it to the node that owns its market, and runs
+ * the duty cycle that delivers outcomes, detects timeouts and follows changes of owner. Not thread-safe.
  */
 final class Appends implements Session.Listener
 {
-    /** Few disks take that long, and a node that is asked then costs nothing but the question. */
+    /** Age of an unanswered append at which the owner is probed. Few fsyncs take this long, and a needless probe is cheap. */
     private static final long SILENCE_NS = 150_000_000;
-    /** Whoever says nothing for that long is dead, or as good as dead. */
+    /** With a resend buffer, a node that ignores probes for this long is considered dead. */
     private static final long DEATH_NS = 2_000_000_000;
     private static final String RECONNECT = "; close this client and connect again";
     private static final String PAUSED = AeronStreams.PAUSED + RECONNECT;
@@ -42,7 +42,7 @@ final class Appends implements Session.Listener
     private long clientId;
     private int frameLengthMax;
     private int claimLengthMax;
-    /** The highest that any market holds of this client: an earlier process with its id may have used them. */
+    /** The highest sequence that any open market has stored for this client id, possibly from an earlier process. */
     private long highestUsedSequence;
     private boolean isPolling;
     private boolean isBurstAnnounced;
@@ -53,7 +53,7 @@ final class Appends implements Session.Listener
         this.clock = clock;
         isNewClient = context.isNewClient || 0 == context.clientId;
         sessions = new Sessions(context, clock, nodes, this);
-        // What is sent again need not wait for an answer that may never come.
+        // With a resend buffer it is safe to abandon an unresponsive node before the outcome timeout.
         owners = new Owners(context.outcomeTimeoutNs, 0 == context.resendBufferLength ? context.outcomeTimeoutNs :
             Math.min(context.outcomeTimeoutNs, DEATH_NS), sessions);
         inFlight = new InFlight(context.window, context.window);
@@ -70,7 +70,7 @@ final class Appends implements Session.Listener
             context.streams.directoryName() : DriverNodes.driverDirectory(context.aeronDirectoryName);
     }
 
-    /** The node that the client was told to connect to grants it a session, or says why not. */
+    /** Opens the session with the configured node. Returns {@link RefusalCode#NONE}, or the reason for the node's refusal. */
     RefusalCode open(final Session home, final long timeoutNs)
     {
         sessions.begin(home);
@@ -83,7 +83,7 @@ final class Appends implements Session.Listener
         return code;
     }
 
-    /** The first node of a client that may go to other machines. */
+    /** Opens the first session of a client that may connect to other machines, with the best node that responds. */
     Session openAny(final long timeoutNs)
     {
         final Session first = new FirstNode(this, context, clock).await(timeoutNs);
@@ -103,7 +103,7 @@ final class Appends implements Session.Listener
         owners.begin(clock.nanoTime());
     }
 
-    /** What a client may do at any of its nodes is what it may do at each. */
+    /** Lowers the client's limits to those of a session, so that an append is valid at every node that may own its market. */
     private void restrictTo(final Session session)
     {
         inFlight.restrictTo(session.windowMax());
@@ -206,7 +206,7 @@ final class Appends implements Session.Listener
             {
                 work(clock.nanoTime());
             }
-            flush(); // Handlers may have appended.
+            flush(); // Handlers may have appended during this poll.
         }
         finally
         {
@@ -259,7 +259,7 @@ final class Appends implements Session.Listener
             owners.step(nowNs);
             if (null != resends)
             {
-                retryAgain(nowNs); // They are older.
+                retryAgain(nowNs); // Retries go first because they are older than the appends in flight.
                 resends.step(nowNs);
             }
 
@@ -349,7 +349,8 @@ final class Appends implements Session.Listener
             throw new IllegalArgumentException("append " + sequence + " cannot be sent again: " +
                 (sequence < 1 ? "sequences begin with 1" : "it still awaits its outcome"));
         }
-        // What an earlier process has numbered lies above what is new here: none of it may be given again.
+        // A sequence from an earlier process may be above this client's next one. It must never be assigned to a new append, and
+        // sequences can be skipped only while nothing is in flight.
         if (null == session || outcomes.retries().count() >= inFlight.limit() || !outcomes.retries().hasRoom(length) ||
             outcomes.retries().hasDue(market) || (sequence >= inFlight.nextSequence() && inFlight.count() > 0))
         {
@@ -441,7 +442,7 @@ final class Appends implements Session.Listener
         return owners.ownerOf(marketId).snapshots().store(marketId, txid, bytes, timeoutNs, progress);
     }
 
-    /** Takes leave; what has no outcome by then becomes UNKNOWN. */
+    /** Closes the client. Every append that still has no outcome is completed as if it had timed out. */
     void close()
     {
         if (guard.isInCall())
@@ -534,7 +535,7 @@ final class Appends implements Session.Listener
         return outcomes.onHeld(decoder, clock.nanoTime());
     }
 
-    /** Some refusals say more than what became of one append. */
+    /** Handles the refusals that affect the whole market and not only one append. */
     private void onRefused(final Market market, final OutcomeKind kind, final RefusalCode code, final long nowNs)
     {
         if (RefusalCode.NOT_OWNER == code)
@@ -554,14 +555,14 @@ final class Appends implements Session.Listener
     }
 
     /**
-     * Whether the next sequence is known to be unused. Only a live owner can tell that to a process whose client id may have been
-     * used before. Places in the window go by sequences without a gap, so some are passed over only when nothing is in flight.
+     * Returns whether the next sequence is known to be unused. If the client id may have been used before, only a live owner can
+     * confirm that. The in-flight window needs contiguous sequences, so used ones are skipped only while it is empty.
      */
     private boolean isNextUnused(final Market market)
     {
         if (0 == market.incarnation() && !isNewClient)
         {
-            owners.doubt(market.whereabouts().session(), clock.nanoTime()); // Another node may be its live owner by now.
+            owners.doubt(market.whereabouts().session(), clock.nanoTime()); // Another node may have become the live owner.
 
             return false;
         }
@@ -574,7 +575,7 @@ final class Appends implements Session.Listener
         return inFlight.nextSequence() > highestUsedSequence;
     }
 
-    /** The node to send to, or null when there is none now. */
+    /** Validates an append, and returns the session with the market's owner, or null if there is currently none. */
     private Session ready(final Market market, final int length)
     {
         end.requireOpen();

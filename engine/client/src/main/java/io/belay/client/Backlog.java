@@ -1,8 +1,8 @@
 package io.belay.client;
 
 /**
- * How the appends of one market that must be sent again are let go: the first one alone, and the others behind it once the
- * node has taken that, so that they keep their order.
+ * Controls when the appends of one market may be resent. The first is sent alone as a probe, and the others follow once the probe
+ * is durable, which preserves their order.
  */
 final class Backlog
 {
@@ -16,7 +16,7 @@ final class Backlog
         return 0 == count;
     }
 
-    /** One more must be sent again, none of them before a time. */
+    /** Registers an append that must be resent, and delays the next probe until {@code tryNs}. */
     void add(final long sequence, final long tryNs)
     {
         count++;
@@ -25,7 +25,7 @@ final class Backlog
         nextTryNs = tryNs;
     }
 
-    /** Another node owns the market: it has heard of none of them. */
+    /** Starts over with a new probe, because the market has a new owner that has received none of the appends. */
     void restart(final long nowNs)
     {
         isProven = false;
@@ -44,7 +44,7 @@ final class Backlog
         probe = isProven ? probe : sequence;
     }
 
-    /** One ended that was sent, or that need not be sent any more. Only one that was taken proves that others will be. */
+    /** Records that an append has completed, whether or not it was waiting to be resent. Only a durable probe opens the gate. */
     void ended(final long sequence, final boolean wasDue, final boolean isDurable)
     {
         count -= wasDue ? 1 : 0;

@@ -34,18 +34,117 @@ import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.SystemNanoClock;
 
 /**
- * What a trading process embeds: appends events to the node on its machine and hears when they are on W disks.
+ * A connection to Belay, through which an application appends to markets and learns when each append is durable.
  * <p>
- * Not thread-safe: threads may use a client and its markets in turn, but a call that overlaps another thread's throws
- * {@link IllegalStateException}. Any thread may {@link #close} it. An interrupt ends the current blocking call, leaves the
- * interrupt flag set, and does not affect later calls. Each append that was sent ends with exactly one {@link Outcome}.
+ * A <em>market</em> is a replicated write-ahead log. One node, the <em>owner</em>, accepts its appends, stores each as a
+ * <em>frame</em> with a consecutive <em>txid</em>, and replicates it to a <em>standby</em> node. The client talks to the nodes of
+ * its own machine through the shared memory of an Aeron media driver, and optionally to
+ * {@linkplain Context#remote nodes on other machines} over UDP. The JVM needs
+ * {@code --add-opens java.base/jdk.internal.misc=ALL-UNNAMED}.
+ * <pre>{@code
+ * BelayClient.Context context = new BelayClient.Context().aeronDirectoryName("/dev/shm/belay");
+ * try (BelayClient client = BelayClient.connect(context))
+ * {
+ *     Market orders = client.market("BTC-USD");
+ *     UnsafeBuffer order = new UnsafeBuffer("buy 100 at 42".getBytes(StandardCharsets.UTF_8));
+ *     Outcome outcome = orders.appendAndAwait(order, 0, order.capacity());
+ *     System.out.println(outcome.isDurable() ? "stored as txid " + outcome.txid() : "failed: " + outcome);
+ * }
+ * }</pre>
  * <p>
- * The client follows the owner of each market among the nodes of its machine, also when its node is started again; with
- * {@link Context#remote} to other machines, too.
- * Meanwhile appends are answered {@link Market#TRY_LATER}, and what was in flight becomes UNKNOWN, or is sent again where
- * {@link Context#resendBufferLength} allows it. When no node has taken a market's appends for the outcome timeout, or its
- * owner is on another machine, they throw {@link BelayException} until one does. When the media driver is lost, or no node
- * is there any more, all calls do: close this client and connect a new one.
+ * The client has no thread of its own for appends. Outcomes are delivered, timeouts are detected and a new owner is found only
+ * during {@link #poll}, {@link #await} and the blocking calls. An application that uses {@link Market#append} must therefore keep
+ * polling.
+ * <h2>Outcomes and durability</h2>
+ * <p>
+ * Every append that the client accepts gets a <em>client sequence</em>, and completes with exactly one {@link Outcome}:
+ * <ul>
+ * <li>{@link OutcomeKind#DURABLE DURABLE}: the frame is fsynced on W replicas. W is 2 while the market has both its owner and its
+ *     standby. <b>W is 1 while the market runs degraded, as it does after a failover</b> until a standby has caught up. The frame
+ *     then survives a restart of its node, but not the loss of that node's disk. {@link Outcome#w()} reports W for each
+ *     append.</li>
+ * <li>{@link OutcomeKind#REFUSED REFUSED}: this attempt was not appended. {@link Outcome#code()} gives the reason.</li>
+ * <li>{@link OutcomeKind#UNKNOWN UNKNOWN}: the frame may or may not have been appended. Resolve this with {@link Market#retry},
+ *     which is idempotent. Appending the same bytes as a new append could store them twice.</li>
+ * </ul>
+ * <h2>Surviving a failover</h2>
+ * <p>
+ * The client finds a market's new owner automatically after a failover, a hand-over or a restart of the node. While it knows no
+ * owner, {@link Market#append} returns {@link Market#TRY_LATER}. For the application to see only a pause:
+ * <ol>
+ * <li><b>Enable failover on the nodes</b> with {@code belay.market.failover.after}. Otherwise the market is unavailable until its
+ *     owner restarts or an operator {@linkplain Operator#promote promotes} the standby.</li>
+ * <li><b>Make the standby reachable.</b> If it is on another machine, set {@link Context#remote}, configure
+ *     {@code belay.node.NAME.clients} on all nodes, and run the media driver as a separate process ({@code belay driver}) so that
+ *     it outlives the local node.</li>
+ * <li><b>Set {@link Context#resendBufferLength}.</b> The client then resends the appends in flight to the new owner, in order,
+ *     and each is stored once. Without a resend buffer they complete as UNKNOWN or REFUSED, and the application must
+ *     {@linkplain Market#retry retry} them. {@link Market#appendAndAwait} resends without a buffer, but the outcome timeout must
+ *     be long enough for the failover.</li>
+ * <li><b>Poll and try again</b> whenever a call returns {@code TRY_LATER}.</li>
+ * </ol>
+ * <pre>{@code
+ * BelayClient.Context context = new BelayClient.Context()
+ *     .aeronDirectoryName("/dev/shm/belay")
+ *     .clientId(4711)                 // unique to this application, and the same after a restart
+ *     .remote(true)                   // follow the owner to another machine
+ *     .resendBufferLength(1 << 20)    // resend the appends in flight to a new owner
+ *     .outcomeHandler((outcome) ->
+ *     {
+ *         if (!outcome.isDurable())   // refused permanently, or no owner for two minutes
+ *         {
+ *             throw new IllegalStateException(outcome.toString());
+ *         }
+ *
+ *         System.out.println(outcome.clientSequence() + " is durable at W=" + outcome.w());
+ *     });
+ *
+ * try (BelayClient client = BelayClient.connect(context))
+ * {
+ *     Market market = client.market("BTC-USD");
+ *     for (DirectBuffer order : orders)
+ *     {
+ *         while (Market.TRY_LATER == market.append(order, 0, order.capacity()))
+ *         {
+ *             client.await(1_000_000);    // back pressure, or a failover in progress
+ *         }
+ *
+ *         client.poll();
+ *     }
+ *
+ *     while (client.inFlight() > 0)       // close() does not wait for outcomes
+ *     {
+ *         client.await(1_000_000);
+ *     }
+ * }
+ * }</pre>
+ * <h2>Recovering from errors and restarts</h2>
+ * <p>
+ * If a market has had no reachable owner for the {@linkplain Context#outcomeTimeoutNs outcome timeout}, or its owner is on a
+ * machine that the client may not reach, appends to it throw a {@link BelayException}. What to do next depends on
+ * {@link #isUsable()}:
+ * <ul>
+ * <li>If the client is usable, only that market is affected. Keep polling: appends succeed again once an owner is found. Only
+ *     the code {@link BelayException.Code#REPLACED REPLACED} is permanent for this client.</li>
+ * <li>If the client is not usable, the media driver is lost or no node is reachable. {@link #poll} completes the appends in
+ *     flight, and appends and other requests throw. Close the client and connect a new one. The driver also disconnects a process
+ *     that is paused for more than 10 seconds ({@code aeron.client.liveness.timeout}), for example in a debugger.</li>
+ * </ul>
+ * <p>
+ * The resend buffer does not outlive its client. To store each event exactly once across a reconnect or a crash of the
+ * application, use a fixed {@link Context#clientId}, and record each event with its client sequence <em>before</em> appending it.
+ * Sequences are predictable: the first append with a new id gets 1, and each accepted append gets the next number. After
+ * connecting again, open the markets and {@linkplain Market#retry retry}, in order, every event that is not known to be durable.
+ * Only then append anything new. {@code examples/TradingProcess.java} in the Belay package is a complete program that does this.
+ * <h2>Threads and interrupts</h2>
+ * <p>
+ * A client, its {@link Market}s and its {@link Operator} are not thread-safe. Threads may take turns, but a call that overlaps a
+ * call from another thread throws an {@link IllegalStateException} that names both threads. Simple getters do not check for this.
+ * Handlers run on the thread that polls. Any thread may call {@link #close}.
+ * <p>
+ * An interrupt ends the current blocking call and leaves the interrupt flag set. {@link #await} returns, an append or snapshot
+ * that was already sent completes as UNKNOWN, and other calls throw a {@link BelayException} with the code
+ * {@link BelayException.Code#INTERRUPTED INTERRUPTED}. The client remains usable, and can block again once the flag is cleared.
  */
 public final class BelayClient implements AutoCloseable
 {
@@ -65,11 +164,14 @@ public final class BelayClient implements AutoCloseable
     }
 
     /**
-     * Connects to a node through shared memory. Blocks up to the connect timeout.
+     * Connects to a node and opens a session with it. Blocks for up to the {@linkplain Context#connectTimeoutNs connect timeout}.
+     * The node need not own any market, because the client finds the owner of each market separately. Thread-safe.
      *
-     * @param context of the client.
-     * @return the client; the caller closes it.
-     * @throws BelayException with NO_DRIVER, NO_NODE, SEVERAL_NODES, REFUSED, TIMEOUT or INTERRUPTED.
+     * @param context the settings. They are copied, so later changes do not affect the client.
+     * @return the connected client, which the caller must close.
+     * @throws BelayException with the code {@code NO_DRIVER}, {@code NO_NODE}, {@code SEVERAL_NODES}, {@code REFUSED},
+     *         {@code TIMEOUT} or {@code INTERRUPTED}; or with {@code NODE_LOST} or {@code DRIVER_LOST} if the node or the media
+     *         driver dies during the call.
      */
     public static BelayClient connect(final Context context)
     {
@@ -84,7 +186,7 @@ public final class BelayClient implements AutoCloseable
         }
         catch (final RuntimeException ex)
         {
-            // An interrupt makes many steps fail, each with a misleading reason of its own.
+            // An interrupt can make any step fail with a misleading error, so report the interrupt instead.
             throw Interrupts.isPending() ? BelayException.interrupted("the client is not connected", ex) : ex;
         }
     }
@@ -133,12 +235,12 @@ public final class BelayClient implements AutoCloseable
         }
     }
 
-    /** One of its own where none runs. */
+    /** Launches an embedded media driver if none is running. Returns null if an existing driver is used. */
     private static BelayDriver driverOf(final Context context)
     {
         try
         {
-            // Without addresses the nodes are learnt from a driver that runs.
+            // Without configured addresses, the nodes can be discovered only through the machine's running driver.
             final BelayDriver driver = BelayDriver.launchWhereNoneRuns(context.remoteNodes.isEmpty() ?
                 DriverNodes.driverDirectory(context.aeronDirectoryName) : context.aeronDirectoryName, context.link);
             context.aeronDirectoryName = null == driver ? context.aeronDirectoryName : driver.aeronDirectoryName();
@@ -151,7 +253,7 @@ public final class BelayClient implements AutoCloseable
         }
     }
 
-    /** To the node of this machine when there is one, and else to one of another machine. */
+    /** Connects to a local node if there is one, and otherwise to a node on another machine. */
     private static BelayClient connectAnywhere(
         final Context own, final BelayDriver driver, final boolean isToWaitAsNodesDo, final long startNs)
     {
@@ -189,7 +291,7 @@ public final class BelayClient implements AutoCloseable
         }
     }
 
-    /** Closes all that it was given when the node does not take the client. */
+    /** Opens a session over an existing connection. Closes {@code nodes} and {@code connection} if that fails. */
     static BelayClient open(
         final Context context,
         final NanoClock clock,
@@ -234,14 +336,18 @@ public final class BelayClient implements AutoCloseable
     }
 
     /**
-     * Opens a market to append to. Blocks until its owner is found, up to the connect timeout; for one that is open it does
-     * not.
+     * Opens a market for appending. Blocks until the market's owner is found, for up to the
+     * {@linkplain Context#connectTimeoutNs connect timeout}, and delivers outcomes meanwhile. Returns immediately if the market
+     * is already open and its owner is connected. The market must exist in the nodes' configuration ({@code belay.markets}).
      *
-     * @param name of the market.
-     * @return the market; the same one for the same name.
-     * @throws IllegalArgumentException when no market can have that name.
-     * @throws BelayException           with UNKNOWN_MARKET, NOT_OWNER, REFUSED, TIMEOUT, INTERRUPTED, or because the client is
-     *                                  closed or its node is gone.
+     * @param name the market's name: 1 to 64 letters, digits or {@code ._/-}, starting with a letter or digit.
+     * @return the market. Repeated calls with the same name return the same object, which stays valid across changes of owner.
+     * @throws IllegalArgumentException if the name is not valid.
+     * @throws IllegalStateException if called from a handler.
+     * @throws BelayException with the code {@code UNKNOWN_MARKET}, {@code NOT_OWNER}, {@code NODE_LOST}, {@code REFUSED},
+     *         {@code REPLACED}, {@code TIMEOUT} or {@code INTERRUPTED}, or if the client is no longer
+     *         {@linkplain #isUsable usable}. During a failover the call can fail with {@code NOT_OWNER}, {@code NODE_LOST} or
+     *         {@code TIMEOUT}; it can be repeated while the client is usable.
      */
     public Market market(final String name)
     {
@@ -274,7 +380,9 @@ public final class BelayClient implements AutoCloseable
     }
 
     /**
-     * @return what an operator may ask of the node that this client was told to connect to.
+     * Returns the interface for operator commands, such as promotion and hand-over.
+     *
+     * @return an object that sends commands to the node named by {@link #nodeName()}.
      */
     public Operator operator()
     {
@@ -282,18 +390,40 @@ public final class BelayClient implements AutoCloseable
     }
 
     /**
-     * Stores the state that this process has after a frame, so that a restart needs only this and the frames behind it.
-     * It is on the disk of the market's owner, and the market knows of it, when this returns {@link
-     * SnapshotResult#STORED}; the standby fetches it from there. Outcomes of appends are handed over meanwhile. Blocks.
+     * Stores a snapshot of the application's state as of a txid, so that a restart needs only the snapshot and the frames after
+     * it. Retention keeps every frame after a market's newest snapshot. Belay does not interpret the content.
+     * <p>
+     * Blocks until the upload completes or the timeout expires, and delivers the outcomes of appends meanwhile. When the result
+     * is {@link SnapshotResult#STORED}, the snapshot is fsynced on the market's owner and recorded in the market. The standby
+     * then fetches it asynchronously.
+     * <p>
+     * The snapshot is sent to the market's owner if the market is {@linkplain #market open} in this client, and otherwise to the
+     * node named by {@link #nodeName()}. The upload does not follow a change of owner: after {@link SnapshotResult#UNKNOWN} or
+     * {@link SnapshotResult#NOT_OWNER}, store the snapshot again. A timeout, an interrupt or the loss of the node during the
+     * upload results in {@code UNKNOWN}.
+     * <pre>{@code
+     * // The file contains the state after applying every frame up to and including lastDurableTxid.
+     * SnapshotOutcome stored = client.snapshot(
+     *     "BTC-USD", lastDurableTxid, Path.of("book.bin"), TimeUnit.MINUTES.toNanos(1), SnapshotProgress.NONE);
+     * if (!stored.isStored())
+     * {
+     *     System.err.println("snapshot failed: " + stored.result() + " " + stored.text());
+     * }
+     * }</pre>
+     * <p>
+     * To recover, write the newest snapshot to a file with {@code belay restore}, load it, and start a {@code BelayReader} at
+     * {@code ReadPosition.before(txid + 1)}.
      *
-     * @param market    by name; this client's node owns it.
-     * @param txid      last one whose effect is in the snapshot; its outcome was DURABLE.
-     * @param file      that holds the snapshot, and is not changed meanwhile. It may be of any length.
-     * @param timeoutNs to wait for the end.
-     * @param progress  told how far it is.
-     * @return how it ended.
-     * @throws java.io.UncheckedIOException when the file cannot be read.
-     * @throws BelayException               when the client is closed or its node is gone before anything was sent.
+     * @param market    the market's name.
+     * @param txid      the last frame whose effect the snapshot includes. Its outcome must have been DURABLE.
+     * @param file      a regular file of any length that contains the snapshot. It must not change during the call.
+     * @param timeoutNs the maximum time for the whole upload, in nanoseconds.
+     * @param progress  receives the upload's progress on the calling thread; {@link SnapshotProgress#NONE} to ignore it.
+     * @return the result of the upload.
+     * @throws java.io.UncheckedIOException if the file cannot be read.
+     * @throws IllegalArgumentException if the market's name is not valid.
+     * @throws IllegalStateException if called from a handler or from {@code progress}.
+     * @throws BelayException if the client is closed, the node is lost or the thread is interrupted before anything was sent.
      */
     public SnapshotOutcome snapshot(
         final String market, final long txid, final Path file, final long timeoutNs, final SnapshotProgress progress)
@@ -310,16 +440,21 @@ public final class BelayClient implements AutoCloseable
     }
 
     /**
-     * Stores a snapshot that is in memory, as {@link #snapshot(String, long, Path, long, SnapshotProgress)} does.
+     * Stores a snapshot from memory. Blocks, and otherwise behaves as
+     * {@link #snapshot(String, long, Path, long, SnapshotProgress)} does.
      *
-     * @param market    by name; this client's node owns it.
-     * @param txid      last one whose effect is in the snapshot; its outcome was DURABLE.
-     * @param buffer    that holds the snapshot.
-     * @param offset    where it begins.
-     * @param length    of the snapshot in bytes.
-     * @param timeoutNs to wait for the end.
-     * @return how it ended.
-     * @throws BelayException when the client is closed or its node is gone before anything was sent.
+     * @param market    the market's name.
+     * @param txid      the last frame whose effect the snapshot includes. Its outcome must have been DURABLE.
+     * @param buffer    contains the snapshot. It must not change until the call returns, so handlers that run during the call
+     *                  must not write to it. The client does not retain it.
+     * @param offset    the index of the snapshot's first byte in the buffer.
+     * @param length    the snapshot's length in bytes.
+     * @param timeoutNs the maximum time for the whole upload, in nanoseconds.
+     * @return the result of the upload.
+     * @throws IndexOutOfBoundsException if the range is outside the buffer.
+     * @throws IllegalArgumentException if the market's name is not valid.
+     * @throws IllegalStateException if called from a handler.
+     * @throws BelayException if the client is closed, the node is lost or the thread is interrupted before anything was sent.
      */
     public SnapshotOutcome snapshot(
         final String market,
@@ -342,11 +477,16 @@ public final class BelayClient implements AutoCloseable
     }
 
     /**
-     * Takes the outcomes that have arrived and hands each to the outcome handler; then ends as UNKNOWN what has waited
-     * for longer than the outcome timeout. Allocates nothing and does not block, but while an owner is looked for: then
-     * it opens streams, which takes the media driver some milliseconds.
+     * Runs one duty cycle of the client. Sends batched appends, passes the outcomes that have arrived to the
+     * {@linkplain Context#outcomeHandler outcome handler}, completes the appends that have exceeded the outcome timeout, looks
+     * for the owner of any market that has lost it, and resends appends if necessary.
+     * <p>
+     * Does not block or allocate, except during owner discovery, when opening streams takes the media driver a few milliseconds.
+     * An exception from a handler propagates to the caller. The loss of a node or of the media driver does not throw here: check
+     * {@link #isUsable()}.
      *
-     * @return how many outcomes were handed over; 0 when the client is closed.
+     * @return the number of outcomes and early acknowledgements delivered; 0 if the client is closed.
+     * @throws IllegalStateException if called from a handler.
      */
     public int poll()
     {
@@ -362,9 +502,20 @@ public final class BelayClient implements AutoCloseable
     }
 
     /**
-     * Announces a burst of appends, so that its first append also waits for the next {@link #flush} or poll. Otherwise it
-     * is sent immediately if nothing is in flight, and may take an fsync of its own. Has no effect without
-     * {@link Context#batchAppends}.
+     * Announces a burst of appends, so that even the first of them waits for the next {@link #flush} or poll. Otherwise the first
+     * append is sent immediately if nothing is in flight, and may need an fsync of its own. Does not block, and has no effect
+     * without {@link Context#batchAppends}.
+     * <pre>{@code
+     * client.beginBatch();
+     * for (DirectBuffer order : orders)
+     * {
+     *     while (Market.TRY_LATER == market.append(order, 0, order.capacity()))
+     *     {
+     *         client.await(1_000_000);
+     *     }
+     * }
+     * client.flush();
+     * }</pre>
      */
     public void beginBatch()
     {
@@ -380,11 +531,12 @@ public final class BelayClient implements AutoCloseable
     }
 
     /**
-     * Sends the appends that {@link Context#batchAppends} has collected. {@link #poll} and {@link #await} do this too.
-     * {@link #close} tries once, and reports every unanswered append as UNKNOWN. Does not block or wait for outcomes.
+     * Sends the appends that {@link Context#batchAppends} has collected, and has no effect without that option. {@link #poll} and
+     * {@link #await} also flush. {@link #close} tries once, and reports every unanswered append as UNKNOWN. Does not block or
+     * wait for outcomes.
      *
-     * @return false if appends remain unsent because the node's stream is full or lost. The next poll tries again, and each
-     *     append still gets its outcome.
+     * @return false if appends remain unsent because the stream to the node is back pressured or lost. The next poll tries again,
+     *         and each append still gets its outcome.
      */
     public boolean flush()
     {
@@ -400,11 +552,15 @@ public final class BelayClient implements AutoCloseable
     }
 
     /**
-     * Takes outcomes as {@link #poll} does, and waits for the first one: so a trading loop need not burn a core. Where the node
-     * sleeps as well, as on machines with capped processor time, this thread blocks until the node has answered.
+     * Polls until at least one outcome or early acknowledgement has been delivered, or the timeout expires. Between polls the
+     * thread waits with the {@linkplain Context#idleStrategy idle strategy}, so a loop around this method need not occupy a CPU.
+     * If the node uses a blocking idle strategy, as on machines with few CPUs, the thread by default sleeps until the node wakes
+     * it.
      *
-     * @param timeoutNs to wait at the most; the thread may come back a moment later.
-     * @return how many outcomes were handed over; 0 when the time is up, the thread is interrupted or the client is closed.
+     * @param timeoutNs the maximum time to wait, in nanoseconds; the call may return slightly later. With 0 it polls once.
+     * @return the number of outcomes and early acknowledgements delivered; 0 if there were none before the timeout expired, the
+     *         thread was interrupted, or the client became unusable or was closed.
+     * @throws IllegalStateException if called from a handler.
      */
     public int await(final long timeoutNs)
     {
@@ -420,7 +576,10 @@ public final class BelayClient implements AutoCloseable
     }
 
     /**
-     * @return false once the client is closed, its media driver is lost, or no node was there for the outcome timeout.
+     * Returns whether the client can still be used. An unusable client never recovers: close it and connect a new one. Failures
+     * are detected while polling. A usable client may still have markets without an owner.
+     *
+     * @return false if the client is closed, its media driver is lost, or no node has been reachable for the outcome timeout.
      */
     public boolean isUsable()
     {
@@ -428,7 +587,10 @@ public final class BelayClient implements AutoCloseable
     }
 
     /**
-     * @return whether the client is unusable because this process was paused for longer than the media driver's client timeout.
+     * Returns whether the client is unusable because this process was paused for longer than the media driver's client timeout
+     * ({@code aeron.client.liveness.timeout}).
+     *
+     * @return true if the media driver disconnected the client after a pause.
      */
     public boolean wasPaused()
     {
@@ -436,7 +598,9 @@ public final class BelayClient implements AutoCloseable
     }
 
     /**
-     * @return how many appends await their outcome, those that were sent again included.
+     * Returns the number of appends whose outcome has not been delivered yet.
+     *
+     * @return the number of appends in flight, including retries.
      */
     public int inFlight()
     {
@@ -444,7 +608,9 @@ public final class BelayClient implements AutoCloseable
     }
 
     /**
-     * @return how many appends may await their outcome: the lesser of what was asked for and what the node grants.
+     * Returns the maximum number of appends in flight, across all markets of this client.
+     *
+     * @return the smaller of {@link Context#window} and the window that the nodes grant.
      */
     public int windowMax()
     {
@@ -452,7 +618,9 @@ public final class BelayClient implements AutoCloseable
     }
 
     /**
-     * @return longest frame that the node takes, in bytes.
+     * Returns the maximum length of an append, which {@code belay.frame.length.max} sets on the nodes.
+     *
+     * @return the length in bytes, at most 1 MiB.
      */
     public int frameLengthMax()
     {
@@ -460,7 +628,9 @@ public final class BelayClient implements AutoCloseable
     }
 
     /**
-     * @return id that each frame of this client carries.
+     * Returns the id that is stored with each frame of this client and used to deduplicate its retries.
+     *
+     * @return the {@linkplain Context#clientId configured id}, or the random id chosen when connecting.
      */
     public long clientId()
     {
@@ -468,7 +638,10 @@ public final class BelayClient implements AutoCloseable
     }
 
     /**
-     * @return name of the node.
+     * Returns the name of the node to which the client first connected. The name does not change on a failover; for the current
+     * owner of a market, see {@link Market#ownerName()}.
+     *
+     * @return the node's name.
      */
     public String nodeName()
     {
@@ -476,7 +649,10 @@ public final class BelayClient implements AutoCloseable
     }
 
     /**
-     * @return how often the client has sent an append again by itself; see {@link Context#resendBufferLength}.
+     * Returns how often the client has automatically resent an append from its
+     * {@linkplain Context#resendBufferLength resend buffer}.
+     *
+     * @return the number of resends since connecting.
      */
     public long resentCount()
     {
@@ -484,7 +660,10 @@ public final class BelayClient implements AutoCloseable
     }
 
     /**
-     * @return how many outcomes came after their append had ended UNKNOWN; they are not handed over.
+     * Returns how many outcomes arrived after their append had already completed, typically as UNKNOWN after a timeout. Such
+     * outcomes are not passed to the handler.
+     *
+     * @return the number of late outcomes since connecting.
      */
     public long lateOutcomes()
     {
@@ -492,7 +671,9 @@ public final class BelayClient implements AutoCloseable
     }
 
     /**
-     * @return how many messages of the node made no sense and were passed over.
+     * Returns how many messages from nodes were skipped because they were malformed or unexpected.
+     *
+     * @return the number of invalid messages since connecting.
      */
     public long invalidMessages()
     {
@@ -500,13 +681,15 @@ public final class BelayClient implements AutoCloseable
     }
 
     /**
-     * Takes leave of the node. Whatever has no outcome by now becomes UNKNOWN and is handed over: await what matters
-     * before. Idempotent; must not be called by an outcome handler. A process ends also when this was forgotten.
+     * Closes the sessions with all nodes and releases the client's resources. Does not wait for outcomes: the appends still in
+     * flight are passed to the outcome handler as if they had timed out, normally as UNKNOWN. To avoid that, poll until
+     * {@link #inFlight()} is 0 first. Idempotent. An unclosed client does not keep the JVM from exiting.
      * <p>
-     * Called by another thread, such as a shutdown hook, it ends the blocking call in progress and waits for it to return, and
-     * for an open claim to be committed or aborted.
+     * Any thread may call this method, for example a shutdown hook. It then ends the blocking call in progress, and waits for
+     * that call to return and for an open claim to be committed or aborted.
      *
-     * @throws IllegalStateException if that takes more than two seconds. The client then closes when the other thread is done.
+     * @throws IllegalStateException if called from a handler, in which case the client stays open; or if another thread keeps
+     *         using the client for more than two seconds, in which case the client closes when that thread is done.
      */
     @Override
     public void close()
@@ -514,11 +697,14 @@ public final class BelayClient implements AutoCloseable
         appends.close();
     }
 
-    /** What a client is made of. Each setter answers this context; a connect takes a copy. */
+    /**
+     * The settings of a {@link BelayClient}. Every setting is optional, and each setter returns this context for chaining.
+     * {@link BelayClient#connect} copies the settings, so a context can be reused to reconnect. Not thread-safe.
+     */
     public static final class Context
     {
         private static final long OUTCOME_TIMEOUT_NS = 2_000_000_000L;
-        /** A node is started again within that time, mostly also its machine. */
+        /** Long enough to restart a node, and usually its machine. */
         private static final long RESEND_TIMEOUT_NS = 120_000_000_000L;
 
         String aeronDirectoryName;
@@ -543,8 +729,10 @@ public final class BelayClient implements AutoCloseable
         LongConsumer park = LockSupport::parkNanos;
 
         /**
-         * @param name of the directory of the media driver which the node uses; Aeron's default when it is not set.
-         * @return this.
+         * Sets the directory of the Aeron media driver that the local nodes use.
+         *
+         * @param name the directory's path, such as {@code /dev/shm/belay}. The default is Aeron's default directory.
+         * @return this context.
          */
         public Context aeronDirectoryName(final String name)
         {
@@ -553,9 +741,10 @@ public final class BelayClient implements AutoCloseable
         }
 
         /**
-         * @param existing streams of an Aeron client which the process has already; they stay open when the client
-         *                 closes.
-         * @return this.
+         * Makes the client share an Aeron connection that the process already has. By default the client opens its own.
+         *
+         * @param existing the connection. The caller still owns it: closing the client leaves it open.
+         * @return this context.
          */
         public Context streams(final AeronStreams existing)
         {
@@ -564,8 +753,11 @@ public final class BelayClient implements AutoCloseable
         }
 
         /**
-         * @param name of the node; needed only when several use the media driver.
-         * @return this.
+         * Selects the node to connect to first, which also receives {@link Operator} commands. This is needed only if several
+         * nodes share the media driver. Appends always go to their market's owner, whichever node that is.
+         *
+         * @param name the node's name. The default, null, selects the only node that uses the media driver.
+         * @return this context.
          */
         public Context node(final String name)
         {
@@ -574,12 +766,15 @@ public final class BelayClient implements AutoCloseable
         }
 
         /**
-         * Lets the client go to nodes of other machines when a market's owner is there: so it survives the node of its own
-         * machine, which tells it where they are ({@code belay.node.NAME.clients}). The media driver of this machine must live
-         * on, in a process of its own. Frames that are claimed then have at most some 1,300 bytes.
+         * Allows the client to follow a market's owner to another machine, over UDP, so that it survives the failure of its local
+         * node. The client learns the addresses of the other nodes ({@code belay.node.NAME.clients}) from the local node, or from
+         * {@link #remoteNode}. {@link BelayClient#connect} fails with the code {@code NO_NODE} if no address is known.
+         * <p>
+         * The local media driver must outlive the local node, so run it as a separate process. With this option,
+         * {@link Market#claim} is limited to about 1,300 bytes; {@link Market#append} keeps its usual limit.
          *
-         * @param isAllowed whether it may; by default it may not.
-         * @return this.
+         * @param isAllowed true to allow connections to other machines. The default is false.
+         * @return this context.
          */
         public Context remote(final boolean isAllowed)
         {
@@ -588,12 +783,15 @@ public final class BelayClient implements AutoCloseable
         }
 
         /**
-         * Says where a node of another machine is, for a machine whose nodes do not tell it, or that has none; allows the client
-         * to go there. May be called for several. Where no media driver runs, the client has its own.
+         * Adds the address of a node on another machine, and enables {@link #remote}. Use this on a machine that has no node, or
+         * whose nodes do not know the address. Call it once for each node that may become an owner. If no media driver is
+         * running, the client launches an embedded one.
          *
-         * @param name     of the node.
-         * @param endpoint host and port where it hears clients of other machines: its {@code belay.node.NAME.clients}.
-         * @return this.
+         * @param name     the node's name.
+         * @param endpoint the node's {@code belay.node.NAME.clients} address as {@code host:port}, such as
+         *                 {@code 10.0.0.7:20125}.
+         * @return this context.
+         * @throws IllegalArgumentException if the endpoint is not of the form {@code host:port}.
          */
         public Context remoteNode(final String name, final String endpoint)
         {
@@ -607,12 +805,12 @@ public final class BelayClient implements AutoCloseable
         }
 
         /**
-         * Names the cluster's secret, where its links are sealed. The client's own media driver seals with it, and one that runs
-         * already is refused unless it does. By default as the system property {@code belay.link.secret.file} says, or the
-         * variable {@code BELAY_LINK_SECRET_FILE}.
+         * Sets the shared secret for a cluster whose links are encrypted. An embedded media driver encrypts with this secret, and
+         * a driver that is already running is rejected unless it does so too. By default the secret file is named by the system
+         * property {@code belay.link.secret.file} or the environment variable {@code BELAY_LINK_SECRET_FILE}.
          *
-         * @param config as {@code LinkConfig.of(secretFile)}; counts for a {@link #remote} client only.
-         * @return this.
+         * @param config the result of {@code LinkConfig.of(secretFile)}. It applies only to a {@link #remote} client.
+         * @return this context.
          */
         public Context link(final LinkConfig config)
         {
@@ -621,11 +819,18 @@ public final class BelayClient implements AutoCloseable
         }
 
         /**
-         * @param id that each frame of this client carries; 0, the default, for a random one. Of several processes with
-         *           one id, the last one that has opened a market and appended to it goes on there; earlier ones are
-         *           refused from then on, {@link BelayException.Code#REPLACED}. With an id of its own a process can append for
-         *           the first time once its market is live: only then is it known which sequences an earlier one has used.
-         * @return this.
+         * Sets the client id, which is stored with each frame. Markets deduplicate retries by client id and client sequence, so
+         * an application needs a fixed id to {@linkplain Market#retry retry} appends after it has restarted or reconnected. Each
+         * concurrently running client needs its own id.
+         * <p>
+         * The id also fences earlier processes. Once a later client with the same id has opened a market and appended to it, the
+         * earlier clients are refused in that market with {@link BelayException.Code#REPLACED}.
+         * <p>
+         * With a fixed id, the first append to a market returns {@link Market#TRY_LATER} until the market has a live owner,
+         * because only the owner knows which sequences were used before. New sequences continue after the highest of those.
+         *
+         * @param id the client id. The default, 0, chooses a random id on each connect.
+         * @return this context.
          */
         public Context clientId(final long id)
         {
@@ -634,8 +839,10 @@ public final class BelayClient implements AutoCloseable
         }
 
         /**
-         * @param name for people who look at the node.
-         * @return this.
+         * Sets a name by which operators can recognise this client at the node. The name need not be unique.
+         *
+         * @param name the name. The default is {@code client-} followed by the process id.
+         * @return this context.
          */
         public Context clientName(final String name)
         {
@@ -644,8 +851,13 @@ public final class BelayClient implements AutoCloseable
         }
 
         /**
-         * @param count of appends that may await their outcome, a power of two; the node may grant fewer.
-         * @return this.
+         * Sets the maximum number of appends in flight, across all markets. The node may grant a smaller window
+         * ({@code belay.client.window}); see {@link BelayClient#windowMax()}. The window starts at the oldest append without an
+         * outcome, and {@link Market#append} returns {@link Market#TRY_LATER} while it is full.
+         *
+         * @param count the number of appends, a power of two. The default is 1,024.
+         * @return this context.
+         * @throws IllegalArgumentException if the count is not a power of two.
          */
         public Context window(final int count)
         {
@@ -658,14 +870,21 @@ public final class BelayClient implements AutoCloseable
         }
 
         /**
-         * Has the client send an append again, under the same sequence, until it is durable or refused for good: when
-         * the market's owner changes, is lost or has no quorum, the caller sees a pause, of two minutes at the most
-         * ({@link #outcomeTimeoutNs}). The same holds for what is sent by {@link Market#retry}. For that it keeps a copy of
-         * what is in flight. By default it does not, since that copies each append once more, and since an append
-         * that must wait may be one that its sender no longer wants: then outcomes tell of each attempt.
+         * Enables automatic resending, which turns a change of owner into a pause. The client keeps a copy of each append in
+         * flight. If the market's owner changes, dies or lacks a quorum, the client resends those appends in order and under
+         * their original sequences, so that each is stored once. It continues until an append is durable, is refused permanently,
+         * or exceeds the {@linkplain #outcomeTimeoutNs outcome timeout}, whose default this option raises to two minutes. The
+         * handler sees only the final outcome. Appends sent with {@link Market#retry} are resent in the same way.
+         * <p>
+         * Resending is off by default, because it costs one more copy of each append, and because a delayed append may no longer
+         * be wanted. Without it, the handler sees the outcome of the single attempt, and a later append can be stored although an
+         * earlier one was refused.
          *
-         * @param length of the buffer for the copies in bytes, at least the longest frame; 0 for none.
-         * @return this.
+         * @param length the buffer's size in bytes, allocated on the heap; 0, the default, disables resending. Allow for the
+         *               total length of the appends in flight. While the buffer is full, appends return {@link Market#TRY_LATER},
+         *               and a frame that is longer than the whole buffer is rejected with an exception.
+         * @return this context.
+         * @throws IllegalArgumentException if the length is negative.
          */
         public Context resendBufferLength(final int length)
         {
@@ -679,10 +898,14 @@ public final class BelayClient implements AutoCloseable
         }
 
         /**
-         * @param timeoutNs after which an append without an outcome is UNKNOWN, whether it was sent once or again, and
-         *                  a market without an owner is an error. By default that is 2 s, and 2 minutes with
-         *                  {@link #resendBufferLength}: the time in which a node or a machine is started again.
-         * @return this.
+         * Sets how long an append may remain without an outcome, including any automatic resends, before it completes as UNKNOWN.
+         * It completes as REFUSED instead if every attempt is known to have been refused. The same timeout limits how long a
+         * market may have no reachable owner before its appends throw a {@link BelayException}.
+         *
+         * @param timeoutNs the timeout in nanoseconds. The default is 2 seconds, or 2 minutes with a
+         *                  {@linkplain #resendBufferLength resend buffer}, which is long enough to restart a node or a machine.
+         * @return this context.
+         * @throws IllegalArgumentException if the timeout is not positive.
          */
         public Context outcomeTimeoutNs(final long timeoutNs)
         {
@@ -692,10 +915,12 @@ public final class BelayClient implements AutoCloseable
         }
 
         /**
-         * @param timeoutNs to find the node and be admitted; and for a market's answer. The first connect of a process takes
-         *                  half a second of processor time: where dozens start at once on few cores, that is more than the
-         *                  default of 5 s.
-         * @return this.
+         * Sets how long {@link BelayClient#connect} and {@link BelayClient#market} may block. The first connect in a process
+         * takes about half a second of CPU time, so raise the timeout if dozens of processes start together on few CPUs.
+         *
+         * @param timeoutNs the timeout in nanoseconds. The default is 5 seconds.
+         * @return this context.
+         * @throws IllegalArgumentException if the timeout is not positive.
          */
         public Context connectTimeoutNs(final long timeoutNs)
         {
@@ -704,9 +929,12 @@ public final class BelayClient implements AutoCloseable
         }
 
         /**
-         * @param strategy of the blocking calls while they wait, for this client's thread alone. By default they yield for
-         *                 as long as an outcome takes, and then park for up to a millisecond.
-         * @return this.
+         * Sets how blocking calls wait between polls. By default the thread yields for about as long as an outcome normally
+         * takes, and then parks for up to a millisecond at a time. If the node uses a blocking idle strategy, the default is to
+         * sleep until the node wakes the thread.
+         *
+         * @param strategy the idle strategy, which must not be shared with other threads.
+         * @return this context.
          */
         public Context idleStrategy(final IdleStrategy strategy)
         {
@@ -715,8 +943,11 @@ public final class BelayClient implements AutoCloseable
         }
 
         /**
-         * @param handler of errors of the transport, on any thread, and of what an outcome handler throws during close.
-         * @return this.
+         * Sets the handler for errors that cannot be thrown to a caller: transport errors, and exceptions that the outcome
+         * handler throws during {@link BelayClient#close}. By default such errors are ignored.
+         *
+         * @param handler the error handler. It may be called on any thread.
+         * @return this context.
          */
         public Context errorHandler(final ErrorHandler handler)
         {
@@ -725,8 +956,11 @@ public final class BelayClient implements AutoCloseable
         }
 
         /**
-         * @param handler that is told how each append ended.
-         * @return this.
+         * Sets the handler that receives the outcome of each append, claim and retry. By default outcomes are discarded, so every
+         * application that does not rely on {@link Market#appendAndAwait} alone needs a handler.
+         *
+         * @param handler the outcome handler, which runs on the polling thread.
+         * @return this context.
          */
         public Context outcomeHandler(final OutcomeHandler handler)
         {
@@ -735,11 +969,13 @@ public final class BelayClient implements AutoCloseable
         }
 
         /**
-         * Asks for an early word on each append. That costs the nodes some messages more, in the markets that this client uses.
-         * {@link BelayClient#poll} and {@link BelayClient#await} count these words as they do outcomes.
+         * Requests an early acknowledgement for each append: notice that both nodes have received it, before they have fsynced
+         * it. This is not a durability guarantee; see {@link HeldHandler}. It is off by default, because it costs additional
+         * messages between the nodes for the markets that this client uses. {@link BelayClient#poll} and
+         * {@link BelayClient#await} count early acknowledgements in their result, as they do outcomes.
          *
-         * @param handler that is told when both machines hold an append, before it is on their disks.
-         * @return this.
+         * @param handler receives the early acknowledgements on the polling thread.
+         * @return this context.
          */
         public Context heldHandler(final HeldHandler handler)
         {
@@ -750,15 +986,16 @@ public final class BelayClient implements AutoCloseable
         /**
          * Sends appends in batches, which raises throughput. An append made while others are in flight is sent by the next
          * {@link BelayClient#poll}, {@link BelayClient#await} or {@link BelayClient#flush}, or when its batch is full. There is
-         * no timer, so call one of these after each burst. An append with nothing in flight is sent immediately, as are claims
-         * and retries.
+         * no timer, so call one of these after each burst. An append counts as in flight until its outcome has been polled, so an
+         * application that rarely polls must flush. An append with nothing in flight is sent immediately, unless
+         * {@link BelayClient#beginBatch} was called. Claims and retries are never batched.
          * <p>
          * A batch is not a transaction: every append has its own sequence, txid, timestamp and outcome. A node that does not
-         * support batches is sent single appends. Nodes may store batches in a journal format that earlier readers cannot open,
-         * so upgrade the readers on the nodes' machines first.
+         * support batches is sent single appends. Nodes may store batches in a journal format that earlier versions cannot open,
+         * so upgrade the readers on the nodes' machines first, and take this into account if you may need to downgrade.
          *
-         * @param isEnabled whether to batch; by default every append is sent immediately.
-         * @return this.
+         * @param isEnabled true to batch. By default every append is sent immediately.
+         * @return this context.
          */
         public Context batchAppends(final boolean isEnabled)
         {
@@ -793,7 +1030,9 @@ public final class BelayClient implements AutoCloseable
             return copy.outcomeHandler(outcomeHandler);
         }
 
-        /** Two processes with one id would be taken for one client, so it must not come from the time of day. */
+        /**
+         * Returns a random id. It must not be derived from the time, since two processes with the same id count as one client.
+         */
         private static long randomId()
         {
             return 1 + (new SecureRandom().nextLong() >>> 2);

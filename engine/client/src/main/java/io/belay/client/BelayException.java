@@ -1,7 +1,10 @@
 package io.belay.client;
 
 /**
- * What a client could not do. The message says what to do about it.
+ * Thrown when a {@link BelayClient} cannot perform a call. {@link #code()} classifies the failure, and the message describes the
+ * remedy. {@link BelayClient#isUsable()} tells whether the client must be closed and connected again.
+ * <p>
+ * The failure of an append that was already sent is reported as an {@link Outcome}, not as this exception.
  */
 public final class BelayException extends RuntimeException
 {
@@ -9,30 +12,33 @@ public final class BelayException extends RuntimeException
 
     private final Code code;
 
-    /** Kinds of failure. */
+    /** The kinds of failure. */
     public enum Code
     {
-        /** No media driver runs in the directory. */
+        /** No usable media driver is running in the configured directory. */
         NO_DRIVER,
-        /** The driver is gone, or has disconnected this process after a pause: close the client and connect again. */
+        /** The media driver has stopped, or has disconnected this process after a pause. Close the client and connect again. */
         DRIVER_LOST,
-        /** No node, or not the one asked for, uses the driver. */
+        /** No node uses the media driver, the requested node does not, or no remote node responds. */
         NO_NODE,
-        /** Several nodes use the driver: name one. */
+        /** Several nodes use the media driver. Select one with {@link BelayClient.Context#node}. */
         SEVERAL_NODES,
-        /** The node is gone, or has ended the session, and no other one of this machine has taken its place in time. */
+        /**
+         * A node has disconnected or closed the session, or a market has had no reachable owner for the outcome timeout. If the
+         * client is still {@linkplain BelayClient#isUsable usable}, keep polling and try again. Otherwise reconnect.
+         */
         NODE_LOST,
-        /** The node did not answer in time. */
+        /** The node did not respond in time. It may still act on the request. */
         TIMEOUT,
-        /** The node refused the session or the market for another reason, which the message names. */
+        /** The node refused the session or the market for a reason that has no code of its own. The message names the reason. */
         REFUSED,
-        /** The node does not know the market. */
+        /** The market is not in the node's configuration ({@code belay.markets}). */
         UNKNOWN_MARKET,
-        /** A node of another machine owns the market, or nobody knows who does. */
+        /** The market's owner is unknown, or is a node that this client cannot reach; see {@link BelayClient.Context#remote}. */
         NOT_OWNER,
-        /** A later process with the same client id has appended to the market: this one may not any more. */
+        /** This client is fenced out of the market, because a later client with the same id has appended to it. */
         REPLACED,
-        /** The client is closed. */
+        /** The client has been closed. */
         CLOSED,
         /** The thread was interrupted; its interrupt flag is still set. The client remains usable. */
         INTERRUPTED
@@ -57,7 +63,9 @@ public final class BelayException extends RuntimeException
     }
 
     /**
-     * @return kind of failure.
+     * Returns the kind of failure.
+     *
+     * @return the code, never null.
      */
     public Code code()
     {

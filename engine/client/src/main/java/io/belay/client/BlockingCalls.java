@@ -9,16 +9,18 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.NanoClock;
 
 /**
- * The calls of a client that wait: they poll it, on the caller's thread, until what they wait for is there.
+ * Implements the blocking calls of a client. Each polls the client on the caller's thread until its result is available.
  */
 final class BlockingCalls
 {
-    /** Few nodes take that long to answer, and the others cost nothing but the question. */
+    /**
+     * Time after which all nodes are queried for a market's owner. Few nodes take this long, and the extra requests are cheap.
+     */
     private static final long SILENCE_NS = 100_000_000;
     private static final long RETRY_NS_MIN = 100_000;
     private static final long RETRY_NS_MAX = 50_000_000;
 
-    /** Outcomes of other appends do not wait for longer than this while an append is to be tried again. */
+    /** The maximum interval between polls during a retry back-off, so that the outcomes of other appends are still delivered. */
     private static final long POLL_INTERVAL_NS = 1_000_000;
 
     private final Appends appends;
@@ -35,7 +37,7 @@ final class BlockingCalls
         this.outcomes = outcomes;
     }
 
-    /** Asks a node for a session, and waits for its answer. */
+    /** Requests a session from a node and waits for the response. */
     RefusalCode open(final Session session, final long timeoutNs)
     {
         await(timeoutNs, session, () ->
@@ -48,7 +50,7 @@ final class BlockingCalls
         return session.openingCode();
     }
 
-    /** Sends a question, then polls until its answer is there. */
+    /** Sends a request, and polls until its response arrives. */
     Answer ask(final Session session, final LongPredicate question, final long timeoutNs)
     {
         appends.refuseInHandler("a blocking call");
@@ -60,7 +62,7 @@ final class BlockingCalls
         return session.answer();
     }
 
-    /** What a node is asked once it can be asked. */
+    /** A request that is sent as soon as the session is established and the stream accepts it. */
     private static final class Question
     {
         private final Session session;
@@ -76,7 +78,7 @@ final class BlockingCalls
 
         boolean isAnswered()
         {
-            // A node that was started again has its first question to answer before.
+            // After a restart of the node, the request that opens the new session must complete first.
             correlationId = 0 == correlationId && session.isGranted() ? session.answer().ask() : correlationId;
             isSent = isSent || (0 != correlationId && session.isSent(() -> sending.test(correlationId)));
 
@@ -85,10 +87,10 @@ final class BlockingCalls
     }
 
     /**
-     * Waits until the owner of a market is known. One node is asked at first, since it knows the others; when it is silent or
-     * gone, all are.
+     * Waits until the owner of a market is known. One node is queried first, since it normally knows the owner. If that node is
+     * unresponsive or disconnects, all nodes are queried.
      *
-     * @throws BelayException when no node that can be reached owns it.
+     * @throws BelayException if no reachable node owns the market.
      */
     void openMarket(final Market market)
     {
@@ -97,7 +99,7 @@ final class BlockingCalls
         final Whereabouts place = market.whereabouts();
         if (null != place.session() && place.session().isOpen())
         {
-            return; // When that one does not own it any more, the next one is looked for in any case.
+            return; // If that node has lost the market, polling finds the new owner anyway.
         }
 
         final long startNs = clock.nanoTime();
@@ -133,7 +135,7 @@ final class BlockingCalls
         }
     }
 
-    /** All nodes are asked from now on. */
+    /** Starts owner discovery on all nodes unless it is already running, and returns whether the owner has been found. */
     private boolean isFound(final Market market, final boolean isHopeNeeded)
     {
         final Whereabouts place = market.whereabouts();
@@ -169,7 +171,7 @@ final class BlockingCalls
         }
     }
 
-    /** Waits for outcomes, and hands them over. */
+    /** Polls until an outcome has been delivered or the timeout expires. Returns the number delivered. */
     int outcomes(final long timeoutNs)
     {
         appends.refuseInHandler("await");
@@ -204,7 +206,7 @@ final class BlockingCalls
         await(timeoutNs, session, () -> silence(session, timeoutNs), condition);
     }
 
-    /** A session that the answer must come from, or null when any node will do. */
+    /** Polls until a condition holds. {@code session} is the session that must stay open, or null if any node may respond. */
     private void await(
         final long timeoutNs, final Session session, final Supplier<String> silence, final BooleanSupplier condition)
     {
@@ -227,7 +229,7 @@ final class BlockingCalls
         }
     }
 
-    /** A connection has one time for all its steps: what was left of it for the last one would mislead. */
+    /** Builds a timeout message. While connecting it names the whole connect timeout, since the remainder would be misleading. */
     private String silence(final Session session, final long timeoutNs)
     {
         final String connectTimeout = " within the connect timeout of " + context.connectTimeoutNs / 1_000_000 + " ms";
@@ -255,8 +257,8 @@ final class BlockingCalls
     }
 
     /**
-     * Appends until it is not refused for a reason that passes, or the time is up. What may have been appended is sent
-     * again under its sequence, since the caller's bytes are at hand.
+     * Appends, and tries again after transient failures until the outcome timeout expires. An append that may have been stored is
+     * retried under its original sequence, which needs no resend buffer because the caller's bytes are still available.
      */
     Outcome append(final Market market, final DirectBuffer buffer, final int offset, final int length)
     {
@@ -269,7 +271,8 @@ final class BlockingCalls
         Outcome unknown = null;
         if (market.whereabouts().isHopeless())
         {
-            market.whereabouts().hope(startNs); // An owner may be there by now, and only these calls may poll for it.
+            // Clear the stale error: an owner may exist again, and the application may never call poll.
+            market.whereabouts().hope(startNs);
         }
 
         do
@@ -308,18 +311,21 @@ final class BlockingCalls
             market,
             0,
             OutcomeKind.REFUSED,
-            0 == market.incarnation() ? RefusalCode.NO_QUORUM : RefusalCode.WINDOW_FULL, // It was never live, or has no room.
+            // The market was never live, or the window stayed full.
+            0 == market.incarnation() ? RefusalCode.NO_QUORUM : RefusalCode.WINDOW_FULL,
             startNs,
             clock.nanoTime());
     }
 
-    /** Once something was sent, its outcome is the answer, not an exception. */
+    /**
+     * Returns whether another attempt can be made without throwing. Once an attempt was sent, the caller must get its outcome.
+     */
     private boolean isAnyHope(final Market market)
     {
         return appends.end().isOpen() && !market.whereabouts().isHopeless();
     }
 
-    /** The thread is parked, for a standby that is away comes back in seconds, not in microseconds. */
+    /** Backs off by parking the thread, because a missing standby takes seconds to return, not microseconds. */
     private void pause(final long pauseNs)
     {
         final long untilNs = clock.nanoTime() + pauseNs;
@@ -330,7 +336,9 @@ final class BlockingCalls
         }
     }
 
-    /** An owner that died has told nobody what became of the append: it is given up once another node owns the market. */
+    /**
+     * Waits for the outcome of one attempt. A dead owner sends none, so the attempt is abandoned once the market has a new owner.
+     */
     private Outcome await(final Market market, final long sequence)
     {
         final Session sentTo = market.whereabouts().session();

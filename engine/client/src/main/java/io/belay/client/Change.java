@@ -3,26 +3,26 @@ package io.belay.client;
 import io.belay.sbe.client.CommandAnswerDecoder;
 
 /**
- * How a change of who keeps a market has ended.
+ * The result of an {@link Operator} command that changes a market's owner or standby. Immutable.
  *
- * @param ending     done, refused or failed.
- * @param epoch      of the market now, as the node knows.
- * @param w          on how many disks an append is now when it is acknowledged.
- * @param owner      name of the node that owns the market now; empty when it is not known.
- * @param standby    name of the node that stands by; empty when there is none.
- * @param durationNs how long it took at the node.
- * @param text       why it was refused or failed, or what is to be known of it; may be empty.
+ * @param ending     whether the change was completed, refused or failed.
+ * @param epoch      the market's epoch after the command, as known to the node.
+ * @param w          the number of replicas that must fsync an append after the command: 2, or 1 if the market runs degraded.
+ * @param owner      the name of the market's owner after the command; empty if unknown.
+ * @param standby    the name of the market's standby after the command; empty if there is none.
+ * @param durationNs how long the command took at the node, in nanoseconds.
+ * @param text       the reason for a refusal or failure, or additional information; may be empty.
  */
 public record Change(Ending ending, long epoch, int w, String owner, String standby, long durationNs, String text)
 {
-    /** How a change ends. */
+    /** The possible results of a command. */
     public enum Ending
     {
-        /** As it was asked for. */
+        /** The change was completed as requested. */
         DONE,
-        /** Nothing was begun. */
+        /** The command was rejected, and nothing was changed. */
         REFUSED,
-        /** It was begun and given up; the text tells what holds now. */
+        /** The change was started but aborted. {@link Change#text()} describes the resulting state. */
         FAILED
     }
 
@@ -44,7 +44,9 @@ public record Change(Ending ending, long epoch, int w, String owner, String stan
     }
 
     /**
-     * @return whether it was done.
+     * Returns whether the change was completed.
+     *
+     * @return true if {@link #ending()} is {@link Ending#DONE}.
      */
     public boolean isDone()
     {

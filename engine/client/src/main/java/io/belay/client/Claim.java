@@ -4,7 +4,7 @@ import io.belay.transport.TransportException;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * The one append of a client that is being written in place.
+ * The client's open claim: an append that the caller writes directly into the stream's buffer. There is at most one.
  */
 final class Claim
 {
@@ -17,7 +17,7 @@ final class Claim
         return null != market;
     }
 
-    /** Takes room at the node that owns the market; false when it has none. */
+    /** Claims space in the stream to the market's owner. Returns false on back pressure or if the stream is lost. */
     boolean take(final Market ofMarket, final Session owner, final long sequence, final int claimedLength)
     {
         try
@@ -84,7 +84,7 @@ final class Claim
         }
     }
 
-    /** Of whatever market it is; nothing happens when there is none. */
+    /** Aborts the open claim, whichever market it belongs to. Does nothing if there is none. */
     void abandon()
     {
         if (isOpen())

@@ -19,9 +19,9 @@ import org.agrona.CloseHelper;
  */
 final class CommandRegistration implements AutoCloseable
 {
-    /** The node may be waiting for a name service. */
+    /** The limit is generous because the node may have to wait for a name service to identify the caller. */
     private static final long TIMEOUT_NS_MAX = TimeUnit.SECONDS.toNanos(10);
-    /** The client polls for outcomes between two waits. */
+    /** Kept short, because the client polls for outcomes between waits. */
     private static final long WAIT_MS = 2;
 
     private final Path socket;
@@ -32,8 +32,10 @@ final class CommandRegistration implements AutoCloseable
     private long startNs;
 
     /**
-     * @param socket           of the node, or null if the node is on another machine.
-     * @param commandTimeoutNs of the whole command, of which this takes at most half.
+     * Creates a registration, which starts with the first {@link #poll}.
+     *
+     * @param socket           the node's operator socket, or null if the node is on another machine.
+     * @param commandTimeoutNs the timeout of the whole command; registration uses at most half of it.
      */
     CommandRegistration(final Path socket, final long commandTimeoutNs)
     {
@@ -41,7 +43,7 @@ final class CommandRegistration implements AutoCloseable
         timeoutNs = Math.min(TIMEOUT_NS_MAX, commandTimeoutNs / 2);
     }
 
-    /** Call this repeatedly with the encoded request; it returns true when the request can be sent. */
+    /** Advances the registration of an encoded request. Call it repeatedly until it returns true, then send the request. */
     boolean poll(final byte[] encoded)
     {
         try

@@ -3,8 +3,8 @@ package io.belay.client;
 import org.agrona.concurrent.NanoClock;
 
 /**
- * Finds the first node of a client that may go to other machines: the one that was named, else one of this machine, else any. A
- * node of this machine that has just died looks alive for seconds, so the better one is not waited for without end.
+ * Selects the first node for a client that may connect to other machines. The configured node is preferred, then a local node,
+ * then any other. A local node that has just died appears alive for seconds, so the wait for a preferred node is limited.
  */
 final class FirstNode
 {
@@ -22,7 +22,7 @@ final class FirstNode
         this.clock = clock;
     }
 
-    /** The conversation with it, once it has granted one. */
+    /** Waits until a node grants a session, and returns the most preferred one. */
     Session await(final long timeoutNs)
     {
         final long startNs = clock.nanoTime();
@@ -50,7 +50,7 @@ final class FirstNode
         }
     }
 
-    /** The lower the better. */
+    /** Returns the preference for a node; lower is better. */
     private int rank(final Session session)
     {
         return session.nodeName().equals(context.node) ? 0 : session.isRemote() ? 2 : 1;

@@ -1,7 +1,10 @@
 package io.belay.client;
 
 /**
- * An append that both machines hold: see {@link HeldHandler}. It is used again for the next one, on the client's thread.
+ * An early acknowledgement: both nodes have received an append, but may not have fsynced it yet. See {@link HeldHandler} for what
+ * this guarantees.
+ * <p>
+ * The client reuses this object, so it is valid only during {@link HeldHandler#onHeld}. Not thread-safe.
  */
 public final class Held
 {
@@ -38,7 +41,9 @@ public final class Held
     }
 
     /**
-     * @return market that was appended to.
+     * Returns the market of the append.
+     *
+     * @return the market.
      */
     public Market market()
     {
@@ -46,7 +51,9 @@ public final class Held
     }
 
     /**
-     * @return number that the append was given.
+     * Returns the client sequence that identifies the append.
+     *
+     * @return the value that {@link Market#append}, {@link Market#claim} or {@link Market#retry} returned.
      */
     public long clientSequence()
     {
@@ -54,7 +61,9 @@ public final class Held
     }
 
     /**
-     * @return epoch in which the frame was numbered.
+     * Returns the epoch in which the frame was assigned its txid.
+     *
+     * @return the epoch; see {@link Outcome#epoch()}.
      */
     public long epoch()
     {
@@ -62,7 +71,9 @@ public final class Held
     }
 
     /**
-     * @return number of the frame in its market. The outcome has another one only when the append was lost, and sent again.
+     * Returns the frame's number in its market. The final outcome has a different txid only if the append was lost and resent.
+     *
+     * @return the provisional txid.
      */
     public long txid()
     {
@@ -70,7 +81,9 @@ public final class Held
     }
 
     /**
-     * @return when the append was made, by {@link System#nanoTime()}.
+     * Returns when the application made the append.
+     *
+     * @return a {@link System#nanoTime()} value.
      */
     public long appendTimeNs()
     {
@@ -78,7 +91,9 @@ public final class Held
     }
 
     /**
-     * @return when this client heard that it is held.
+     * Returns when the client received this acknowledgement.
+     *
+     * @return a {@link System#nanoTime()} value.
      */
     public long receiveTimeNs()
     {
@@ -86,7 +101,10 @@ public final class Held
     }
 
     /**
-     * @return whether the node has sent this word. If not, the append is DURABLE already, maybe at W=1, and its outcome is next.
+     * Returns whether this acknowledgement arrived from the node ahead of the outcome.
+     *
+     * @return false if the client generated it because the append is already DURABLE, possibly at W=1. The outcome is then
+     *         delivered next.
      */
     public boolean isEarly()
     {

@@ -1,22 +1,29 @@
 package io.belay.client;
 
 /**
- * Is told of an append as soon as both machines hold it, each in a journal that syncs it next. That is no acknowledgement: only
- * {@link OutcomeKind#DURABLE} is one.
+ * Receives an early acknowledgement as soon as both nodes have an append in their journals, before they fsync it. <b>This does
+ * not mean that the append is durable</b>; only {@link OutcomeKind#DURABLE} does. Use it where latency matters and the action can
+ * be undone, such as matching the next order. Wait for DURABLE before making a promise to anyone else.
  * <p>
- * A held append is lost only when both nodes die before either has stored it; or when one does, comes back, and takes the market
- * on alone without having heard from the other one.
+ * An append that was acknowledged early is lost only if both nodes die before either has fsynced it, as in a shared power
+ * failure; or if one node dies before its fsync, restarts, and runs the market at W=1 without having heard from the other.
  * <p>
- * It is called once for an append, and once more for each {@link Market#retry} of it; before the outcome, and in the order of the
- * market. Where the outcome is DURABLE and there was no earlier word, it is called just before that: so at W=1, with a node of an
- * earlier version, and until the next heartbeat after a market was opened or has changed its owner. What an
- * {@link OutcomeHandler} may do, and what follows when that throws, holds here too.
+ * The handler is called at most once for an append, and once more for each {@link Market#retry} of it. Calls are in the market's
+ * order and precede the outcome. If an append becomes DURABLE without an early acknowledgement, the handler is called just before
+ * that outcome, and {@link Held#isEarly()} is false. This happens at W=1, with a node of an earlier version, and until the first
+ * heartbeat after a market was opened or changed its owner.
+ * <p>
+ * The rules of {@link OutcomeHandler} for threads, permitted calls and exceptions also apply to this handler.
+ *
+ * @see BelayClient.Context#heldHandler
  */
 @FunctionalInterface
 public interface HeldHandler
 {
     /**
-     * @param held one append, valid during the call only.
+     * Handles the early acknowledgement of one append.
+     *
+     * @param held the acknowledgement, valid only during this call.
      */
     void onHeld(Held held);
 }

@@ -3,10 +3,10 @@ package io.belay.client;
 import org.agrona.collections.LongArrayList;
 
 /**
- * The appends of one client that await their outcome, by client sequence. Allocates nothing.
+ * The window of appends that await their outcome, indexed by client sequence. Allocates nothing on the append path.
  * <p>
- * Sequences are contiguous, so the place of one is its low bits. Outcomes may overtake each other; the oldest append
- * without one holds the window, so that sequences in flight never span more than it.
+ * Sequences are contiguous, so the low bits of a sequence are its slot. Outcomes may arrive out of order. The window starts at
+ * the oldest append without an outcome, so the sequences in flight never span more than the window's size.
  */
 final class InFlight
 {
@@ -16,7 +16,7 @@ final class InFlight
     private final boolean[] due;
     private final boolean[] held;
     private final RefusalCode[] refusals;
-    /** First and last of each run of sequences that this process has given, but for the present one. */
+    /** The first and last sequence of each contiguous run that this process has assigned, excluding the current run. */
     private final LongArrayList ownRuns = new LongArrayList();
     private int limit;
     private long nextSequence = 1;
@@ -26,8 +26,10 @@ final class InFlight
     private int dueCount;
 
     /**
-     * @param window places, a power of two.
-     * @param limit  how many of them may be used.
+     * Creates an empty window.
+     *
+     * @param window the number of slots, a power of two.
+     * @param limit  the number of slots that may be used.
      */
     InFlight(final int window, final int limit)
     {
@@ -40,7 +42,7 @@ final class InFlight
         refusals = new RefusalCode[window];
     }
 
-    /** Another node may grant less. */
+    /** Lowers the limit to the window that a node has granted. */
     void restrictTo(final int granted)
     {
         limit = Math.min(limit, granted);
@@ -85,13 +87,13 @@ final class InFlight
         return sequence >= oldestSequence && sequence < nextSequence && null != markets[index(sequence)];
     }
 
-    /** Whether an append of this number was ever made. */
+    /** Returns whether a sequence has been used, by this process or an earlier one. */
     boolean wasAdded(final long sequence)
     {
         return sequence > 0 && sequence < nextSequence;
     }
 
-    /** Whether this process has given that number, and not one before it. */
+    /** Returns whether this process assigned the sequence, as opposed to an earlier process with the same client id. */
     boolean isOwn(final long sequence)
     {
         boolean isOwn = sequence >= firstOfRun && sequence < nextSequence;
@@ -103,7 +105,7 @@ final class InFlight
         return isOwn;
     }
 
-    /** Sequences up to one were used before, by this client or an earlier process with its id; nothing is in flight. */
+    /** Skips the sequences that this client or an earlier process with its id has used. Nothing may be in flight. */
     void skip(final long highestUsedSequence)
     {
         assert 0 == count : "skipping to sequence " + highestUsedSequence + " with " + count + " appends in flight";
@@ -134,9 +136,9 @@ final class InFlight
     }
 
     /**
-     * An append must be sent again.
+     * Marks an append as due to be resent.
      *
-     * @param refusal why it was refused; NONE when it may have been appended.
+     * @param refusal the reason for the refusal, or {@code NONE} if the attempt may have been appended.
      */
     void due(final long sequence, final RefusalCode refusal)
     {
@@ -145,17 +147,17 @@ final class InFlight
         final int index = index(sequence);
         due[index] = true;
         dueCount++;
-        // Once in doubt, no later refusal tells that it is not there.
+        // Once an attempt is in doubt, a later refusal cannot prove that the append is not stored.
         refusals[index] = RefusalCode.NONE == refusals[index] ? RefusalCode.NONE : refusal;
     }
 
-    /** Whether an earlier attempt may have been appended. */
+    /** Returns whether an earlier attempt may have been appended. */
     boolean isInDoubt(final long sequence)
     {
         return RefusalCode.NONE == refusals[index(sequence)];
     }
 
-    /** Why the last attempt was refused, when no attempt is in doubt; else NONE. */
+    /** Returns the reason for the last refusal if the append is certainly not stored, and otherwise {@code NONE}. */
     RefusalCode refusal(final long sequence)
     {
         final RefusalCode refusal = refusals[index(sequence)];
@@ -163,7 +165,7 @@ final class InFlight
         return null == refusal || !isDue(sequence) ? RefusalCode.NONE : refusal;
     }
 
-    /** Both machines hold an append; true the first time. */
+    /** Records the early acknowledgement of an append. Returns true the first time. */
     boolean hold(final long sequence)
     {
         final boolean isNews = !held[index(sequence)];
@@ -206,7 +208,7 @@ final class InFlight
         }
     }
 
-    /** The oldest without an outcome; only when the count is not 0. */
+    /** Returns the oldest sequence without an outcome. Valid only if {@link #count} is not 0. */
     long oldest()
     {
         return oldestSequence;

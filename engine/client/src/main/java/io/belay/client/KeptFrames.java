@@ -4,8 +4,8 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Copies of the frames that await their outcome, so that they can be sent again: one behind the other in a ring, by
- * client sequence. Allocates nothing once it is made.
+ * A ring buffer with copies of the frames in flight, indexed by client sequence, from which they can be resent. Allocates nothing
+ * after construction.
  */
 final class KeptFrames
 {
@@ -17,8 +17,10 @@ final class KeptFrames
     private long tail;
 
     /**
-     * @param capacity in bytes.
-     * @param window   places for frames, a power of two.
+     * Creates an empty buffer.
+     *
+     * @param capacity the size of the ring in bytes.
+     * @param window   the maximum number of frames, a power of two.
      */
     KeptFrames(final int capacity, final int window)
     {
@@ -34,7 +36,7 @@ final class KeptFrames
         return capacity;
     }
 
-    /** Whether there is room for one more, while all from the oldest on are needed; 0 when none is. */
+    /** Returns whether a frame fits without overwriting {@code oldestSequence}, which is 0 if no frame is in flight. */
     boolean hasRoom(final int length, final long oldestSequence)
     {
         final long begin = begin(length);
@@ -68,7 +70,9 @@ final class KeptFrames
         return lengths[(int)sequence & mask];
     }
 
-    /** A frame is never split: where it does not fit in front of the ring's end it begins at the ring's beginning. */
+    /**
+     * Returns the position for the next frame. Frames are never split: one that does not fit before the end wraps to the start.
+     */
     private long begin(final int length)
     {
         final long toEnd = capacity - tail % capacity;

@@ -5,11 +5,40 @@ import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * One market, to append to. Of the client's thread.
+ * A handle for appending to one market, that is, to one replicated log. Obtain it from {@link BelayClient#market}. The handle
+ * follows the market's owner, stays valid until its client is closed, and need not be closed itself.
+ * <p>
+ * There are three ways to append:
+ * <ul>
+ * <li>{@link #append} copies the bytes and returns immediately. The result goes to the client's {@link OutcomeHandler}.</li>
+ * <li>{@link #claim} does the same, but lets the application encode directly into the transport's buffer.</li>
+ * <li>{@link #appendAndAwait} blocks until the outcome is known, and returns it.</li>
+ * </ul>
+ * <pre>{@code
+ * Market market = client.market("BTC-USD");
+ * long sequence;
+ * while (Market.TRY_LATER == (sequence = market.append(order, 0, order.capacity())))
+ * {
+ *     client.await(1_000_000);    // delivers outcomes, which frees the window, and finds a new owner
+ * }
+ * // A later poll passes an Outcome with clientSequence() == sequence to the outcome handler.
+ * }</pre>
+ * <p>
+ * Each append is identified by its <em>client sequence</em>. The client assigns these in increasing order, from one counter for
+ * all its markets. The counter starts at 1, or after the sequences that an earlier process with the same
+ * {@linkplain BelayClient.Context#clientId client id} has used. The <em>txid</em>, in contrast, is assigned by the owner and
+ * numbers the frames of all clients in one market.
+ * <p>
+ * Not thread-safe: a market shares the threading rules of its {@link BelayClient}, whose description also explains durability and
+ * failover.
  */
 public final class Market
 {
-    /** Nothing was appended: the window is full, or no node takes it now. Poll outcomes and try again. */
+    /**
+     * Returned instead of a client sequence when nothing was appended, and no outcome will follow. The window, the resend buffer
+     * or the stream is full, or the market currently has no owner that can accept the append. Call {@link BelayClient#poll} or
+     * {@link BelayClient#await}, then try again; without polling, the condition may never clear.
+     */
     public static final long TRY_LATER = -1;
 
     private final Appends appends;
@@ -38,20 +67,24 @@ public final class Market
         return backlog;
     }
 
-    /** The number of this process among those of its client here; 0 until an owner has given it. */
+    /**
+     * Returns the number that orders this process among those with the same client id in this market; 0 until one is assigned.
+     */
     long incarnation()
     {
         return incarnation;
     }
 
-    /** Who asks several nodes for its first number may get more than one: the last owner's is the highest. */
+    /** Records an assigned incarnation. Several nodes may each assign one, and the latest owner's is the highest. */
     void incarnation(final long given)
     {
         incarnation = Math.max(incarnation, given);
     }
 
     /**
-     * @return name of the market.
+     * Returns the market's name.
+     *
+     * @return the name that was passed to {@link BelayClient#market}.
      */
     public String name()
     {
@@ -59,7 +92,9 @@ public final class Market
     }
 
     /**
-     * @return id derived from the name.
+     * Returns the market's 64-bit id.
+     *
+     * @return the id, which is derived from the name and is the same in every process.
      */
     public long id()
     {
@@ -67,7 +102,9 @@ public final class Market
     }
 
     /**
-     * @return name of the node that owns the market now, as far as is known here; empty when it is not.
+     * Returns the name of the node that was last reported to own the market. During a failover this is still the old owner.
+     *
+     * @return the node's name; empty if the owner is unknown.
      */
     public String ownerName()
     {
@@ -75,14 +112,20 @@ public final class Market
     }
 
     /**
-     * Appends a copy of some bytes. Does not block; the outcome comes by {@link BelayClient#poll()}.
+     * Appends a frame without blocking or allocating. A returned sequence promises only that exactly one {@link Outcome} will be
+     * passed to the outcome handler during a later {@link BelayClient#poll()}; the frame is not durable before that. With
+     * {@link BelayClient.Context#batchAppends}, sending may be deferred until the next poll or flush. May be called from a
+     * handler.
      *
-     * @param buffer that holds them.
-     * @param offset where they begin.
-     * @param length how many, 0 to the node's maximum.
+     * @param buffer contains the frame's bytes. They are copied, so the buffer can be reused as soon as the call returns.
+     * @param offset the index of the first byte in the buffer.
+     * @param length the number of bytes, from 0 to {@link BelayClient#frameLengthMax()}.
      * @return the client sequence of the append, or {@link #TRY_LATER}.
-     * @throws IllegalArgumentException when they are longer than the node takes.
-     * @throws BelayException           when the client is closed or its node is gone.
+     * @throws IllegalArgumentException if the length is negative, or exceeds the maximum or the size of the resend buffer.
+     * @throws IllegalStateException if a claim is open on any market of this client.
+     * @throws BelayException if nothing was appended because the market has had no owner for the outcome timeout
+     *         ({@code NODE_LOST}), its owner is out of reach ({@code NOT_OWNER}), this client is fenced ({@code REPLACED}), or
+     *         the client is no longer {@linkplain BelayClient#isUsable usable}.
      */
     public long append(final DirectBuffer buffer, final int offset, final int length)
     {
@@ -98,22 +141,50 @@ public final class Market
     }
 
     /**
-     * Sends an append again whose outcome was UNKNOWN, or that an earlier process with the same client id has made.
-     * When the market holds it, it is answered with its first txid and not appended a second time
-     * ({@link Outcome#isRepeated()}); at another owner too, and after restarts of everything. Does not block; the
-     * outcome comes by {@link BelayClient#poll()}. What an earlier process left is sent again before anything new is
-     * appended, since new appends are numbered behind the highest sequence that is known here.
+     * Sends an append again under its original client sequence. Use this after an UNKNOWN outcome, or for an append of an earlier
+     * process with the same {@linkplain BelayClient.Context#clientId client id}. Does not block: the outcome is passed to the
+     * outcome handler during a later {@link BelayClient#poll()}.
      * <p>
-     * When this attempt is refused, the first one may still be stored: send it again by this method until it is DURABLE. As a
-     * new append it could be stored twice.
+     * Retries are idempotent. If the market already has the append, the outcome is DURABLE with the original txid and
+     * {@link Outcome#isRepeated()} is true. Otherwise the frame is appended. This also holds after a change of owner and after a
+     * restart of all nodes.
+     * <ul>
+     * <li><b>A REFUSED retry does not prove that the append is absent,</b> because the first attempt may have been stored. If the
+     *     {@linkplain RefusalCode reason is transient}, keep retrying, a few milliseconds apart, until the outcome is DURABLE. Do
+     *     not fall back to {@link #append}, which could store the frame twice.</li>
+     * <li><b>Retry before appending anything new.</b> A market's deduplication table covers only the last 2,048 appends of a
+     *     client, and at most 1,024 clients and 65,536 appends in total. Older retries are refused with
+     *     {@link RefusalCode#TOO_OLD} or {@link RefusalCode#CLIENT_FORGOTTEN}. After a restart, a new append could also be
+     *     assigned a sequence that the earlier process used for an append that never reached the node.</li>
+     * <li>To preserve the order of several appends, retry them in ascending sequence and wait for each outcome.</li>
+     * </ul>
+     * <pre>{@code
+     * // The outcome handler adds each outcome.copy() to the queue "outcomes". Nothing else is in flight.
+     * Outcome outcome;
+     * do
+     * {
+     *     while (Market.TRY_LATER == market.retry(sequence, order, 0, order.capacity()))
+     *     {
+     *         client.await(1_000_000);
+     *     }
+     *     while (null == (outcome = outcomes.poll()))
+     *     {
+     *         client.await(1_000_000);
+     *     }
+     *     LockSupport.parkNanos(outcome.isDurable() ? 0 : 5_000_000);
+     * }
+     * while (!outcome.isDurable() && System.nanoTime() - deadlineNs < 0);
+     * }</pre>
      *
-     * @param sequence of the first attempt.
-     * @param buffer   that holds the same bytes; with others it is refused, {@link RefusalCode#OTHER_CONTENT}.
-     * @param offset   where they begin.
-     * @param length   how many.
-     * @return the sequence, or {@link #TRY_LATER}.
-     * @throws IllegalArgumentException when it still awaits its outcome, or is longer than the node takes.
-     * @throws BelayException           when the client is closed or its node is gone.
+     * @param sequence the client sequence of the first attempt.
+     * @param buffer   contains the same bytes as the first attempt; different bytes are refused with
+     *                 {@link RefusalCode#OTHER_CONTENT}. The buffer can be reused as soon as the call returns.
+     * @param offset   the index of the first byte in the buffer.
+     * @param length   the number of bytes.
+     * @return {@code sequence}, or {@link #TRY_LATER}.
+     * @throws IllegalArgumentException if the sequence is less than 1 or still in flight, or the length is out of range.
+     * @throws IllegalStateException if a claim is open on any market of this client.
+     * @throws BelayException for the same reasons as {@link #append}.
      */
     public long retry(final long sequence, final DirectBuffer buffer, final int offset, final int length)
     {
@@ -129,14 +200,25 @@ public final class Market
     }
 
     /**
-     * Takes room for an append that is written in place: write {@code length} bytes to {@link #buffer()} at
-     * {@link #offset()}, then {@link #commit()} or {@link #abort()}. No other append may be made in between, with any
-     * market of the client.
+     * Reserves space for an append that the application encodes directly into the transport's buffer, which saves a copy. Does
+     * not block. Write exactly {@code length} bytes to {@link #buffer()} at {@link #offset()}, then promptly call
+     * {@link #commit()} or {@link #abort()}. A client has at most one open claim, and cannot append to any market while it is
+     * open.
+     * <pre>{@code
+     * while (Market.TRY_LATER == market.claim(2 * Long.BYTES))
+     * {
+     *     client.await(1_000_000);
+     * }
+     * market.buffer().putLong(market.offset(), price);
+     * market.buffer().putLong(market.offset() + Long.BYTES, quantity);
+     * market.commit();
+     * }</pre>
      *
-     * @param length of the bytes, at most {@link #claimLengthMax()}.
-     * @return the client sequence of the append once it is committed, or {@link #TRY_LATER}.
-     * @throws IllegalArgumentException when it is longer than can be claimed, or than the node takes.
-     * @throws BelayException           when the client is closed or its node is gone.
+     * @param length the frame's length in bytes, at most {@link #claimLengthMax()}.
+     * @return the client sequence that the append will have when it is committed, or {@link #TRY_LATER} if no claim was opened.
+     * @throws IllegalArgumentException if the length is negative, or exceeds the maximum or the size of the resend buffer.
+     * @throws IllegalStateException if a claim is already open on any market of this client.
+     * @throws BelayException for the same reasons as {@link #append}.
      */
     public long claim(final int length)
     {
@@ -153,7 +235,10 @@ public final class Market
     }
 
     /**
-     * @return longest append that can be claimed, in bytes.
+     * Returns the maximum length of a {@link #claim}, which must fit into one Aeron fragment. Use {@link #append} for longer
+     * frames.
+     *
+     * @return the length in bytes; about 1,300 for a {@linkplain BelayClient.Context#remote remote} client.
      */
     public int claimLengthMax()
     {
@@ -161,7 +246,11 @@ public final class Market
     }
 
     /**
-     * @return where to write a claimed append.
+     * Returns the buffer of the open claim. The buffer belongs to the transport: write only the claimed range, and do not access
+     * it after {@link #commit()} or {@link #abort()}.
+     *
+     * @return the buffer in which the claimed range starts at {@link #offset()}.
+     * @throws IllegalStateException if no claim is open.
      */
     public MutableDirectBuffer buffer()
     {
@@ -169,7 +258,10 @@ public final class Market
     }
 
     /**
-     * @return where in {@link #buffer()} the claimed bytes begin.
+     * Returns where the claimed range starts.
+     *
+     * @return an index into {@link #buffer()}, valid for the open claim only.
+     * @throws IllegalStateException if no claim is open.
      */
     public int offset()
     {
@@ -177,10 +269,11 @@ public final class Market
     }
 
     /**
-     * Sends a claimed append.
+     * Sends the claimed append. Does not block, and does not make the frame durable: the outcome is delivered as for
+     * {@link #append}.
      *
-     * @throws IllegalStateException when nothing is claimed here.
-     * @throws BelayException        when the node or the driver is gone: nothing was appended.
+     * @throws IllegalStateException if no claim is open on this market.
+     * @throws BelayException with the code {@code NODE_LOST} if the stream to the node was lost. Nothing was appended.
      */
     public void commit()
     {
@@ -196,7 +289,12 @@ public final class Market
         }
     }
 
-    /** Gives up a claimed append; its client sequence is used by the next one. */
+    /**
+     * Cancels the open claim without blocking. Nothing is appended, no outcome follows, and the next append reuses the sequence.
+     *
+     * @throws IllegalStateException if no claim is open on this market.
+     * @throws BelayException with the code {@code NODE_LOST} if the stream to the node was lost.
+     */
     public void abort()
     {
         final boolean isOutermost = guard.enter();
@@ -212,23 +310,30 @@ public final class Market
     }
 
     /**
-     * Appends and waits for the outcome. Outcomes of other appends are handed to the client's handler meanwhile.
+     * Appends a frame and blocks until its outcome is known. The outcome is returned, and is not passed to the outcome handler.
+     * The outcomes of other appends are passed to the handler during the call. Allocates.
      * <p>
-     * Within the client's outcome timeout it tries again while there is no room or no quorum, since what was refused
-     * was not appended; between two tries the thread is parked, at first for 100 microseconds, then for twice as long
-     * each time up to 50 milliseconds. After that it answers the last refusal, with WINDOW_FULL when nothing could be
-     * sent. Any other refusal is answered at once. It waits for an append that was sent as long again, so it takes
-     * twice the timeout at the most. Must not be called by an outcome handler.
+     * Until the {@linkplain BelayClient.Context#outcomeTimeoutNs outcome timeout} expires, this method tries again after back
+     * pressure, a {@linkplain RefusalCode transient refusal} or a change of owner. It needs no resend buffer for this, and never
+     * stores the frame twice. Between attempts the thread parks, initially for 100 microseconds, doubling up to 50 milliseconds.
+     * A permanent refusal ends the call immediately. The last attempt may itself wait for the outcome timeout, so the call takes
+     * at most twice that time.
      * <p>
-     * An interrupt, or a close by another thread, ends the wait. An append that was sent is then UNKNOWN: {@link #retry} it.
+     * If no attempt becomes durable, the result is UNKNOWN if any attempt may have been appended, and otherwise the last refusal.
+     * If nothing could be sent at all, the result is REFUSED with {@link RefusalCode#WINDOW_FULL} or
+     * {@link RefusalCode#NO_QUORUM}, and its client sequence is 0. Resolve an UNKNOWN outcome with {@link #retry}, not by calling
+     * this method again.
+     * <p>
+     * An interrupt, or a close by another thread, ends the wait. An append that was already sent is then UNKNOWN.
      *
-     * @param buffer that holds the bytes.
-     * @param offset where they begin.
-     * @param length how many.
-     * @return how it ended; the caller's own copy.
-     * @throws IllegalArgumentException when they are longer than the node takes.
-     * @throws BelayException           when the client is closed, its node is gone or the thread is interrupted before
-     *                                  it was sent.
+     * @param buffer contains the frame's bytes. They must not change until the call returns; the client does not retain the
+     *               buffer.
+     * @param offset the index of the first byte in the buffer.
+     * @param length the number of bytes, from 0 to {@link BelayClient#frameLengthMax()}.
+     * @return the outcome, as a copy that the caller may keep.
+     * @throws IllegalArgumentException if the length is negative, or exceeds the maximum or the size of the resend buffer.
+     * @throws IllegalStateException if called from a handler, or if a claim is open.
+     * @throws BelayException if nothing was sent, for the same reasons as {@link #append} or because the thread is interrupted.
      */
     public Outcome appendAndAwait(final DirectBuffer buffer, final int offset, final int length)
     {

@@ -7,10 +7,30 @@ import io.belay.transport.NodeCounter;
 import io.belay.wire.MarketId;
 
 /**
- * What an operator asks of a client's node: to change who keeps a market. All calls block until the change has ended.
+ * Administrative commands that change a market's owner or standby, like {@code belay promote}, {@code belay handover} and
+ * {@code belay assign}. Obtain an instance from {@link BelayClient#operator()}.
  * <p>
- * The node logs the user and process id of the caller. If it has {@code belay.operators.group} set and this process is not in
- * that group, every call returns {@link Change.Ending#REFUSED}.
+ * Commands go to the node to which the client {@linkplain BelayClient.Context#node connected}, called <em>this node</em> below.
+ * They do not follow a market's owner, and a node on another machine refuses them.
+ * <pre>{@code
+ * // Move BTC-USD from its owner, alpha, to its standby, beta.
+ * BelayClient.Context context = new BelayClient.Context().aeronDirectoryName("/dev/shm/belay").node("alpha");
+ * try (BelayClient client = BelayClient.connect(context))
+ * {
+ *     Change change = client.operator().handOver("BTC-USD", "beta", TimeUnit.SECONDS.toNanos(30));
+ *     System.out.println(change.isDone() ? "the owner is " + change.owner() : change.ending() + ": " + change.text());
+ * }
+ * }</pre>
+ * <p>
+ * Every method blocks until the change has finished or the timeout expires, and delivers the outcomes of appends meanwhile. A
+ * refusal or failure is returned as a {@link Change}. A timeout or an interrupt throws, but does not cancel a command that was
+ * already sent, so check {@code belay status} before repeating it.
+ * <p>
+ * The node logs the user and process id of the caller. If {@code belay.operators.group} is set on the node and this process is
+ * not in that group, every call returns {@link Change.Ending#REFUSED}.
+ * <p>
+ * Not thread-safe: an operator shares the threading rules of its {@link BelayClient}. Calling a method from a handler throws an
+ * {@link IllegalStateException}, and an invalid market name throws an {@link IllegalArgumentException}.
  */
 public final class Operator
 {
@@ -22,15 +42,17 @@ public final class Operator
     }
 
     /**
-     * Makes the node the owner of a market. When the present owner answers, it hands the market over and
-     * nothing is lost. When it is silent, the node becomes the owner alone, with W=1, if it holds the right to; a
-     * standby that comes back is brought up and counted again by itself.
+     * Makes this node the owner of a market. If the current owner responds, it hands the market over without loss. If the owner
+     * is unresponsive, this node takes over and runs degraded, at W=1, provided that it has the degraded-mode permission or the
+     * caller accepts loss. When the other node returns, it catches up and the market returns to W=2 automatically.
      *
-     * @param market         by name.
-     * @param isLossAccepted whether to go on although acknowledged appends may be lost; written into the journal.
-     * @param timeoutNs      to wait for the end; the change goes on when it is over.
-     * @return how it ended.
-     * @throws BelayException with TIMEOUT, or because the client is closed or its node is gone.
+     * @param market         the market's name.
+     * @param isLossAccepted true to take over even though acknowledged appends may be lost. The decision is recorded in the
+     *                       journal.
+     * @param timeoutNs      the maximum time to wait, in nanoseconds. The change continues after a timeout.
+     * @return the result of the command.
+     * @throws BelayException with the code {@code TIMEOUT} or {@code INTERRUPTED}, or if the client is closed or this node is
+     *         lost.
      */
     public Change promote(final String market, final boolean isLossAccepted, final long timeoutNs)
     {
@@ -38,13 +60,14 @@ public final class Operator
     }
 
     /**
-     * Makes the node the owner of all markets of another node, as {@link #promote} does for one.
+     * Makes this node the owner of all markets of another node, as {@link #promote} does for one market.
      *
-     * @param owner          the node that owns them now, by name.
-     * @param isLossAccepted whether to go on although acknowledged appends may be lost.
-     * @param timeoutNs      to wait for the end of all.
-     * @return how they ended; done when all were.
-     * @throws BelayException with TIMEOUT, or because the client is closed or its node is gone.
+     * @param owner          the name of the node that currently owns the markets.
+     * @param isLossAccepted true to take over even though acknowledged appends may be lost.
+     * @param timeoutNs      the maximum time to wait for all markets, in nanoseconds. The changes continue after a timeout.
+     * @return the combined result, which is {@code DONE} only if every market was taken over.
+     * @throws BelayException with the code {@code TIMEOUT} or {@code INTERRUPTED}, or if the client is closed or this node is
+     *         lost.
      */
     public Change promoteAllOf(final String owner, final boolean isLossAccepted, final long timeoutNs)
     {
@@ -52,13 +75,14 @@ public final class Operator
     }
 
     /**
-     * Hands a market that the node owns over to its standby: nothing is lost, appends wait.
+     * Hands a market that this node owns over to its standby. Appends pause briefly, and nothing is lost.
      *
-     * @param market    by name.
-     * @param node      the standby, by name.
-     * @param timeoutNs to wait for the end; the change goes on when it is over.
-     * @return how it ended.
-     * @throws BelayException with TIMEOUT, or because the client is closed or its node is gone.
+     * @param market    the market's name.
+     * @param node      the name of the market's standby.
+     * @param timeoutNs the maximum time to wait, in nanoseconds. The change continues after a timeout.
+     * @return the result of the command.
+     * @throws BelayException with the code {@code TIMEOUT} or {@code INTERRUPTED}, or if the client is closed or this node is
+     *         lost.
      */
     public Change handOver(final String market, final String node, final long timeoutNs)
     {
@@ -66,18 +90,20 @@ public final class Operator
     }
 
     /**
-     * Gives a market that the node owns another standby. The old one must accept that it is none any more,
-     * for it may hold the right to go on alone. Ends when the new one holds all.
+     * Replaces the standby of a market that this node owns. The old standby must first acknowledge its removal, because it may
+     * have the permission to take over at W=1. The command completes when the new standby has caught up.
      *
-     * @param market         by name.
-     * @param standby        the new standby, by name; empty for none, so that the market goes on with W=1.
-     * @param isLossAccepted whether the new standby shall drop what only it holds, though that may have been
-     *                       acknowledged: the history of an owner that went on while another one was promoted.
-     * @param isVouched      whether the caller vouches that the disk of the old standby, which cannot be asked, is
-     *                       wiped; written into the journal.
-     * @param timeoutNs      to wait for the end; the change goes on when it is over.
-     * @return how it ended.
-     * @throws BelayException with TIMEOUT, or because the client is closed or its node is gone.
+     * @param market         the market's name.
+     * @param standby        the name of the new standby; empty for none, in which case the market runs at W=1.
+     * @param isLossAccepted true to make the new standby discard the entries that only it has, even if they were acknowledged.
+     *                       This is needed if the logs have diverged because that node continued as owner while another was
+     *                       promoted.
+     * @param isVouched      true if the old standby is unreachable and the caller confirms that its disk has been wiped. The
+     *                       confirmation is recorded in the journal.
+     * @param timeoutNs      the maximum time to wait, in nanoseconds. The change continues after a timeout.
+     * @return the result of the command.
+     * @throws BelayException with the code {@code TIMEOUT} or {@code INTERRUPTED}, or if the client is closed or this node is
+     *         lost.
      */
     public Change assign(
         final String market,

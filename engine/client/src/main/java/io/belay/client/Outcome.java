@@ -1,11 +1,16 @@
 package io.belay.client;
 
 /**
- * How one append ended.
+ * The result of one append: {@linkplain OutcomeKind DURABLE, REFUSED or UNKNOWN}. Match it to its append by
+ * {@link #clientSequence()}, since outcomes do not always arrive in the order of the appends. {@link #txid()}, {@link #epoch()}
+ * and {@link #hlc()} are meaningful only for a durable outcome.
  * <p>
- * What a handler is given is used again for the next outcome: keep a {@link #copy}. Of the client's thread; a copy may
- * be read by any. Times are of {@link System#nanoTime()}, which is the same clock in all processes of a machine; 0
- * where a stage was not reached. Those of an owner on another machine are translated, as if both ways had taken equally long.
+ * The instance passed to an {@link OutcomeHandler} is reused, and is valid only during that call. Use {@link #copy} to keep it. A
+ * copy never changes, and can be passed to other threads.
+ * <p>
+ * The methods whose names end in {@code TimeNs} return {@link System#nanoTime()} values, which are comparable between the
+ * processes of one machine, or 0 for a stage that was not reached. The times of an owner on another machine are translated to the
+ * local clock, assuming equal network delay in both directions.
  */
 public final class Outcome
 {
@@ -50,7 +55,7 @@ public final class Outcome
         return times(0, 0, 0, 0, 0);
     }
 
-    /** An attempt was refused, but an earlier one may have been appended. */
+    /** Turns a refusal into UNKNOWN, because an earlier attempt may have been appended. The refusal code is kept. */
     void doubt()
     {
         kind = OutcomeKind.UNKNOWN;
@@ -85,7 +90,7 @@ public final class Outcome
         return this;
     }
 
-    /** The owner's are of another clock: what it took itself lies in the middle of the time that the client has waited. */
+    /** Translates a remote owner's times to the local clock, by centring its processing time within the client's round trip. */
     void translateTimes()
     {
         final long onTheWayNs = receiveTimeNs - appendTimeNs - (outcomeTimeNs - ownerTimeNs);
@@ -99,7 +104,9 @@ public final class Outcome
     }
 
     /**
-     * @return a copy that stays as it is.
+     * Copies this outcome, so that it can be used after the handler returns.
+     *
+     * @return a new instance that the client never modifies.
      */
     public Outcome copy()
     {
@@ -111,7 +118,9 @@ public final class Outcome
     }
 
     /**
-     * @return market of the append.
+     * Returns the market of the append.
+     *
+     * @return the market, which remains subject to its client's threading rules.
      */
     public Market market()
     {
@@ -119,7 +128,10 @@ public final class Outcome
     }
 
     /**
-     * @return the number that the append was given.
+     * Returns the client sequence that identifies the append, and that {@link Market#retry} needs.
+     *
+     * @return the value that {@link Market#append} or {@link Market#claim} returned; 0 if {@link Market#appendAndAwait} could not
+     *         send anything.
      */
     public long clientSequence()
     {
@@ -127,8 +139,10 @@ public final class Outcome
     }
 
     /**
-     * @return whether it was appended by an earlier attempt, and not again. Its timestamp may then be 0: an owner keeps
-     *         that no longer than until it has answered.
+     * Returns whether a retry was deduplicated. In that case {@link #hlc()} may be 0, because an owner forgets a frame's
+     * timestamp once it has sent the first outcome.
+     *
+     * @return true if an earlier attempt had already appended the frame.
      */
     public boolean isRepeated()
     {
@@ -136,7 +150,9 @@ public final class Outcome
     }
 
     /**
-     * @return which of the three ends.
+     * Returns whether the append is durable, refused or unknown.
+     *
+     * @return the kind of outcome, never null.
      */
     public OutcomeKind kind()
     {
@@ -144,7 +160,9 @@ public final class Outcome
     }
 
     /**
-     * @return whether it is on W disks.
+     * Returns whether the frame is fsynced on {@link #w()} replicas, which is only one while the market runs degraded.
+     *
+     * @return true if the kind is {@link OutcomeKind#DURABLE}.
      */
     public boolean isDurable()
     {
@@ -152,7 +170,9 @@ public final class Outcome
     }
 
     /**
-     * @return whether this attempt was not appended.
+     * Returns whether this attempt was certainly not appended. After a {@link Market#retry}, an earlier attempt may have been.
+     *
+     * @return true if the kind is {@link OutcomeKind#REFUSED}.
      */
     public boolean isRefused()
     {
@@ -160,7 +180,9 @@ public final class Outcome
     }
 
     /**
-     * @return whether it may be appended or not.
+     * Returns whether the frame may or may not have been appended. {@link Market#retry} resolves this.
+     *
+     * @return true if the kind is {@link OutcomeKind#UNKNOWN}.
      */
     public boolean isUnknown()
     {
@@ -168,7 +190,10 @@ public final class Outcome
     }
 
     /**
-     * @return why it was refused; NONE when it was not.
+     * Returns the reason for a refusal. An UNKNOWN outcome can also have a code, for example if a resend was refused while an
+     * earlier attempt is in doubt.
+     *
+     * @return the reason, or {@link RefusalCode#NONE}.
      */
     public RefusalCode code()
     {
@@ -176,7 +201,9 @@ public final class Outcome
     }
 
     /**
-     * @return on how many disks it is; 0 when it is not durable.
+     * Returns W, the number of replicas that had to fsync the frame before it was acknowledged.
+     *
+     * @return 2 normally; 1 while the market runs degraded, as after a failover; 0 if the append is not durable.
      */
     public int w()
     {
@@ -184,7 +211,10 @@ public final class Outcome
     }
 
     /**
-     * @return epoch in which it was numbered.
+     * Returns the epoch in which the frame was assigned its txid. An epoch identifies one term of one owner, and increases with
+     * every change or restart of the owner.
+     *
+     * @return the epoch: a counter in the high 48 bits, and a node id in the low 16 bits.
      */
     public long epoch()
     {
@@ -192,7 +222,9 @@ public final class Outcome
     }
 
     /**
-     * @return its number in the market.
+     * Returns the frame's number in its market. Txids start at 1, have no gaps, and are the same on every node.
+     *
+     * @return the txid.
      */
     public long txid()
     {
@@ -200,8 +232,10 @@ public final class Outcome
     }
 
     /**
-     * @return its hybrid logical timestamp: 48 bits of Unix milliseconds, 16 bits of a counter. It always rises; so after a
-     *         change of owner it runs some seconds ahead of the clock, until that has caught up.
+     * Returns the frame's hybrid logical clock timestamp. Timestamps always increase within a market, so after a change of owner
+     * they may run a few seconds ahead of the wall clock until it catches up.
+     *
+     * @return milliseconds since the Unix epoch in the high 48 bits, and a counter in the low 16 bits.
      */
     public long hlc()
     {
@@ -209,7 +243,9 @@ public final class Outcome
     }
 
     /**
-     * @return when the client appended it.
+     * Returns when the application made the append.
+     *
+     * @return the time in nanoseconds.
      */
     public long appendTimeNs()
     {
@@ -217,7 +253,9 @@ public final class Outcome
     }
 
     /**
-     * @return when the owner took it.
+     * Returns when the owner received the append.
+     *
+     * @return the time in nanoseconds, or 0.
      */
     public long ownerTimeNs()
     {
@@ -225,7 +263,9 @@ public final class Outcome
     }
 
     /**
-     * @return when the owner had written it to its WAL stream.
+     * Returns when the owner had written the frame to its replication stream.
+     *
+     * @return the time in nanoseconds, or 0.
      */
     public long walTimeNs()
     {
@@ -233,7 +273,9 @@ public final class Outcome
     }
 
     /**
-     * @return when the owner heard that its own journal had it on disk.
+     * Returns when the owner learned that its local journal had fsynced the frame.
+     *
+     * @return the time in nanoseconds, or 0.
      */
     public long journalTimeNs()
     {
@@ -241,7 +283,9 @@ public final class Outcome
     }
 
     /**
-     * @return when the owner heard that the standby had it on disk.
+     * Returns when the owner learned that the standby had fsynced the frame.
+     *
+     * @return the time in nanoseconds; 0 at W=1.
      */
     public long standbyTimeNs()
     {
@@ -249,7 +293,9 @@ public final class Outcome
     }
 
     /**
-     * @return when the owner answered.
+     * Returns when the owner sent the outcome.
+     *
+     * @return the time in nanoseconds, or 0.
      */
     public long outcomeTimeNs()
     {
@@ -257,7 +303,9 @@ public final class Outcome
     }
 
     /**
-     * @return when the client took the answer.
+     * Returns when the client received the outcome, or generated it after a timeout or a lost connection.
+     *
+     * @return the time in nanoseconds.
      */
     public long receiveTimeNs()
     {

@@ -1,16 +1,23 @@
 package io.belay.client;
 
 /**
- * Is told how appends ended. Called during {@link BelayClient#poll()} and the blocking calls, on their thread.
+ * Receives the outcome of each append, exactly once. The handler runs on the calling thread during {@link BelayClient#poll()},
+ * {@link BelayClient#await}, the other blocking calls and {@link BelayClient#close}.
  * <p>
- * It may append. It must not poll, block or close the client. When it throws, the exception reaches the caller of poll;
- * that outcome counts as handed over, and those behind it wait for the next poll.
+ * The handler may append, claim and retry. It must not poll, make a blocking call on the client, or close the client; such calls
+ * throw an {@link IllegalStateException}. It should return quickly, because the client makes no progress meanwhile.
+ * <p>
+ * If the handler throws, the exception propagates from the call that polled. That outcome counts as delivered, and the remaining
+ * outcomes are delivered by the next poll. During {@code close}, the exception goes to the
+ * {@linkplain BelayClient.Context#errorHandler error handler} instead.
  */
 @FunctionalInterface
 public interface OutcomeHandler
 {
     /**
-     * @param outcome of one append, valid during the call only.
+     * Handles the outcome of one append.
+     *
+     * @param outcome the outcome, valid only during this call. Use {@link Outcome#copy()} to keep it.
      */
     void onOutcome(Outcome outcome);
 }

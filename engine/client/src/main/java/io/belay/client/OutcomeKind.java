@@ -1,18 +1,27 @@
 package io.belay.client;
 
 /**
- * How an append ended; there is no fourth way.
+ * The three possible results of an append.
  */
 public enum OutcomeKind
 {
-    /** It is on the disks of W replicas. */
+    /**
+     * The frame is committed: it is fsynced on W replicas. W is normally 2, but is 1 while the market runs degraded, as after a
+     * failover. See {@link Outcome#w()}.
+     */
     DURABLE,
-    /** This attempt was not appended. An earlier attempt with the same bytes may have been. */
+    /**
+     * This attempt was not appended; {@link Outcome#code()} gives the reason. If the attempt was a {@link Market#retry}, an
+     * earlier attempt may still have been appended.
+     */
     REFUSED,
-    /** It may be appended or not: no outcome came in time, or the node or driver was lost. */
+    /**
+     * The frame may or may not have been appended: the outcome timed out, the owner changed, the node or the media driver was
+     * lost, or the wait was cancelled. Use {@link Market#retry} to store the frame exactly once.
+     */
     UNKNOWN;
 
-    /** What a newer node says that this client cannot read is no promise, so it is UNKNOWN. */
+    /** Decodes a wire value. An unrecognised value from a newer node guarantees nothing, so it maps to {@link #UNKNOWN}. */
     static OutcomeKind of(final int wireValue)
     {
         return switch (wireValue)

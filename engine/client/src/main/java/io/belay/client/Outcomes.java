@@ -5,8 +5,8 @@ import io.belay.sbe.client.OutcomeDecoder;
 import org.agrona.ErrorHandler;
 
 /**
- * Hands over exactly one outcome for each append that was sent: the node's, or UNKNOWN when that does not come in time. Who has
- * asked for it hears before, once, that an append is held.
+ * Delivers exactly one outcome for each append that was sent: the node's, or a locally generated one after a timeout or a lost
+ * session. If the client has a {@link HeldHandler}, at most one early acknowledgement precedes the outcome.
  */
 final class Outcomes
 {
@@ -22,16 +22,18 @@ final class Outcomes
     private int delivered;
     private long awaitedSequence;
     private Outcome awaited;
-    /** The call that awaits an append may send it again, and its caller knows of one only. */
+    /** Suppresses duplicate early acknowledgements when a blocking append retries, since its caller made only one append. */
     private long heldAwaitedSequence;
     private long lateCount;
     private Throwable failure;
 
     /**
-     * @param context  with the handlers of the caller.
-     * @param inFlight what awaits its outcome.
-     * @param resends  that takes what the caller need not hear of; null when it hears of all.
-     * @param retries  that the caller has sent again itself.
+     * Creates a dispatcher.
+     *
+     * @param context  supplies the application's handlers.
+     * @param inFlight the appends that await their outcome.
+     * @param resends  intercepts the failures that it can resolve by resending; null without a resend buffer.
+     * @param retries  the application's explicit retries that await their outcome.
      */
     Outcomes(final BelayClient.Context context, final InFlight inFlight, final Resends resends, final Retries retries)
     {
@@ -48,10 +50,10 @@ final class Outcomes
     }
 
     /**
-     * Takes what a node says; false when it never was asked that.
+     * Processes an outcome from a node. Returns false if it matches no append of this client.
      *
-     * @param index    of the outcome in its range; 0 for a single one.
-     * @param isRemote whether its times are of another machine's clock.
+     * @param index    the index of the outcome in its range; 0 for a single outcome.
+     * @param isRemote whether the outcome's times come from another machine's clock.
      */
     boolean onOutcome(final OutcomeDecoder decoder, final int index, final boolean isRemote, final long nowNs)
     {
@@ -78,7 +80,7 @@ final class Outcomes
             take(decoder, index, inFlight.market(sequence), inFlight.appendTimeNs(sequence), isRemote, nowNs);
             if (outcome.isRefused() && inFlight.isInDoubt(sequence))
             {
-                outcome.doubt(); // This attempt was refused, but the caller knows of one append only.
+                outcome.doubt(); // This resend was refused, but an earlier attempt at the same append may be stored.
             }
 
             deliver(sequence);
@@ -87,7 +89,7 @@ final class Outcomes
         return true;
     }
 
-    /** Takes a node's word that both machines hold an append; false when it never was asked that. */
+    /** Processes an early acknowledgement from a node. Returns false if it matches no append of this client. */
     boolean onHeld(final HeldDecoder decoder, final long nowNs)
     {
         final long sequence = decoder.clientSequence();
@@ -147,11 +149,13 @@ final class Outcomes
         take(decoder, index, retry.market(), retry.timeNs(), isRemote, nowNs);
         if (outcome.isRefused() && RefusalCode.SEQUENCE_USED == outcome.code())
         {
-            outcome.doubt(); // Of two numbers that this process may have had, the node knows one.
+            // The first attempt may be stored: this process may have had two incarnations, and the node knows only one.
+            outcome.doubt();
         }
         else if (outcome.isDurable() && outcome.ownerTimeNs() - retry.timeNs() < 0)
         {
-            outcome.repeated(true); // The owner had the first attempt by then, and answers that one late.
+            // The owner received the append before the retry was sent, so this is the first attempt's late outcome.
+            outcome.repeated(true);
         }
 
         deliver(outcome.clientSequence());
@@ -190,10 +194,10 @@ final class Outcomes
     }
 
     /**
-     * Appends expire in the order in which they were made.
+     * Completes the appends that have timed out, oldest first.
      *
-     * @param nowNs     by the clock that stamped them.
-     * @param timeoutNs after which one without an outcome is UNKNOWN; 0 for all of them.
+     * @param nowNs     the current time, from the clock that stamped the appends.
+     * @param timeoutNs the age at which an append without an outcome expires; 0 to expire all.
      */
     void expire(final long nowNs, final long timeoutNs)
     {
@@ -213,7 +217,7 @@ final class Outcomes
         }
     }
 
-    /** Nobody will say more of what a node was sent that is gone. */
+    /** Completes the appends that were sent over a lost session, or schedules them for resending if there is a resend buffer. */
     void giveUp(final Session session, final long nowNs)
     {
         for (long sequence = inFlight.oldest(); sequence < inFlight.nextSequence() && null == failure; sequence++)
@@ -250,7 +254,7 @@ final class Outcomes
         deliver(sequence);
     }
 
-    /** Nobody will say more of the append awaited, unless it is sent again by itself. */
+    /** Abandons the awaited append after a change of owner, unless it is resent automatically. */
     void giveUpAwaited(final long nowNs)
     {
         if (null == resends)
@@ -259,7 +263,7 @@ final class Outcomes
         }
     }
 
-    /** Ends the awaited append now, as its timeout would. */
+    /** Completes the awaited append immediately, as if it had timed out. */
     void cancelAwaited(final long nowNs)
     {
         if (null == retries.get(awaitedSequence))
@@ -272,7 +276,7 @@ final class Outcomes
         }
     }
 
-    /** Ends all as UNKNOWN; a handler that throws does not keep the others from it. */
+    /** Completes every append as if it had timed out. An exception from the handler is reported, and does not stop the others. */
     void expireAll(final long nowNs, final ErrorHandler errorHandler)
     {
         do
@@ -287,20 +291,20 @@ final class Outcomes
         while (inFlight.count() + retries.count() > 0);
     }
 
-    /** From now on the outcome of this append is kept for {@link #awaited}, and no handler is called for it. */
+    /** Diverts the outcome of this sequence to {@link #awaited} instead of the handler; 0 diverts nothing. */
     void await(final long sequence)
     {
         awaitedSequence = sequence;
         awaited = null;
     }
 
-    /** The outcome awaited, or null while there is none. */
+    /** Returns the awaited outcome, or null if it has not arrived. */
     Outcome awaited()
     {
         return awaited;
     }
 
-    /** Whether a handler threw: then nothing more is handed over until that has reached the caller. */
+    /** Returns whether a handler has thrown. Delivery is suspended until the exception has been rethrown to the caller. */
     boolean hasFailed()
     {
         return null != failure;
@@ -320,7 +324,7 @@ final class Outcomes
         }
     }
 
-    /** How many were handed over since this was last asked. */
+    /** Returns the number of deliveries since the previous call. */
     int takeDelivered()
     {
         final int count = delivered;
@@ -335,8 +339,8 @@ final class Outcomes
     }
 
     /**
-     * The place is free before the handler is called, so that it can append the next one. Hence an outcome is handed
-     * over once, also when the handler throws.
+     * Delivers the current outcome. The append's slot is freed before the handler runs, so that the handler can append again, and
+     * so that the outcome is not redelivered if the handler throws.
      */
     private void deliver(final long sequence)
     {
@@ -356,7 +360,8 @@ final class Outcomes
         }
 
         delivered++;
-        if (sequence == awaitedSequence && null == failure) // Else the call that awaits it ends with that failure.
+        // After a failure the blocking call throws, so the outcome goes to the handler.
+        if (sequence == awaitedSequence && null == failure)
         {
             awaited = outcome.copy();
             return;

@@ -8,13 +8,13 @@ import java.util.function.Predicate;
 import org.agrona.collections.Long2ObjectHashMap;
 
 /**
- * Knows which node owns which market of a client. Where that is not known, or in doubt, it asks all nodes that can be reached
- * again and again until one says that it does.
+ * Tracks which node owns each market of a client. While an owner is unknown or unresponsive, this class repeatedly queries all
+ * reachable nodes until one claims the market.
  */
 final class Owners
 {
     private static final long ASK_INTERVAL_NS = 5_000_000;
-    /** With a thousand markets a node is not asked more often than ten thousand times a second. */
+    /** Added to the query interval for each market, which limits a node to 10,000 queries per second with 1,000 markets. */
     private static final long QUESTION_NS = 100_000;
     private static final long DOUBT_INTERVAL_NS = 100_000_000;
     private static final long PREPARE_NS = 100_000_000;
@@ -36,9 +36,11 @@ final class Owners
     private long lastSoughtNs;
 
     /**
-     * @param timeoutNs after which a market without an owner is an error.
-     * @param silenceNs after which a node that was asked is taken for dead.
-     * @param sessions  with the nodes.
+     * Creates a locator without markets.
+     *
+     * @param timeoutNs how long a market may have no owner before its appends throw.
+     * @param silenceNs how long a queried node may be unresponsive before it is considered dead.
+     * @param sessions  the client's sessions with nodes.
      */
     Owners(final long timeoutNs, final long silenceNs, final Sessions sessions)
     {
@@ -47,7 +49,7 @@ final class Owners
         this.sessions = sessions;
     }
 
-    /** The first node has taken the client: from now on another one is looked for when it is lost. */
+    /** Enables discovery, once the first node has granted a session. */
     void begin(final long timeNs)
     {
         isSettled = true;
@@ -72,7 +74,7 @@ final class Owners
         sought.remove(market);
     }
 
-    /** The node that owns a market as far as is known, else the one that the client was told to connect to. */
+    /** Returns the session with the market's owner, or with the home node if the owner is unknown. */
     Session ownerOf(final long marketId)
     {
         final Market market = markets.get(marketId);
@@ -86,13 +88,13 @@ final class Owners
         return isSettled && (isPreparing || !sought.isEmpty() || sessions.isAnyBesideHome() || !sessions.home().isOpen());
     }
 
-    /** Whether no node could be asked for so long that there is none. */
+    /** Returns whether no node has been reachable for the whole timeout. */
     boolean isAlone(final long timeNs)
     {
         return isSeeking() && timeNs - lastOpenNs >= timeoutNs;
     }
 
-    /** A session has ended, and with it all that the node owned. */
+    /** Starts discovery for every market whose owner's session has ended. */
     void loseAll(final Session session, final long timeNs)
     {
         lastOpenNs = session.isGranted() ? timeNs : lastOpenNs;
@@ -105,7 +107,7 @@ final class Owners
         }
     }
 
-    /** The market's node does not own it any more, or is gone. */
+    /** Starts discovery for a market whose owner has given it up or disconnected. */
     void lose(final Market market, final long timeNs)
     {
         market.whereabouts().lose(timeNs);
@@ -113,7 +115,7 @@ final class Owners
         nextAskNs = timeNs;
     }
 
-    /** A node is silent: it may be dead, and another one own its markets by now. */
+    /** Starts probing an unresponsive node, which may have died and lost its markets to another node. Rate limited. */
     void doubt(final Session session, final long timeNs)
     {
         if (null == session || timeNs - nextDoubtNs < 0)
@@ -140,22 +142,22 @@ final class Owners
         }
     }
 
-    /** One more node can be asked. */
+    /** Makes the next query due immediately, because another node has become available. */
     void askNow(final long timeNs)
     {
         nextAskNs = timeNs;
     }
 
-    /** An owner is about to hand a market over: what its successor needs to know is told before appends wait for it. */
+    /** Connects to the other nodes ahead of an announced hand-over, so that appends need not wait for the new session. */
     private void prepare(final long timeNs)
     {
         isPreparing = true;
         preparedNs = timeNs + PREPARE_NS;
-        lastSoughtNs = timeNs; // So long it stays connected at least.
+        lastSoughtNs = timeNs; // Keeps the additional sessions open for at least one more timeout.
         nextAskNs = timeNs;
     }
 
-    /** Goes on looking. */
+    /** Runs one round of discovery, if one is due. */
     void step(final long timeNs)
     {
         if (!isSeeking() || timeNs - nextAskNs < 0)
@@ -183,11 +185,13 @@ final class Owners
         }
         else if (timeNs - lastSoughtNs >= timeoutNs)
         {
-            sessions.leave(isOwner); // Whoever owns nothing of the client's owes it no outcome any more.
+            sessions.leave(isOwner); // A node that owns none of the client's markets has no outcomes pending by this time.
         }
     }
 
-    /** Whoever is silent for that long is dead, or as good as dead: what it is sent would end UNKNOWN. It is asked on. */
+    /**
+     * Drops an owner that has been unresponsive for too long, since appends sent to it would be UNKNOWN. Queries to it continue.
+     */
     private void loseWhenSilent(final Market market)
     {
         final Session session = market.whereabouts().session();
@@ -224,7 +228,7 @@ final class Owners
         return false;
     }
 
-    /** A silent node is asked alone at first: mostly it is only slow. */
+    /** Queries one node. An unresponsive owner is at first the only node queried, because it is usually just slow. */
     private void ask(final Session session)
     {
         if (!session.mayBeAsked(nowNs, DOUBT_INTERVAL_NS))
@@ -261,7 +265,7 @@ final class Owners
         return false;
     }
 
-    /** Throws when nobody on this machine can take appends to a market. */
+    /** Throws if discovery has failed for the market. */
     void requireOwner(final Market market, final long timeNs)
     {
         nowNs = timeNs;
@@ -272,7 +276,7 @@ final class Owners
         }
     }
 
-    /** Says so when nobody on this machine can take appends to a market. */
+    /** Records an error for the market if its owner is out of reach, or if no owner was found within the timeout. */
     private void judge(final Market market)
     {
         final Whereabouts place = market.whereabouts();
@@ -282,7 +286,7 @@ final class Owners
             return;
         }
 
-        // A market whose owner died here is waited for: it is not elsewhere.
+        // An owner that was reachable before may restart, so wait for it instead of reporting it as out of reach.
         if (!owner.isEmpty() && !sessions.wasHere(owner) && !sessions.isHere(owner))
         {
             place.despair(BelayException.Code.NOT_OWNER, elsewhere(market.name(), owner, sessions.isRemote()));
@@ -313,9 +317,9 @@ final class Owners
     }
 
     /**
-     * A node says whether it owns a market.
+     * Processes a node's response to a query for a market's owner.
      *
-     * @return whether the market is owned by another node than before, as far as was known.
+     * @return true if the market's known owner has changed.
      */
     boolean onMarketOpened(
         final Session session, final RefusalCode code, final Market market, final long epoch, final String ownerName,

@@ -1,55 +1,72 @@
 package io.belay.client;
 
 /**
- * Why something was refused.
+ * The reason why a node refused an append or another request; see {@link Outcome#code()}.
+ * <p>
+ * The codes marked <em>transient</em> mean that the same append may succeed a moment later, possibly on another node.
+ * {@link Market#appendAndAwait} and a client with a {@linkplain BelayClient.Context#resendBufferLength resend buffer} try again
+ * automatically after these. They treat all other codes as permanent.
  */
 public enum RefusalCode
 {
-    /** Nothing was refused. */
+    /** No refusal occurred. */
     NONE(0),
-    /** No market of that name or id at this node. */
+    /** The node has no market with that name or id. */
     UNKNOWN_MARKET(1),
-    /** Another node owns the market. */
+    /** The node does not own the market. Transient: the client looks for the new owner while it is polled. */
     NOT_OWNER(2),
-    /** The frame exceeds {@code belay.frame.length.max} of the node. */
+    /** The frame is longer than the node's {@code belay.frame.length.max} allows. */
     FRAME_TOO_LONG(3),
-    /** Too many appends of this client are in flight. */
+    /** The client has too many appends in flight. Transient. */
     WINDOW_FULL(4),
-    /** Fewer than W replicas are connected now. */
+    /**
+     * Fewer than W replicas are available, for example because the standby is down and the market may not run degraded.
+     * Transient.
+     */
     NO_QUORUM(5),
-    /** The owner's journal cannot store: disk full, or a failed force. */
+    /** The owner's journal cannot store entries, because its disk is full or stalled, or an fsync has failed. Transient. */
     JOURNAL_UNAVAILABLE(6),
-    /** The node could not read the request. */
+    /** The request was malformed or inconsistent. */
     BAD_REQUEST(7),
-    /** The node does not know the session. */
+    /** The node does not recognise the client's session. */
     UNKNOWN_SESSION(8),
-    /** The node does not speak this client's version. */
+    /** The node does not support this client's protocol version. Upgrade the node. */
     UNSUPPORTED_VERSION(9),
-    /** The node is stopping. */
+    /** The node is shutting down. Transient. */
     CLOSING(10),
-    /** The node serves as many clients as it can. */
+    /** The node has reached its limit of client sessions. */
     SESSIONS_EXHAUSTED(11),
-    /** The sequence lies below what the market remembers of this client: it may have been appended once. */
+    /**
+     * The sequence is older than the market's deduplication table reaches. The frame may have been appended; only reading the
+     * market can tell.
+     */
     TOO_OLD(12),
-    /** The sequence was appended before with other bytes: two processes use one client id. */
+    /** The sequence was already appended with different bytes. Either the retry differs, or two processes share a client id. */
     OTHER_CONTENT(13),
-    /** The owner's clock has reached its ceiling and cannot renew it now. */
+    /** The owner's clock has reached the committed upper bound for timestamps, and the bound cannot be renewed yet. Transient. */
     CLOCK_CEILING(14),
     /**
-     * A later process with this client id has taken the place of this one. REFUSED: it has appended to the market. UNKNOWN:
-     * it has sent the same append, and hears what becomes of it.
+     * A later process with the same client id has fenced this one. With REFUSED, that process has appended to the market. With
+     * UNKNOWN, it has sent the same append and receives the outcome.
      */
     CLIENT_REPLACED(15),
-    /** The market remembers nothing of this client, though it may have appended. */
+    /**
+     * The market's deduplication table no longer contains this client id, although the client may have appended before. Connect
+     * with a new client id.
+     */
     CLIENT_FORGOTTEN(16),
-    /** An earlier append of this client was refused, and this one would have overtaken it; or a later one was taken already. */
+    /**
+     * The append is out of order: it would have overtaken an earlier append of this client that was refused, or a later append
+     * has already been accepted. Transient: send the appends again in order.
+     */
     OUT_OF_TURN(17),
     /**
-     * An earlier process with this client id has used the sequence, after this one was told what was used. REFUSED: append it
-     * anew. UNKNOWN: it was in doubt, and sending it again cannot tell more.
+     * An earlier process with the same client id used the sequence after this client had learned which sequences were in use.
+     * With REFUSED, append the frame again as a new append; {@link Market#appendAndAwait} does so automatically, but the resend
+     * buffer does not. With UNKNOWN, an earlier attempt is in doubt, and retrying cannot resolve it.
      */
     SEQUENCE_USED(18),
-    /** A reason which this client is too old to know. */
+    /** A newer node sent a code that this version of the client does not know. */
     UNRECOGNIZED(-1);
 
     private static final RefusalCode[] BY_WIRE_VALUE = new RefusalCode[19];
@@ -72,7 +89,7 @@ public enum RefusalCode
         this.wireValue = wireValue;
     }
 
-    /** Whether the same append may be taken a moment later, here or by another node. */
+    /** Returns whether the same append may be accepted a moment later, by this node or another. */
     boolean isPassing()
     {
         return switch (this)

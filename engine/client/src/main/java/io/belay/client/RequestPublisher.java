@@ -19,15 +19,15 @@ import org.agrona.ExpandableArrayBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * Encodes what a client sends to its node. False is back pressure: nothing was sent. The staging buffer grows to the
- * longest frame that was too long to be claimed, and then stays.
+ * Encodes and sends a client's requests to one node. Methods return false on back pressure, in which case nothing was sent. The
+ * staging buffer grows to the longest frame that was too long to claim, and never shrinks.
  */
 final class RequestPublisher
 {
-    /** In place of the time of sending: this process sends again what it has made itself, in whatever order. */
+    /** Sent instead of the send time to mark a retry, in any order, of an append that this same process made. */
     static final long OWN_AGAIN = -1;
 
-    /** Where the bytes of an append begin. */
+    /** The offset of the payload in an encoded append. */
     static final int APPEND_BYTES_OFFSET =
         MessageHeaderEncoder.ENCODED_LENGTH + AppendEncoder.BLOCK_LENGTH + AppendEncoder.bytesHeaderLength();
 
@@ -91,7 +91,7 @@ final class RequestPublisher
         return offer(open.limit());
     }
 
-    /** Asks a node of another machine, which must be told where to answer. */
+    /** Requests a session from a node on another machine, which needs an endpoint for its responses. */
     boolean openRemoteSession(
         final long correlationId,
         final long clientId,
@@ -216,7 +216,7 @@ final class RequestPublisher
     }
 
     /**
-     * Takes room for an append and writes all but its bytes and the time of sending.
+     * Claims space for an append, and encodes everything except the payload and the send time.
      */
     boolean claimAppend(
         final long sessionId,
@@ -244,7 +244,7 @@ final class RequestPublisher
         return true;
     }
 
-    /** Sends what was claimed. */
+    /** Stamps the send time on the claimed append and publishes it. */
     void commitAppend(final long nowNs)
     {
         stream.buffer().putLong(stream.offset() + SEND_TIME_OFFSET, nowNs, ByteOrder.LITTLE_ENDIAN);

@@ -3,8 +3,8 @@ package io.belay.client;
 import org.agrona.DirectBuffer;
 
 /**
- * Sends appends again until they have an end that is no fault of a node: under their first sequence, so that the market
- * holds each of them once.
+ * Automatically resends appends until they are durable or permanently refused. Each keeps its original sequence, so the market
+ * stores it only once.
  */
 final class Resends
 {
@@ -20,7 +20,7 @@ final class Resends
         frames = new KeptFrames(capacity, window);
     }
 
-    /** How often something was sent again. */
+    /** Returns the total number of resends. */
     long count()
     {
         return count;
@@ -42,14 +42,14 @@ final class Resends
         frames.keep(sequence, buffer, offset, length);
     }
 
-    /** Whether an append is over once an attempt has ended so: it is durable, or no later attempt can end otherwise. */
+    /** Returns whether an attempt's outcome is final: the append is durable, or no further attempt can change the result. */
     static boolean isOver(final OutcomeKind kind, final RefusalCode code)
     {
         return OutcomeKind.DURABLE == kind || RefusalCode.CLIENT_REPLACED == code || RefusalCode.SEQUENCE_USED == code ||
             (OutcomeKind.REFUSED == kind && !code.isPassing());
     }
 
-    /** Whether an append goes on although one attempt has ended so. */
+    /** Schedules a resend unless the attempt's outcome is final. Returns true if the append remains in flight. */
     boolean take(final long sequence, final OutcomeKind kind, final RefusalCode code, final long nowNs)
     {
         if (isOver(kind, code))
@@ -68,7 +68,7 @@ final class Resends
         return true;
     }
 
-    /** The market is owned by another node, which has heard of nothing that is in flight. */
+    /** Schedules all of a market's appends in flight for resending, because its new owner has received none of them. */
     void restart(final Market market, final long nowNs)
     {
         for (long sequence = inFlight.oldest(); sequence < inFlight.nextSequence(); sequence++)
@@ -82,7 +82,7 @@ final class Resends
         market.backlog().restart(nowNs);
     }
 
-    /** Sends what is due, in its order. */
+    /** Resends the appends that are due, in sequence order. */
     void step(final long nowNs)
     {
         boolean hasRoom = inFlight.dueCount() > 0;
@@ -93,7 +93,7 @@ final class Resends
         }
     }
 
-    /** False when its node has no room now: then what comes behind it must not overtake it. */
+    /** Resends an append if its market is ready. Returns false on back pressure, so that later appends do not overtake it. */
     private boolean send(final long sequence, final Market market, final long nowNs)
     {
         final Session session = market.whereabouts().session();

@@ -19,8 +19,8 @@ import org.agrona.concurrent.NanoClock;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 /**
- * Decodes what a node sends to its client. What cannot be read is counted and passed over: an append that it was about
- * ends UNKNOWN. A newer node's longer messages are read as far as they are known.
+ * Decodes a node's responses to its client. A malformed message is counted and skipped, so the append that it concerns times out
+ * as UNKNOWN. Fields that a newer node adds to a message are ignored.
  */
 final class ResponseAdapter implements MessageHandler
 {
@@ -38,10 +38,10 @@ final class ResponseAdapter implements MessageHandler
     private final CommandAnswerDecoder commandAnswer = new CommandAnswerDecoder();
     private final SessionClosedDecoder sessionClosed = new SessionClosedDecoder();
     private long invalidCount;
-    /** Where to resume in a range whose delivery was interrupted, and which the stream delivers again. */
+    /** The index at which to resume a range of outcomes whose delivery was suspended. The stream redelivers the whole range. */
     private int resumeIndex;
 
-    /** Is told what the node says; false when it makes no sense. */
+    /** Receives the decoded responses. Each {@code on} method returns false if the message is invalid or unexpected. */
     interface Listener
     {
         boolean onSessionOpened(
@@ -55,7 +55,7 @@ final class ResponseAdapter implements MessageHandler
         /** Returns whether messages must stay in the stream for now, because a handler has thrown. */
         boolean isInterrupted();
 
-        /** The index is the outcome's place in its range, and is added to the decoder's sequence, txid and timestamp. */
+        /** Handles an outcome. Its index within a range must be added to the decoder's sequence, txid and timestamp. */
         boolean onOutcome(OutcomeDecoder decoder, int index, long nowNs);
 
         boolean onHeld(HeldDecoder decoder);
@@ -64,7 +64,7 @@ final class ResponseAdapter implements MessageHandler
 
         boolean onCommandAnswer(CommandAnswerDecoder decoder);
 
-        /** The form of the message is not looked at yet. */
+        /** Handles a snapshot response, which has not been validated yet. */
         boolean onSnapshotAnswer(DirectBuffer buffer, int offset, int length);
 
         boolean onSessionClosed(RefusalCode code, long sessionId);
@@ -193,7 +193,7 @@ final class ResponseAdapter implements MessageHandler
             lastSequence);
     }
 
-    /** Rare, so that its form is looked at as a whole. */
+    /** Handles a command response. These are rare, so the cost of validating the whole message does not matter. */
     private boolean onCommandAnswer(final DirectBuffer buffer, final int offset, final int length)
     {
         if (Defect.NONE != MessageGuard.check(buffer, offset, length))
@@ -216,7 +216,7 @@ final class ResponseAdapter implements MessageHandler
         return listener.onSessionClosed(RefusalCode.of(sessionClosed.codeRaw()), sessionClosed.clientSession());
     }
 
-    /** The stream's buffer holds more than the message, so a decoder would read on behind a truncated one. */
+    /** Checks a message's length. The stream's buffer extends past the message, so a decoder would not notice a truncation. */
     private boolean isWhole(final int length, final int blockLengthMin)
     {
         final int blockLength = header.blockLength();

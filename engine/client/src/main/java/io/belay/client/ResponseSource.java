@@ -3,7 +3,7 @@ package io.belay.client;
 import io.belay.transport.SourceListener;
 
 /**
- * Whether the node can still be heard on the response stream.
+ * Detects when a node's response stream has ended.
  */
 final class ResponseSource implements SourceListener
 {
@@ -12,7 +12,7 @@ final class ResponseSource implements SourceListener
     @Override
     public void onSourceAvailable(final int sourceId)
     {
-        // The node is believed when it answers, not when its stream exists.
+        // A node counts as connected when it responds, not when its stream appears.
     }
 
     @Override

@@ -6,19 +6,19 @@ import java.util.List;
 import org.agrona.DirectBuffer;
 
 /**
- * The appends that the caller has sent again, under the sequence of their first attempt, and that await their outcome. One whose
- * bytes are kept goes on when an attempt has ended otherwise than for good; of each market they go on in their order.
+ * The appends that the application has resent with {@link Market#retry} and that await their outcome. If the client has a resend
+ * buffer, their bytes are retained, and they are resent after transient failures in sequence order within each market.
  */
 final class Retries
 {
     private static final long PAUSE_NS = 5_000_000;
 
-    /** By sequence. They are visited by index, which allocates nothing. */
+    /** Sorted by sequence. Iterated by index to avoid allocation. */
     private final List<Attempt> attempts = new ArrayList<>();
     private final int keptBytesMax;
     private int keptBytes;
 
-    /** One that was sent again. */
+    /** One retry in flight. */
     static final class Attempt
     {
         private final Market market;
@@ -42,7 +42,7 @@ final class Retries
             return market;
         }
 
-        /** Both machines hold it; true the first time. */
+        /** Records the early acknowledgement of this retry. Returns true the first time. */
         boolean hold()
         {
             final boolean isNews = !isHeld;
@@ -66,7 +66,9 @@ final class Retries
             return bytes;
         }
 
-        /** Whether it goes on although one attempt has ended so. */
+        /**
+         * Schedules a resend if the bytes are retained and the outcome is not final. Returns true if the retry remains in flight.
+         */
         boolean take(final OutcomeKind kind, final RefusalCode code, final long nowNs)
         {
             final boolean goesOn = null != bytes && !Resends.isOver(kind, code);
@@ -91,7 +93,7 @@ final class Retries
     }
 
     /**
-     * @param keptBytesMax of frames that are kept, so that they can be sent once more; 0 to keep none.
+     * Creates an empty list that retains up to {@code keptBytesMax} bytes of frames for resending; 0 disables resending.
      */
     Retries(final int keptBytesMax)
     {
@@ -127,7 +129,7 @@ final class Retries
         attempts.add(indexOf(sequence), new Attempt(market, sequence, timeNs, bytes));
     }
 
-    /** Where one is, or would be. */
+    /** Returns the index of a sequence, or its insertion point. */
     private int indexOf(final long sequence)
     {
         int index = attempts.size();
@@ -155,7 +157,7 @@ final class Retries
         return attempt;
     }
 
-    /** One that has waited for too long, or 0. */
+    /** Returns the sequence of a retry that has timed out, or 0. */
     long expired(final long nowNs, final long timeoutNs)
     {
         for (int i = 0; i < attempts.size(); i++)
@@ -170,7 +172,7 @@ final class Retries
         return 0;
     }
 
-    /** One that was sent to a node which is gone, and that does not go on elsewhere; or 0. */
+    /** Schedules the retries of a lost session for resending. Returns the sequence of one that cannot be resent, or 0. */
     long lostWith(final Session session, final long nowNs)
     {
         for (int i = 0; i < attempts.size(); i++)
@@ -185,7 +187,7 @@ final class Retries
         return 0;
     }
 
-    /** The market is owned by another node, which has heard of none of them. */
+    /** Schedules a market's retries for immediate resending, because its new owner has received none of them. */
     void restart(final Market market, final long nowNs)
     {
         for (int i = 0; i < attempts.size(); i++)
@@ -198,7 +200,7 @@ final class Retries
         }
     }
 
-    /** Whether one of a market must be sent once more: nothing that is later may overtake it. */
+    /** Returns whether a retry of this market is waiting to be resent. Later appends must not overtake it. */
     boolean hasDue(final Market market)
     {
         return hasDue(market, attempts.size());
@@ -217,7 +219,7 @@ final class Retries
         return false;
     }
 
-    /** One that must be sent once more by now, or null. */
+    /** Returns a retry that can be resent now, or null. */
     Attempt due(final long nowNs)
     {
         for (int i = 0; i < attempts.size(); i++)
@@ -234,7 +236,7 @@ final class Retries
         return null;
     }
 
-    /** One that was sent so long ago that its node may be dead, or null. */
+    /** Returns a retry that has waited so long that its node may be dead, or null. */
     Attempt unanswered(final long nowNs, final long silenceNs)
     {
         for (int i = 0; i < attempts.size(); i++)

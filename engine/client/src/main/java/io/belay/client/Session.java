@@ -17,20 +17,20 @@ import org.agrona.concurrent.NanoClock;
 import java.util.function.BooleanSupplier;
 
 /**
- * A client's conversation with one node over two streams. Of one thread.
+ * A client's session with one node, over a request stream and a response stream. Not thread-safe.
  */
 final class Session implements ResponseAdapter.Listener
 {
-    /** Number of all questions that nobody waits for: their answers say what is so now. */
+    /** The correlation id of all discovery queries. No caller waits for their responses, which report the current owner. */
     static final long LOOKING = Long.MAX_VALUE;
-    /** Of an answer that the node gives on its own. */
+    /** The correlation id of a message that the node sends without a request. */
     private static final long UNASKED = 0;
 
-    /** An append may be taken though an earlier one was refused. */
+    /** Sent instead of a refusal count to let the node accept an append even if an earlier one was refused. */
     static final long ANY_ORDER = AppendEncoder.refusalsSeenNullValue();
 
     private static final int POLL_LIMIT = 256;
-    /** A node of another machine may have died before it answered, and no counter of this machine's driver tells that. */
+    /** The timeout for opening a remote session. No local driver counter shows that a remote node has died before responding. */
     private static final long ANSWER_NS = 3_000_000_000L;
 
     private final NodeConnection connection;
@@ -46,7 +46,7 @@ final class Session implements ResponseAdapter.Listener
     private boolean isInOrder;
     private boolean isHeldToAsk;
     private long wantedFeatures;
-    /** Supported by both sides, and not yet announced to the node. */
+    /** The features that both sides support, but that have not been announced to the node yet. */
     private long pendingFeatures;
     private boolean hasProbed;
     private boolean isHeard = true;
@@ -61,7 +61,7 @@ final class Session implements ResponseAdapter.Listener
     private int frameLengthMax;
     private int windowMax;
 
-    /** Is told what the node says of appends and markets; false when it makes no sense. */
+    /** Receives the node's messages about appends and markets. A handler returns false if its message is unexpected. */
     interface Listener
     {
         boolean onOutcome(Session session, OutcomeDecoder decoder, int index, long nowNs);
@@ -72,16 +72,16 @@ final class Session implements ResponseAdapter.Listener
             Session session, RefusalCode code, long marketId, long epoch, String ownerName, long incarnation,
             long lastSequence);
 
-        /** The node has taken the client. */
+        /** Called when the node has granted the session. */
         void onGranted();
 
-        /** Whether nothing more is to be taken now. */
+        /** Returns whether messages must stay in the stream for now, because an application's handler has thrown. */
         boolean isInterrupted();
 
-        /** Whether a blocking call must end, because its thread is interrupted or the client is being closed. */
+        /** Returns whether a blocking call must end, because its thread is interrupted or the client is being closed. */
         boolean isCancelled();
 
-        /** For calls that wait: leads to all that any node says. */
+        /** Polls all sessions of the client, on behalf of a blocking call. */
         int poll();
     }
 
@@ -102,13 +102,13 @@ final class Session implements ResponseAdapter.Listener
             () -> id, connection.requests(), listener::poll, end::requireOpen, listener::isCancelled, clock, idleStrategy);
     }
 
-    /** For snapshots of the markets that the node owns. */
+    /** Returns the uploader for snapshots of the markets that this node owns. */
     SnapshotCalls snapshots()
     {
         return snapshots;
     }
 
-    /** Asks the node for a session, unless that is done. What it grants holds from its answer on. */
+    /** Sends the request to open the session, unless it was already sent. The node's response sets the session's limits. */
     void open(final BelayClient.Context context)
     {
         if (0 == openingId)
@@ -127,19 +127,19 @@ final class Session implements ResponseAdapter.Listener
         }
     }
 
-    /** Whether the node is on another machine. */
+    /** Returns whether the node is on another machine. */
     boolean isRemote()
     {
         return connection.isRemote();
     }
 
-    /** Whether a node of another machine has been asked for a session so long ago that it will not answer any more. */
+    /** Returns whether the request to open a session with a remote node has timed out. */
     boolean isUnanswered()
     {
         return isRemote() && 0 != openingId && null == answer.code() && clock.nanoTime() - openingNs >= ANSWER_NS;
     }
 
-    /** Why there is no session yet, for people. */
+    /** Returns a message that explains why the session has not been granted. */
     String whyNotGranted()
     {
         if (!answeringName.isEmpty())
@@ -154,7 +154,10 @@ final class Session implements ResponseAdapter.Listener
             "does not answer");
     }
 
-    /** Asks whether the node owns a market; somebody waits for the answer to a question of a number of its own. */
+    /**
+     * Queries whether the node owns a market. A correlation id other than {@link #LOOKING} means that a caller awaits the
+     * response.
+     */
     boolean openMarket(final long correlationId, final Market market)
     {
         askedMarketId = LOOKING == correlationId ? askedMarketId : market.id();
@@ -188,7 +191,7 @@ final class Session implements ResponseAdapter.Listener
         return true;
     }
 
-    /** A feature is used only after the node has been told of it. If the stream is full, the next poll tries again. */
+    /** Announces the features, which may be used only once the node knows of them. On back pressure the next poll tries again. */
     private void announceFeatures()
     {
         if (isSent(() -> requests.features(id, pendingFeatures)))
@@ -218,15 +221,15 @@ final class Session implements ResponseAdapter.Listener
     }
 
     /**
-     * Whether to ask the node once more who owns which market. One that has said nothing since the last time has those
-     * questions still before it, and whatever is sent meanwhile would wait behind more of them.
+     * Returns whether another discovery query may be sent. A node that has not responded since the last query still has that
+     * query queued, and more queries would only delay the appends behind them.
      */
     boolean mayBeAsked(final long nowNs, final long silenceNs)
     {
         return isHeard || nowNs - askedNs >= silenceNs;
     }
 
-    /** It has questions before it from now on. */
+    /** Records that queries have been sent and are unanswered. */
     void asked(final long nowNs)
     {
         unansweredSinceNs = isHeard ? nowNs : unansweredSinceNs;
@@ -234,22 +237,22 @@ final class Session implements ResponseAdapter.Listener
         askedNs = nowNs;
     }
 
-    /** Whether it was asked so long ago, and has said nothing since. */
+    /** Returns whether the node has sent nothing for the given time since it was queried. */
     boolean isSilentFor(final long nowNs, final long silenceNs)
     {
         return !isHeard && nowNs - unansweredSinceNs >= silenceNs;
     }
 
     /**
-     * How many appends to a market this node has answered otherwise than with DURABLE: one that is sent with fewer than the
-     * node counts would overtake what must be sent again, and is not taken.
+     * Returns how many non-durable outcomes this node has sent for a market. The node rejects an append that carries a lower
+     * count than its own, because that append would overtake one that must be resent.
      */
     long refusalsSeen(final Market market)
     {
         return isInOrder ? refusals.get(market.id()) : ANY_ORDER;
     }
 
-    /** Why the node grants no session; null while it has not answered. */
+    /** Returns the node's response code for opening the session, or null if it has not responded. */
     RefusalCode openingCode()
     {
         return 0 == openingId ? null : answer.code();
@@ -260,7 +263,7 @@ final class Session implements ResponseAdapter.Listener
         return windowMax > 0;
     }
 
-    /** Whether requests can be sent. */
+    /** Returns whether the session is granted and has not ended. */
     boolean isOpen()
     {
         return isGranted() && end.isOpen();
@@ -322,8 +325,8 @@ final class Session implements ResponseAdapter.Listener
     }
 
     /**
-     * Takes all that has arrived before anything is declared late: after a long pause of this process the outcomes are
-     * there, one behind the other. How many that can be is bounded by what is in flight: each may be held before.
+     * Drains the response stream before any append is timed out, because after a long pause of this process the outcomes are
+     * already queued. The work is bounded by two messages for each append in flight: an early acknowledgement and an outcome.
      */
     void receive(final int inFlightCount)
     {
@@ -348,13 +351,13 @@ final class Session implements ResponseAdapter.Listener
         }
     }
 
-    /** The stream to the node cannot send any more. */
+    /** Ends the session because its request stream has failed. */
     void lose()
     {
         end.by(BelayException.Code.NODE_LOST, "the stream to node '" + nodeName() + "' cannot send any more");
     }
 
-    /** A question that is sent or not; a stream that cannot send ends the session. */
+    /** Runs a send operation and returns its result. A transport failure ends the session and returns false. */
     boolean isSent(final BooleanSupplier question)
     {
         try
@@ -369,7 +372,7 @@ final class Session implements ResponseAdapter.Listener
         }
     }
 
-    /** Tells the node, if it can be told at once; it notices otherwise, when the stream ends. */
+    /** Tries once to tell the node that the session is closed. Otherwise the node notices when the stream ends. */
     void leave()
     {
         // A probe's answer may still arrive, and the node counts a message for a closed session as an error.
@@ -391,14 +394,15 @@ final class Session implements ResponseAdapter.Listener
         final long grantedWindow,
         final String grantingName)
     {
-        // A session that was granted stays: with another one, what is in flight would never have an outcome.
+        // A granted session is never replaced, because its appends in flight would then get no outcome.
         if (isGranted() || !answer.isTo(correlationId) || (RefusalCode.NONE == code && grantedWindow < 1))
         {
             return false;
         }
         if (isRemote() && RefusalCode.NONE == code && !grantingName.equals(nodeName()))
         {
-            answeringName = grantingName; // Of a market's owner only the name is known: it would be looked for there.
+            // Owners are identified by name, so a node with another name must not be used for this one.
+            answeringName = grantingName;
             isSent(() -> requests.closeSession(grantedSessionId));
             answer.set(RefusalCode.BAD_REQUEST, "");
 
@@ -429,7 +433,7 @@ final class Session implements ResponseAdapter.Listener
     {
         if (MarketId.NONE == marketId && hasProbed)
         {
-            return true; // A released node takes the probe for an unknown market, and has no features.
+            return true; // A node of an earlier version treats the probe as an unknown market, and supports no features.
         }
 
         final boolean isAwaited = marketId == askedMarketId && answer.isTo(correlationId);

@@ -1,8 +1,8 @@
 package io.belay.client;
 
 /**
- * Whether a conversation with a node has ended, and why: the first reason stays, until the client is closed. Only the loss
- * of the driver takes the place of the node's: a driver that dies takes the node's stream with it, which may be seen first.
+ * Records whether a session or a client has ended, and why. The first reason is kept until the client is closed, except that the
+ * loss of the media driver replaces the loss of the node. A dying driver also ends the node's stream, which may be noticed first.
  */
 final class SessionEnd
 {

@@ -14,7 +14,7 @@ import org.agrona.CloseHelper;
 import org.agrona.concurrent.NanoClock;
 
 /**
- * The conversations of one client with nodes: mostly one, with the node that it was told to connect to.
+ * A client's sessions with nodes. Usually there is only one, with the <em>home</em> node, to which the client first connected.
  */
 final class Sessions implements AutoCloseable
 {
@@ -43,19 +43,19 @@ final class Sessions implements AutoCloseable
         sessions.add(first);
     }
 
-    /** With the node that the client was told to connect to: operators' commands are for this one. */
+    /** Returns the session with the home node, which receives operator commands. */
     Session home()
     {
         return home;
     }
 
-    /** The node that a client came to that may go to any machine. */
+    /** Sets the home node of a client that may connect to other machines. */
     void home(final Session first)
     {
         home = first;
     }
 
-    /** One that can be asked, the home if possible. */
+    /** Returns an open session, preferably the home session. Returns the home session if none is open. */
     Session anyOpen()
     {
         for (int i = sessions.size() - 1; i >= 0 && !home.isOpen(); i--)
@@ -74,13 +74,13 @@ final class Sessions implements AutoCloseable
         return sessions;
     }
 
-    /** Longest message that can be claimed at any node that may come to own a market. */
+    /** Returns the longest message that can be claimed at every node that may become an owner. */
     int claimLengthMax()
     {
         return nodes.claimLengthMax();
     }
 
-    /** Whether the client may go to other machines. */
+    /** Returns whether the client may connect to other machines. */
     boolean isRemote()
     {
         return context.isRemote;
@@ -145,7 +145,7 @@ final class Sessions implements AutoCloseable
         }
     }
 
-    /** One that has ended, or null; whoever has dealt with it must {@link #drop} it. */
+    /** Returns a session that has ended, or null. The caller must {@link #drop} it after handling its appends. */
     Session ended()
     {
         for (int i = sessions.size() - 1; i >= 0; i--)
@@ -168,8 +168,8 @@ final class Sessions implements AutoCloseable
     }
 
     /**
-     * One is taken for dead, though its streams still seem to live. On this machine its counter tells when it is started again;
-     * from another one only a new conversation does.
+     * Records that a node is considered dead although its streams appear connected. A local node's restart shows in its counter.
+     * A remote node's restart shows only in a new session, so the session with a remote node is ended.
      */
     void silent(final Session session)
     {
@@ -181,7 +181,7 @@ final class Sessions implements AutoCloseable
         }
     }
 
-    /** Why a node grants no session; empty when it does, or is not asked. */
+    /** Returns why a node has not granted a session; empty if it has, or if none was requested. */
     String whyNotGranted(final String nodeName)
     {
         for (final Session session : sessions)
@@ -195,25 +195,25 @@ final class Sessions implements AutoCloseable
         return "";
     }
 
-    /** Why the last one was lost; empty when none was. */
+    /** Returns why the most recently lost session ended; empty if none was lost. */
     String lastLoss()
     {
         return lastLoss;
     }
 
-    /** Whether a node of that name was here, and may come back. */
+    /** Returns whether the client has lost a node of that name, which may therefore come back. */
     boolean wasHere(final String nodeName)
     {
         return gone.contains(nodeName);
     }
 
-    /** Whether a node of that name can be reached. */
+    /** Returns whether a node of that name is currently reachable. */
     boolean isHere(final String nodeName)
     {
         return nodes.present().stream().anyMatch((node) -> nodeName.equals(node.nodeName()));
     }
 
-    /** Why none of the nodes of other machines can be used, as the end of a sentence. */
+    /** Returns why no remote node has granted a session, as a suffix for an error message. */
     String whyNoOther()
     {
         final StringBuilder words = new StringBuilder();
@@ -225,26 +225,26 @@ final class Sessions implements AutoCloseable
         return words.toString();
     }
 
-    /** Begins to talk to all nodes that can be reached, also to those that were started again. */
+    /** Starts opening sessions with all reachable nodes, including those that have restarted. */
     void reachAll()
     {
         reach((node) -> true);
     }
 
-    /** Whether a node of this machine shows itself. */
+    /** Returns whether any local node is registered with the media driver. */
     boolean isAnyOfThisMachine()
     {
         return nodes.present().stream().anyMatch((node) -> !node.isRemote());
     }
 
-    /** The same with some of them. */
+    /** Starts opening sessions with the selected nodes, and ends the sessions whose opening can no longer succeed. */
     void reach(final Predicate<NodeCounter> isWanted)
     {
         final List<NodeCounter> present = nodes.present();
         present.stream().filter(isWanted).forEach(this::reach);
         for (final Session session : sessions)
         {
-            // One that died before it answered has no stream whose end could be heard.
+            // A node that died before responding has no response stream whose end could be detected.
             if (!session.isGranted() && !present.contains(session.connection().node()))
             {
                 session.end().by(BelayException.Code.NODE_LOST, "node '" + session.nodeName() + "' is gone");
@@ -286,11 +286,11 @@ final class Sessions implements AutoCloseable
         }
         catch (final TransportException ex)
         {
-            lastLoss = ex.getMessage(); // It is tried again, unless the driver is lost, which is noticed elsewhere.
+            lastLoss = ex.getMessage(); // The next round tries again. The loss of the driver is detected elsewhere.
         }
     }
 
-    /** Takes leave of nodes that need not know the client, but never of the one that it was told to connect to. */
+    /** Closes the sessions that are no longer needed, except the home session. */
     void leave(final Predicate<Session> isOfUse)
     {
         for (int i = sessions.size() - 1; i >= 0; i--)
@@ -322,7 +322,7 @@ final class Sessions implements AutoCloseable
         CloseHelper.close(context.errorHandler, session.connection());
     }
 
-    /** Takes leave of all. */
+    /** Tells every node that its session is closed. */
     void leaveAll()
     {
         sessions.forEach(Session::leave);

@@ -12,13 +12,13 @@ import java.nio.file.Path;
 import org.agrona.DirectBuffer;
 
 /**
- * The bytes of a snapshot, to be read at any offset. Their length is the one at the beginning.
+ * Random access to the content of a snapshot. The length is fixed when the instance is created.
  */
 interface SnapshotBytes extends AutoCloseable
 {
     long length();
 
-    /** Throws {@link UncheckedIOException} when they cannot be read. */
+    /** Reads {@code count} bytes at an offset. Throws {@link UncheckedIOException} if they cannot be read. */
     void read(long offset, byte[] target, int count);
 
     @Override
@@ -45,7 +45,7 @@ interface SnapshotBytes extends AutoCloseable
             @Override
             public void close()
             {
-                // The caller's.
+                // The caller owns the buffer.
             }
         };
     }
@@ -65,7 +65,8 @@ interface SnapshotBytes extends AutoCloseable
                     path.toString(), null, "only a regular file says how long it is; write the snapshot into one first");
             }
 
-            final RandomAccessFile file = new RandomAccessFile(path.toFile(), "r"); // An interrupt would close a channel.
+            // Not a channel, which an interrupt would close.
+            final RandomAccessFile file = new RandomAccessFile(path.toFile(), "r");
 
             return new FileBytes(path, file, file.length());
         }
@@ -75,7 +76,7 @@ interface SnapshotBytes extends AutoCloseable
         }
     }
 
-    /** Of a file. */
+    /** Snapshot content in a file. */
     record FileBytes(Path path, RandomAccessFile file, long length) implements SnapshotBytes
     {
         @Override

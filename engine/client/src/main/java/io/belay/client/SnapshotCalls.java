@@ -16,7 +16,7 @@ import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.NanoClock;
 
 /**
- * Hands a snapshot to the node, on the caller's thread: sends, polls the session, and waits for how it ends.
+ * Runs a blocking snapshot upload on the caller's thread: sends chunks and polls the client until the upload completes.
  */
 final class SnapshotCalls
 {
@@ -35,13 +35,15 @@ final class SnapshotCalls
     private SnapshotUpload upload;
 
     /**
-     * @param sessionId     of the client's session.
-     * @param requests      to the node.
-     * @param poll          of the session: it leads to {@link #onAnswer}.
-     * @param requireUsable throws when the session is at its end.
-     * @param isCancelled   whether to stop waiting.
-     * @param clock         of the client.
-     * @param idleStrategy  while nothing comes.
+     * Creates an uploader for one session.
+     *
+     * @param sessionId     supplies the session's id.
+     * @param requests      the stream to the node.
+     * @param poll          polls the client, which calls {@link #onAnswer} for each snapshot response.
+     * @param requireUsable throws if the session has ended.
+     * @param isCancelled   returns whether to stop waiting.
+     * @param clock         the client's clock.
+     * @param idleStrategy  waits between polls.
      */
     SnapshotCalls(
         final LongSupplier sessionId,
@@ -61,7 +63,7 @@ final class SnapshotCalls
         this.idleStrategy = idleStrategy;
     }
 
-    /** Stores some bytes; they are not closed. */
+    /** Uploads a snapshot and returns the result. The caller closes {@code bytes}. */
     SnapshotOutcome store(
         final long marketId,
         final long txid,
@@ -119,7 +121,9 @@ final class SnapshotCalls
         }
     }
 
-    /** A loss of the node is how this ends, not an exception: what was sent may be stored. */
+    /**
+     * Sends and polls once. A lost node results in UNKNOWN instead of an exception, because the snapshot may have been stored.
+     */
     private int sendAndPoll()
     {
         try
@@ -141,7 +145,7 @@ final class SnapshotCalls
         }
     }
 
-    /** Takes a SnapshotPutAnswer; false when it makes no sense. The length is the message's own. */
+    /** Validates and processes a SnapshotPutAnswer of the given length. Returns false if it is malformed or unexpected. */
     boolean onAnswer(final DirectBuffer buffer, final int offset, final int length)
     {
         if (length < MessageHeaderDecoder.ENCODED_LENGTH + SnapshotPutAnswerDecoder.BLOCK_LENGTH + TEXT_HEADER_LENGTH)

@@ -1,18 +1,21 @@
 package io.belay.client;
 
 /**
- * How the storing of a snapshot ended.
+ * The result of {@linkplain BelayClient#snapshot(String, long, java.nio.file.Path, long, SnapshotProgress) storing a snapshot}.
+ * Immutable.
  *
- * @param result      what it means.
- * @param txid        of the snapshot.
- * @param bytesLength of the snapshot.
- * @param sha256      of its bytes in hexadecimal, empty when not all were read.
- * @param text        what the node said, or what happened; may be empty.
+ * @param result      whether the snapshot was stored, or why not.
+ * @param txid        the last frame whose effect the snapshot includes.
+ * @param bytesLength the snapshot's length in bytes.
+ * @param sha256      the SHA-256 digest of the content in hexadecimal; empty if the upload ended before all of it was read.
+ * @param text        details from the node or the client, intended for people; may be empty.
  */
 public record SnapshotOutcome(SnapshotResult result, long txid, long bytesLength, String sha256, String text)
 {
     /**
-     * @return whether the snapshot is durable at the node.
+     * Returns whether the snapshot is fsynced on the market's owner. The standby fetches it afterwards.
+     *
+     * @return true if the result is {@link SnapshotResult#STORED}.
      */
     public boolean isStored()
     {

@@ -1,15 +1,18 @@
 package io.belay.client;
 
-/** Is told how far a snapshot has come. On the thread of the call. */
+/** Receives the progress of a snapshot upload, on the thread that called {@code snapshot}. It must not start another upload. */
 @FunctionalInterface
 public interface SnapshotProgress
 {
-    /** Nobody is told. */
+    /** Ignores all progress. */
     SnapshotProgress NONE = (takenLength, totalLength) -> { };
 
     /**
-     * @param takenLength bytes that the node has taken.
-     * @param totalLength bytes in all.
+     * Called when the upload starts, and whenever the acknowledged length changes. The length decreases if the node asks for data
+     * to be sent again.
+     *
+     * @param takenLength the number of bytes that the node has received.
+     * @param totalLength the snapshot's length in bytes.
      */
     void onProgress(long takenLength, long totalLength);
 }

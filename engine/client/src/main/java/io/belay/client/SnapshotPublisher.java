@@ -6,7 +6,7 @@ import io.belay.transport.OutboundStream;
 import org.agrona.ExpandableArrayBuffer;
 
 /**
- * Encodes the parts of a snapshot that a client sends to its node. False is back pressure: nothing was sent.
+ * Encodes and sends the chunks of a snapshot. {@link #put} returns false on back pressure, in which case nothing was sent.
  */
 final class SnapshotPublisher
 {

@@ -1,35 +1,35 @@
 package io.belay.client;
 
-/** How the storing of a snapshot ended. */
+/** The result code of a snapshot upload; see {@link SnapshotOutcome}. */
 public enum SnapshotResult
 {
-    /** It is durable at the node, and the market knows of it. */
+    /** The snapshot is fsynced on the market's owner and recorded in the market. The standby fetches it asynchronously. */
     STORED(1),
-    /** It may be stored or not: the node is lost, or did not answer in time. Storing it again does no harm. */
+    /** The snapshot may or may not be stored: the node was lost, the call timed out, or it was cancelled. Retrying is safe. */
     UNKNOWN(-1),
-    /** The txid is not committed yet: wait for its outcome first. */
+    /** The txid is not committed yet. Wait for its DURABLE outcome, then try again. */
     NOT_COMMITTED(3),
-    /** A snapshot as of a later txid is stored already. */
+    /** A snapshot for a later txid is already stored. */
     OLDER(4),
-    /** The frame of that txid is held no more: take a newer snapshot. */
+    /** Retention has deleted the frame with that txid. Take a newer snapshot. */
     RETIRED(5),
-    /** Another node owns the market. */
+    /** The node does not own the market. Open the market with {@link BelayClient#market}, so that the client finds its owner. */
     NOT_OWNER(6),
-    /** No market of that name at this node. */
+    /** The node has no market with that name. */
     UNKNOWN_MARKET(7),
-    /** The node's disk has no room. */
+    /** The node's disk does not have enough free space. */
     DISK_FULL(8),
-    /** What arrived is not what was read here: the file was changed meanwhile. */
+    /** The received content does not match the client's digest, typically because the file changed during the upload. */
     WRONG_SHA256(9),
-    /** The node could not read the request. */
+    /** The request was malformed. */
     BAD_REQUEST(10),
-    /** The node stores as many snapshots at once as it can: try again later. */
+    /** The node has reached its limit of concurrent uploads. Try again later. */
     BUSY(11),
-    /** The node could not store it, for the reason in the text. */
+    /** The node could not store the snapshot; {@link SnapshotOutcome#text()} gives the reason. */
     FAILED(12),
-    /** The node is stopping. */
+    /** The node is shutting down. */
     CLOSING(13),
-    /** A reason which this client is too old to know. */
+    /** A newer node sent a code that this version of the client does not know. */
     UNRECOGNIZED(-1);
 
     private static final int RECEIVED = 0;
@@ -42,7 +42,7 @@ public enum SnapshotResult
         this.wireValue = wireValue;
     }
 
-    /** Null while it goes on. */
+    /** Decodes a wire value. Returns null for the codes that mean that the upload continues. */
     static SnapshotResult of(final int wireValue)
     {
         if (RECEIVED == wireValue || AGAIN == wireValue)

@@ -5,10 +5,10 @@ import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
 /**
- * One snapshot on its way to the node: so many bytes are sent beyond what the node has taken, and again from there when
- * it says so or is silent.
+ * The state of one snapshot upload. Chunks are sent in a sliding window beyond the last acknowledged offset, and are resent from
+ * that offset when the node requests it or is unresponsive.
  * <p>
- * Pure: it is told answers and the time, and acts on a publisher.
+ * This class reads no clock and does no polling: the caller supplies responses and the time.
  */
 final class SnapshotUpload
 {
@@ -69,9 +69,9 @@ final class SnapshotUpload
     }
 
     /**
-     * Sends what the window allows.
+     * Sends as many chunks as the window allows.
      *
-     * @return how many chunks left.
+     * @return the number of chunks sent.
      */
     int send(final long nowNs)
     {
@@ -111,7 +111,7 @@ final class SnapshotUpload
         return isSent;
     }
 
-    /** Reads the next chunk unless it is there, and counts it into the digest the first time. */
+    /** Loads the next chunk unless it is already buffered. Each byte is added to the digest only the first time it is read. */
     private void read()
     {
         if (chunkOffset == sentLength)
@@ -137,13 +137,13 @@ final class SnapshotUpload
         isLastSent = false;
     }
 
-    /** False when the answer is none to this snapshot, or makes no sense. */
+    /** Processes a response from the node. Returns false if the response is unexpected or invalid. */
     boolean onAnswer(
         final int code, final long answeredId, final long nextOffset, final String words, final long nowNs)
     {
         if (answeredId != correlationId || null != result)
         {
-            return answeredId < correlationId; // Of an earlier one: late, not wrong.
+            return answeredId < correlationId; // A response to an earlier upload is late, but not invalid.
         }
 
         heardNs = nowNs;

@@ -1,7 +1,7 @@
 package io.belay.client;
 
 /**
- * Where one market is owned, as far as its client knows.
+ * What a client knows about the owner of one market, and the state of the search for that owner.
  */
 final class Whereabouts
 {
@@ -18,13 +18,13 @@ final class Whereabouts
     private BelayException.Code trouble;
     private String words;
 
-    /** The conversation with the node that owns the market, or null while that is looked for. */
+    /** Returns the session with the market's owner, or null while the owner is being searched for. */
     Session session()
     {
         return session;
     }
 
-    /** The node that was last said to own it; empty when none was. */
+    /** Returns the name of the last reported owner; empty if there is none. */
     String ownerName()
     {
         return ownerName;
@@ -40,29 +40,30 @@ final class Whereabouts
         return isSought;
     }
 
-    /** Its node is asked whether it still owns the market. */
+    /** Starts querying for the owner, unless this client is fenced. The current owner, if any, is queried first. */
     void seek(final long nowNs)
     {
         soughtNs = isSought ? soughtNs : nowNs;
         isSought = !isOver;
     }
 
-    /** Whether all nodes are asked: the one where it was is gone, or has not answered. */
+    /** Returns whether all nodes must be queried, because the previous owner is gone or has not responded. */
     boolean isLost(final long nowNs)
     {
         return isSought && (null == session || nowNs - soughtNs >= SILENCE_NS);
     }
 
-    /** Since when it has no owner that can be reached. */
+    /** Returns the time since which the market has had no reachable owner. */
     long lostNs()
     {
         return lostNs;
     }
 
     /**
-     * A node says that it owns the market. One that was the owner may not know yet that another took its place.
+     * Processes a node's claim to own the market. A deposed owner may still make that claim, so replacing the current owner
+     * requires a higher epoch.
      *
-     * @return whether the market was elsewhere before.
+     * @return true if the known owner has changed.
      */
     boolean claimedBy(final Session owner, final long ofEpoch)
     {
@@ -80,7 +81,7 @@ final class Whereabouts
         return isMove;
     }
 
-    /** A node says who owns the market; whoever knows the newest epoch is believed. */
+    /** Records the owner that a node has reported. Returns false, and ignores the report, if a higher epoch is already known. */
     boolean told(final String owner, final long ofEpoch)
     {
         if (ofEpoch < toldEpoch)
@@ -106,14 +107,14 @@ final class Whereabouts
         seek(nowNs);
     }
 
-    /** From now on the caller hears of it, until an owner is found. */
+    /** Records an error that appends throw until an owner is found. */
     void despair(final BelayException.Code code, final String why)
     {
         trouble = code;
         words = why;
     }
 
-    /** This client may not append to the market any more, wherever it is. */
+    /** Records a permanent error: this client may no longer append to the market on any node. */
     void end(final BelayException.Code code, final String why)
     {
         isOver = true;
@@ -122,7 +123,7 @@ final class Whereabouts
         despair(code, why);
     }
 
-    /** The caller asks anew. */
+    /** Clears a non-permanent error and restarts the timeout, because the application is trying again. */
     void hope(final long nowNs)
     {
         trouble = isOver ? trouble : null;

@@ -1,22 +1,35 @@
 /**
- * What a trading process embeds: small, no journal, no Chronicle on its class path.
+ * The client library, with which an application appends to Belay's replicated log. The library contains no journal code and does
+ * not need Chronicle Queue on the class path.
  * <p>
- * Where to begin: {@link io.belay.client.BelayClient} connects, {@link io.belay.client.Market} appends,
- * {@link io.belay.client.Outcome} says how an append ended. Inside, {@code Appends} numbers each append and sends it by the
- * {@code Session} with the node that owns its market.
+ * Start with {@link io.belay.client.BelayClient}, which explains durability and failover and has a complete example.
+ * {@link io.belay.client.Market} appends, {@link io.belay.client.Outcome} is the result of an append, and
+ * {@link io.belay.client.Operator} changes which nodes store a market. To read a market, use {@code BelayReader} from the
+ * {@code belay-fanout} library.
+ * <h2>Requirements</h2>
+ * <ul>
+ * <li>Java 17 or later, started with {@code --add-opens java.base/jdk.internal.misc=ALL-UNNAMED}.</li>
+ * <li>The versions of Agrona and Aeron that Belay was built with. If another version comes first on the class path,
+ *     {@code connect} logs a warning, or throws a {@link LinkageError} if a class or method is missing. Both name the versions
+ *     found and required.</li>
+ * </ul>
+ * <h2>Implementation notes</h2>
  * <p>
- * <b>A client finds the owner by asking all nodes that it can reach</b> ({@code Owners}): those of its machine, where appends
- * travel through shared memory, and others where {@code Context.remote} allows it ({@code ReachableNodes}). It asks when a node
- * says that it does not own the market, is gone, or has been silent for a moment, and believes the claim with the highest
- * epoch. The old owner is not waited for, as it may not know who took its place; nor is the driver, where the streams of a
- * killed process look alive for seconds.
+ * Begin reading at {@link io.belay.client.Appends}, which assigns each append its client sequence and sends it over the
+ * {@link io.belay.client.Session} with the node that owns the market.
  * <p>
- * <b>Sending again is the caller's choice</b> ({@code resendBufferLength}, off): each append is copied once more, and an
- * order that has waited for a minute may be one that nobody wants any more. {@code appendAndAwait} sends again in any case,
- * since it has the bytes.
+ * <b>Owner discovery.</b> {@link io.belay.client.Owners} queries every reachable node: those on the local machine through shared
+ * memory, and those on other machines if {@code Context.remote} is set. Discovery starts when a node reports that it does not own
+ * the market, disconnects, or is briefly unresponsive. The claim with the highest epoch wins. The client does not wait for the
+ * old owner, which may not know its successor. Nor does it wait for the media driver, in which the streams of a killed process
+ * appear connected for seconds.
  * <p>
- * <b>Order outlives trouble.</b> After a refusal the first append goes alone, and the others once it is taken
- * ({@code Backlog}). What is on its way meanwhile cannot overtake them: each append says how many refusals its client has
- * seen, and the node takes none of a client that does not know all of them.
+ * <b>Automatic resending is off by default</b> ({@code resendBufferLength}), because it costs one more copy of each append, and
+ * because an order that has been delayed for a minute may no longer be wanted. {@code appendAndAwait} always resends, since it
+ * still has the caller's buffer.
+ * <p>
+ * <b>Resending preserves order.</b> After a refusal, the client resends the first append alone, and the others once that append
+ * is durable ({@link io.belay.client.Backlog}). Appends that are already in transit cannot overtake them: each append carries the
+ * number of refusals that its client has seen, and the node rejects it if that number is out of date.
  */
 package io.belay.client;

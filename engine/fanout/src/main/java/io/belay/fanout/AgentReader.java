@@ -6,10 +6,11 @@ import io.belay.support.thread.CallGuard;
 import io.belay.wake.Sleeper;
 
 /**
- * A reader for a thread that waits for more than frames, and so sleeps on a {@link Sleeper} of its own. The owner's node wakes
- * it for its markets alone, as soon as the first disk has a frame, however many others read. A standby does not wake it.
+ * A reader for an agent thread that also waits for other work, and therefore blocks on its own {@link Sleeper}. The owner's node
+ * wakes the thread only for the reader's markets, as soon as the first replica has fsynced a frame, regardless of how many other
+ * readers there are. A standby does not wake it.
  * <p>
- * It follows a node of this machine as a {@link BelayReader} does. Of one thread.
+ * It follows a local node in the same way as a {@link BelayReader}. Not thread-safe.
  */
 public final class AgentReader implements NodeFollower
 {
@@ -18,9 +19,11 @@ public final class AgentReader implements NodeFollower
     private final ClosableHandler closable;
 
     /**
-     * @param context of which driver, node, name, markets and positions count; a copy is taken.
-     * @param sleeper of the caller's thread, in the node's driver directory. It stays open.
-     * @throws ReaderException when there is no such node, or no such market.
+     * Connects to a local node.
+     *
+     * @param context the settings, which are copied. The driver directory, node, name, markets and positions apply.
+     * @param sleeper the calling thread's sleeper, in the node's driver directory. The caller still owns it.
+     * @throws ReaderException if the node or a market does not exist.
      */
     public AgentReader(final BelayReader.Context context, final Sleeper sleeper)
     {

@@ -4,17 +4,24 @@ import java.io.IOException;
 
 import org.agrona.DirectBuffer;
 
-/** Where a reader finds entries that its node has deleted. The module belay-files has one for each kind of cold tier. */
+/**
+ * A source for the entries that a node's retention has deleted; see {@link BelayReader.Context#archive}. The {@code belay-files}
+ * library provides implementations for the cold tier through {@code ColdTier.archive}. A reader calls its archive only from the
+ * thread that is using the reader, and the calls may block.
+ */
 public interface Archive
 {
-    /** The entries of one market: committed, live, and without a hole. Of one thread. */
+    /**
+     * A cursor over the committed entries of one market, in order, without gaps and without superseded entries. Not thread-safe.
+     */
     interface Entries extends AutoCloseable
     {
         /**
-         * Waits for the next one.
+         * Returns the next entry, blocking until it has been read.
          *
-         * @return the entry, from 0 to its capacity and valid until the next call; null at the end.
-         * @throws IOException when it cannot be read, or is damaged.
+         * @return a buffer that contains the entry from index 0 to its capacity, and is valid until the next call; null at the
+         *         end of the archive.
+         * @throws IOException if the entry cannot be read or is corrupt.
          */
         DirectBuffer next() throws IOException;
 
@@ -23,10 +30,12 @@ public interface Archive
     }
 
     /**
-     * @param market name of it.
-     * @param from   what was read last.
-     * @return entries from that one on, or from before it, as far as there are any.
-     * @throws IOException when the archive cannot be read.
+     * Opens a cursor over the archived entries of a market.
+     *
+     * @param market the market's name.
+     * @param from   the last entry that the reader has read.
+     * @return a cursor that starts at or before that entry, if the archive has it. The caller closes the cursor.
+     * @throws IOException if the archive cannot be read.
      */
     Entries open(String market, ReadPosition from) throws IOException;
 }

@@ -10,7 +10,7 @@ import io.belay.support.thread.Interrupts;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 
-/** An archive as a log: its markets one after the other, and all of it committed. */
+/** Presents an {@link Archive} as a log that contains one market after another, and in which every entry is committed. */
 final class ArchiveLog implements FollowedLog
 {
     private final Archive archive;

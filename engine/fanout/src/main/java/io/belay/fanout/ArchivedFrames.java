@@ -10,8 +10,8 @@ import io.belay.support.thread.Interrupts;
 import org.agrona.CloseHelper;
 
 /**
- * Frames of a node, and of an archive where the node has deleted them. The archive is read to its end, then the node is asked
- * again. Only when that has not brought the market further is the reader told that it is too late.
+ * Reads from a node, and falls back to an archive for the frames that the node has deleted. The archive is read to its end, and
+ * then the node is tried again. The reader gets the RETIRED error only if the archive did not advance the market.
  */
 final class ArchivedFrames implements FrameSource
 {
@@ -20,12 +20,12 @@ final class ArchivedFrames implements FrameSource
 
     private final BelayReader.Context context;
     private final Function<BelayReader.Context, FrameSource> opener;
-    /** Of all markets, while none of the two below is there to say more. */
+    /** The last known position in every market. An open node or archive source has more recent ones. */
     private final Map<String, ReadPosition> positions;
     private FrameSource node;
     private CommittedFrames archived;
     private ArchiveLog log;
-    /** Where each market stood when it was last looked for in the archive. */
+    /** The position of each market when it last fell back to the archive. */
     private final Map<String, ReadPosition> tried = new TreeMap<>();
     private final HandedFrames handed = new HandedFrames();
     private boolean isBegun;
@@ -40,7 +40,7 @@ final class ArchivedFrames implements FrameSource
         openNode();
     }
 
-    /** A node says nothing to who reads from the first frame that it keeps: those markets begin in the archive. */
+    /** Opens the node. A node reports no gap to a reader without a position, so such markets start in the archive. */
     private void openNode()
     {
         try
@@ -56,7 +56,7 @@ final class ArchivedFrames implements FrameSource
 
         final Map<String, ReadPosition> fresh = new TreeMap<>(node.positions());
         fresh.values().removeIf((place) -> isBegun || context.isLiveOnly || !ReadPosition.BEGINNING.equals(place));
-        fresh.keySet().removeAll(context.jumped); // The archive would lead them to the same gap again.
+        fresh.keySet().removeAll(context.jumped); // The archive would lead these markets back to the gap that they skipped.
         isBegun = true;
         if (!fresh.isEmpty())
         {
@@ -64,7 +64,10 @@ final class ArchivedFrames implements FrameSource
         }
     }
 
-    /** Other markets are left to the node: the archive may lack them, and their progress is no hope for this one. */
+    /**
+     * Falls back to the archive for the affected market, or rethrows the error. Other markets stay with the node, because the
+     * archive may lack them and their progress would not help this market.
+     */
     private void onRefusal(final ReaderException refusal)
     {
         final Map<String, ReadPosition> late = positions();
@@ -109,7 +112,7 @@ final class ArchivedFrames implements FrameSource
         }
         catch (final ReaderException ex)
         {
-            if (null != node || !ex.isTransient()) // Else it is waited for, as by each reader.
+            if (null != node || !ex.isTransient()) // Otherwise keep waiting for a node, as every reader does.
             {
                 onRefusal(ex);
             }
@@ -132,7 +135,7 @@ final class ArchivedFrames implements FrameSource
         }
         catch (final ReaderException ex)
         {
-            close(); // Who polls again begins where the markets stand.
+            close(); // The next poll starts over from the current positions.
             tried.clear();
             isBegun = false;
             if (ReaderException.Code.INTERRUPTED == ex.code())

@@ -24,15 +24,56 @@ import io.belay.wire.MarketId;
 import org.agrona.CloseHelper;
 
 /**
- * Follows markets: each frame comes once, in the order of its market, as soon as it is committed. A reader is no burden to the
- * node, which waits for none: it may be slow, stop for an hour, or be killed. What it has missed is read from the node's
- * files. When its node dies it goes on at another one of the same machine, and waits until there is one.
+ * Reads the committed frames of one or more markets. Each frame is delivered once, in its market's txid order, as soon as it is
+ * committed, that is, fsynced on W replicas (2, or 1 while the market runs degraded). There is no order between markets.
  * <p>
- * It reads a node of its own machine, or what a server sends that runs beside one elsewhere ({@link Context#from}).
+ * A reader exerts no back pressure on the node: it may be slow, pause for an hour or be killed. Frames that it has missed are
+ * read from the node's journal files, as long as retention keeps them. By default a reader uses the shared memory and files of a
+ * node on its own machine. With {@link Context#from} it reads from a server on another machine. The JVM needs
+ * {@code --add-opens java.base/jdk.internal.misc=ALL-UNNAMED}.
+ * <pre>{@code
+ * BelayReader.Context context = new BelayReader.Context()
+ *     .aeronDirectoryName("/dev/shm/belay")
+ *     .markets("BTC-USD")
+ *     .positions(savedPositions);    // an empty map on the first run
+ * try (BelayReader reader = BelayReader.connect(context))
+ * {
+ *     FrameHandler handler = (frame) -> System.out.println(
+ *         frame.txid() + " " + frame.buffer().getStringWithoutLengthUtf8(frame.offset(), frame.length()));
+ *     while (reader.isOpen())
+ *     {
+ *         if (reader.await(handler, 100, TimeUnit.SECONDS.toNanos(1)) > 0)
+ *         {
+ *             save(reader.positions());    // atomically with the state that the frames have changed
+ *         }
+ *     }
+ * }
+ * }</pre>
+ * <h2>Resuming after a restart</h2>
  * <p>
- * Not thread-safe: threads may use a reader in turn, but a call that overlaps another thread's throws
- * {@link IllegalStateException}. Any thread, and a handler, may {@link #close} it. An interrupt ends the current call, leaves the
- * interrupt flag set, and does not affect later calls.
+ * Nodes do not resume a reader automatically. To apply each frame exactly once, save {@link #positions()} in the same atomic
+ * write as the application's state, and pass them to {@link Context#positions(Map)} after a restart. Positions are valid on every
+ * node. {@code examples/ApplyingReader.java} in the Belay package is a complete program that does this.
+ * <h2>Failover</h2>
+ * <p>
+ * A reader can follow either the owner or the standby of a market. If its node dies, the reader continues at another node on the
+ * same machine, or at the next {@linkplain Context#from server}, without skipping or repeating a frame. Until one is available,
+ * polls return 0. To survive the loss of the local node when the other node is on another machine, list the servers of both
+ * machines in {@link Context#from}.
+ * <p>
+ * A reader never skips frames silently. If retention has deleted the next frame, or if frames that were delivered are no longer
+ * in the market's log because an operator accepted their loss, it throws a {@link ReaderException}. See {@link Context#name},
+ * {@link Context#archive} and {@link Context#whenGone} for ways to prevent or handle this.
+ * <h2>Threads and interrupts</h2>
+ * <p>
+ * Not thread-safe. Threads may take turns, but a call that overlaps a call from another thread throws an
+ * {@link IllegalStateException} that names both threads. Handlers run on the thread that polls. Any thread, and also a handler,
+ * may call {@link #close}. An interrupt ends the current blocking call and leaves the interrupt flag set; the reader remains
+ * usable.
+ * <p>
+ * The media driver disconnects a reader of a remote server if its process is paused for more than 10 seconds
+ * ({@code aeron.client.liveness.timeout}). Polls then throw; close the reader and connect again. A reader of a local node is not
+ * affected by pauses.
  */
 public final class BelayReader implements AutoCloseable
 {
@@ -56,18 +97,22 @@ public final class BelayReader implements AutoCloseable
     }
 
     /**
-     * Connects to a node of this machine, or to a server on another one.
+     * Connects to a node on this machine, or to a server on another machine. A local node must already be running. For servers,
+     * the call blocks for up to 5 seconds per address. Thread-safe.
      *
-     * @param context of which a copy is taken.
-     * @return a reader that stands where the context says.
-     * @throws ReaderException when there is no such node or server, or no such market, or the thread is interrupted.
+     * @param context the settings. They are copied, so later changes do not affect the reader.
+     * @return a reader at the context's positions, which the caller must close.
+     * @throws ReaderException if there is no such node, server or market, a position is not available, the reader's name or
+     *         journal is in use, or the thread is interrupted.
+     * @throws IllegalArgumentException if the context combines {@link Context#journal} with a {@link Context#whenGone} other than
+     *         {@code STOP}.
      */
     public static BelayReader connect(final Context context)
     {
         return interruptibly(() -> create(context));
     }
 
-    /** An interrupt makes many steps fail, each with a misleading reason of its own. */
+    /** Runs a call, and reports a pending interrupt instead of the misleading error that the interrupt may have caused. */
     private static <T> T interruptibly(final Supplier<T> call)
     {
         if (Interrupts.isPending())
@@ -112,13 +157,20 @@ public final class BelayReader implements AutoCloseable
     }
 
     /**
-     * Looks where readers can begin, for who keeps their positions and wants to move them. Of the journal's sealed files it reads
-     * only those in which a market passes the time.
+     * Returns the range of txids that a local node retains for each market, and the txid at a given time. Use this to choose a
+     * start position. Blocks while it reads the journal, but scans a sealed file only if a market reaches the given time in that
+     * file. Thread-safe.
+     * <pre>{@code
+     * // Read the last hour again.
+     * MarketExtent extent = BelayReader.extents(context, Instant.now().minusSeconds(3600)).get("BTC-USD");
+     * context.positions(Map.of("BTC-USD", ReadPosition.before(extent.txidAtTime())));
+     * }</pre>
      *
-     * @param context of which driver, node and markets count: a node of this machine.
-     * @param time    that is looked for, to the millisecond; null for none.
-     * @return what the node keeps of each market.
-     * @throws ReaderException when there is no such node, or no such market.
+     * @param context selects the media driver, the node and the markets. Its other settings are ignored.
+     * @param time    the time to look up, with millisecond precision; null if only the range is needed.
+     * @return the extent of each market, by name.
+     * @throws ReaderException if there is no such node or market, the journal cannot be read, or the thread is interrupted.
+     * @throws IllegalArgumentException if the context names a server with {@link Context#from}.
      */
     public static Map<String, MarketExtent> extents(final Context context, final Instant time)
     {
@@ -132,7 +184,7 @@ public final class BelayReader implements AutoCloseable
         return interruptibly(() -> ExtentSearch.of(context, ms << HLC_COUNTER_BITS));
     }
 
-    /** One of its own where none runs. */
+    /** Launches an embedded media driver if none is running. Returns null if an existing driver is used. */
     private static BelayDriver driverOf(final Context context)
     {
         try
@@ -164,12 +216,17 @@ public final class BelayReader implements AutoCloseable
     }
 
     /**
-     * Hands over the next frames that are committed. Never waits.
+     * Delivers the committed frames that are available, without waiting for new ones. The call may still block on I/O: it reads
+     * journal files if the reader is behind, reads the {@linkplain Context#archive archive}, fsyncs the reader's own
+     * {@linkplain Context#journal journal}, and reconnects after a {@linkplain Context#whenGone position reset}.
      *
-     * @param handler of the frames.
-     * @param limit   how many at the most.
-     * @return how many were handed over.
-     * @throws ReaderException when the reader cannot go on; nothing is left out in silence.
+     * @param handler receives each frame on the calling thread. An exception from it propagates, and the frame is redelivered.
+     * @param limit   the maximum number of frames to deliver.
+     * @return the number of frames delivered; 0 if there are none, or no node is currently available.
+     * @throws ReaderException if the reader cannot continue without skipping a frame, or a remote reader has lost its media
+     *         driver.
+     * @throws IllegalStateException if called from a handler, or if the reader is closed. If another thread closed the reader,
+     *         the first call afterwards returns 0 instead, so that a loop on {@link #isOpen} ends normally.
      */
     public int poll(final FrameHandler handler, final int limit)
     {
@@ -188,12 +245,15 @@ public final class BelayReader implements AutoCloseable
     }
 
     /**
-     * Hands over frames as {@link #poll} does, and waits for the first one.
+     * Delivers frames as {@link #poll} does, but blocks until there is at least one or the timeout expires.
      *
-     * @param handler   of the frames.
-     * @param limit     how many at the most.
-     * @param timeoutNs to wait at the most; the thread may come back a moment later.
-     * @return how many were handed over; 0 when the time is up, the thread is interrupted, or the reader is closed meanwhile.
+     * @param handler   receives each frame on the calling thread. An exception from it propagates, and the frame is redelivered.
+     * @param limit     the maximum number of frames to deliver.
+     * @param timeoutNs the maximum time to wait, in nanoseconds; the call may return slightly later. With 0 it polls once.
+     * @return the number of frames delivered; 0 if there were none before the timeout expired, the thread was interrupted, or
+     *         another thread closed the reader.
+     * @throws ReaderException for the same reasons as {@link #poll}.
+     * @throws IllegalStateException for the same reasons as {@link #poll}.
      */
     public int await(final FrameHandler handler, final int limit, final long timeoutNs)
     {
@@ -249,9 +309,11 @@ public final class BelayReader implements AutoCloseable
     }
 
     /**
-     * How far the reader has come: whoever keeps this beside what the frames have changed goes on behind them.
+     * Returns the reader's position in each market. Save the positions atomically with the state that the frames have changed,
+     * and pass them to {@link Context#positions(Map)} to resume. Inside a handler, the current frame is not yet included.
+     * Allocates.
      *
-     * @return the last frame of each market that was handed over.
+     * @return a new map from each market's name to its last delivered frame, or to its start position if none was delivered.
      */
     public Map<String, ReadPosition> positions()
     {
@@ -267,9 +329,11 @@ public final class BelayReader implements AutoCloseable
     }
 
     /**
-     * Keeps beside the reader's own journal how far it has come, when it has one: the next one hands over what comes behind.
+     * Saves the current {@link #positions()} in the directory of the reader's own {@linkplain Context#journal journal}. The next
+     * reader that uses the directory resumes after these positions. Blocks while the file is written, and does nothing if the
+     * reader has no journal.
      *
-     * @throws ReaderException when that cannot be written; what was kept before is still there.
+     * @throws ReaderException if the file cannot be written. The previously saved positions are then intact.
      */
     public void store()
     {
@@ -288,7 +352,10 @@ public final class BelayReader implements AutoCloseable
     }
 
     /**
-     * @return name of the node that is read; empty while there is none.
+     * Returns the name of the node that is currently being read.
+     *
+     * @return the node's name; {@code "archive"} while the archive is read; empty if no node is available or the reader is
+     *         closed.
      */
     public String nodeName()
     {
@@ -296,7 +363,9 @@ public final class BelayReader implements AutoCloseable
     }
 
     /**
-     * @return false once the reader is closed. While there is no node it waits for one.
+     * Returns whether the reader is open. A reader stays open while it waits for a node. Thread-safe.
+     *
+     * @return false once {@link #close} has been called.
      */
     public boolean isOpen()
     {
@@ -304,7 +373,9 @@ public final class BelayReader implements AutoCloseable
     }
 
     /**
-     * @return how often the reader went on at another node or server, or at one that had begun anew.
+     * Returns how often the reader has continued at another node or server, or at one that had restarted.
+     *
+     * @return the number of reconnects.
      */
     public long reconnectCount()
     {
@@ -312,7 +383,9 @@ public final class BelayReader implements AutoCloseable
     }
 
     /**
-     * @return how often a market has jumped, as {@link Context#whenGone} allows; also while the reader connected.
+     * Returns how often the position in a market has been reset according to {@link Context#whenGone}. Thread-safe.
+     *
+     * @return the number of resets, including those during {@link #connect}.
      */
     public long jumpCount()
     {
@@ -320,10 +393,12 @@ public final class BelayReader implements AutoCloseable
     }
 
     /**
-     * Closes the reader; no frame is delivered afterwards. Idempotent. Called by a handler, it takes effect when the handler
-     * returns. Called by another thread, such as a shutdown hook, it ends that thread's {@link #await} and waits for it.
+     * Closes the reader; no frame is delivered afterwards. Idempotent. Does not save positions. If called from a handler, it
+     * takes effect when the handler returns. If called from another thread, such as a shutdown hook, it ends an {@link #await} in
+     * progress and waits for that call to return.
      *
-     * @throws IllegalStateException if that thread's handler does not return within two seconds. The reader closes when it does.
+     * @throws IllegalStateException if a handler on another thread does not return within two seconds. The reader closes when it
+     *         does.
      */
     @Override
     public void close()
@@ -336,7 +411,10 @@ public final class BelayReader implements AutoCloseable
         CloseHelper.quietCloseAll(source, directory, driver);
     }
 
-    /** What a reader is made of. Each setter answers this context; a connect takes a copy. */
+    /**
+     * The settings of a {@link BelayReader}. Every setting is optional, and each setter returns this context for chaining.
+     * {@link BelayReader#connect} copies the settings, so a context can be reused. Not thread-safe.
+     */
     public static final class Context
     {
         String aeronDirectoryName;
@@ -345,22 +423,22 @@ public final class BelayReader implements AutoCloseable
         LinkConfig link;
         String name = "";
         boolean isLiveOnly;
-        /** Control entries come, too, and the last entry of each market once more. */
+        /** Whether control entries are delivered too, and the entry at each market's start position is delivered again. */
         boolean isWhole;
         boolean isPolled;
-        /** Of an {@link AgentReader}. */
+        /** The calling thread's sleeper if the reader is an {@link AgentReader}; otherwise null. */
         Sleeper sleeper;
         Archive archive;
         Function<String, ReadPosition> shownPositions;
         Path journal;
         WhenGone whenGone = WhenGone.STOP;
         Consumer<Jump> jumpHandler = (jump) -> { };
-        /** Markets that have jumped. */
+        /** The markets whose position has been reset. */
         final Set<String> jumped = new HashSet<>();
         List<String> markets = List.of();
         Map<String, ReadPosition> positions = Map.of();
 
-        /** All markets of the node, from the first frame that there is. */
+        /** Creates the default settings, which read all markets of a local node from the oldest retained frame. */
         public Context()
         {
         }
@@ -386,9 +464,11 @@ public final class BelayReader implements AutoCloseable
         }
 
         /**
-         * @param name of the directory of the media driver which the node uses; Aeron's default when it is not set. Whoever reads
-         *             a server needs none: where none runs, the reader has its own.
-         * @return this.
+         * Sets the directory of the Aeron media driver that the local nodes use. A reader of a {@linkplain #from server} does not
+         * need a running driver: if there is none, it launches an embedded one.
+         *
+         * @param name the directory's path, such as {@code /dev/shm/belay}. The default is Aeron's default directory.
+         * @return this context.
          */
         public Context aeronDirectoryName(final String name)
         {
@@ -397,8 +477,11 @@ public final class BelayReader implements AutoCloseable
         }
 
         /**
-         * @param name of the node; else the reader chooses the one that owns most of the markets.
-         * @return this.
+         * Restricts the reader to one local node. The reader then waits for that node to restart instead of switching to another.
+         * The name may also be that of a reader that keeps a {@linkplain #journal journal}. Ignored with {@link #from}.
+         *
+         * @param name the node's name. The default, null, selects the node that owns most of the markets to be read.
+         * @return this context.
          */
         public Context node(final String name)
         {
@@ -407,11 +490,12 @@ public final class BelayReader implements AutoCloseable
         }
 
         /**
-         * Reads from another machine, where {@code belay serve} runs beside a node.
+         * Reads over UDP from a machine on which {@code belay serve} runs next to a node. If several servers are listed, the
+         * reader moves to the next one when the current server is unresponsive or has lost its node.
          *
-         * @param endpoint host and port of that server; of several, with commas between, the next one is asked when one is silent
-         *                 or has no node. Null for a node of this machine.
-         * @return this.
+         * @param endpoint the servers' addresses as {@code host:port}, separated by commas, such as
+         *                 {@code 10.0.0.7:40500,10.0.0.8:40500}. The default, null, reads from a node on this machine.
+         * @return this context.
          */
         public Context from(final String endpoint)
         {
@@ -420,12 +504,12 @@ public final class BelayReader implements AutoCloseable
         }
 
         /**
-         * Names the cluster's secret, where its links are sealed. The reader's own media driver seals with it, and one that runs
-         * already is refused unless it does. By default as the system property {@code belay.link.secret.file} says, or the
-         * variable {@code BELAY_LINK_SECRET_FILE}.
+         * Sets the shared secret for a cluster whose links are encrypted. An embedded media driver encrypts with this secret, and
+         * a driver that is already running is rejected unless it does so too. By default the secret file is named by the system
+         * property {@code belay.link.secret.file} or the environment variable {@code BELAY_LINK_SECRET_FILE}.
          *
-         * @param config as {@code LinkConfig.of(secretFile)}; counts with {@link #from} only.
-         * @return this.
+         * @param config the result of {@code LinkConfig.of(secretFile)}. It applies only together with {@link #from}.
+         * @return this context.
          */
         public Context link(final LinkConfig config)
         {
@@ -434,11 +518,14 @@ public final class BelayReader implements AutoCloseable
         }
 
         /**
-         * Names the reader for {@code belay status}, and for nodes that keep old files for readers. On a node's machine one
-         * reader at a time has a name, and a second one is refused; at a server the later one takes the place of the earlier.
+         * Names the reader. {@code belay status} shows the name, and a node keeps the journal files that a named reader has not
+         * read yet, up to {@code belay.readers.keep.bytes} beyond its retention, even while that reader is not running.
+         * <p>
+         * Names must be unique. On a node's machine, a second reader with the same name is refused. At a server, the later reader
+         * replaces the earlier one, which fails with {@link ReaderException.Code#REPLACED}.
          *
-         * @param value name of this reader; empty for none.
-         * @return this.
+         * @param value the reader's name. The default is empty, for an anonymous reader.
+         * @return this context.
          */
         public Context name(final String value)
         {
@@ -447,14 +534,17 @@ public final class BelayReader implements AutoCloseable
         }
 
         /**
-         * @param names of the markets; else all that the node keeps.
-         * @return this.
+         * Selects the markets to read, replacing any earlier selection.
+         *
+         * @param names the markets' names. By default, or with no names, all markets of the node are read.
+         * @return this context.
+         * @throws IllegalArgumentException if a name is not a valid market name.
          */
         public Context markets(final String... names)
         {
             for (final String name : names)
             {
-                MarketId.of(name); // That refuses what is no name.
+                MarketId.of(name); // Validates the name.
             }
 
             markets = List.of(names);
@@ -462,9 +552,13 @@ public final class BelayReader implements AutoCloseable
         }
 
         /**
-         * @param behind the last frame of each market that was handled, as {@link BelayReader#positions} told; a market that is
-         *               missing is read from its first frame.
-         * @return this.
+         * Sets where reading resumes. The first frame delivered in each market is the one after its position. A market without a
+         * position starts at its oldest retained frame, unless {@link #liveOnly} is set. This does not select the markets to
+         * read.
+         *
+         * @param behind the last handled frame of each market, by name, from {@link BelayReader#positions} or
+         *               {@link ReadPosition#before}. The map is copied. The default is empty.
+         * @return this context.
          */
         public Context positions(final Map<String, ReadPosition> behind)
         {
@@ -473,7 +567,9 @@ public final class BelayReader implements AutoCloseable
         }
 
         /**
-         * @return the last frame of each market that was handled.
+         * Returns the positions that were set with {@link #positions(Map)}.
+         *
+         * @return an immutable copy of the positions, by market name.
          */
         public Map<String, ReadPosition> positions()
         {
@@ -481,12 +577,16 @@ public final class BelayReader implements AutoCloseable
         }
 
         /**
-         * Keeps all that is read in a journal of the reader's own, as a node does: a frame is on this disk before it is handed
-         * over. The next reader with this directory goes on where its journal ends, and hands over what comes behind the last
-         * {@link BelayReader#store}, unless it is given {@link #positions(Map)}.
+         * Makes the reader keep a drop copy: a journal of its own in the same format as a node's, which {@code belay verify} and
+         * {@code belay replay} can read. Each frame is fsynced to this journal before it is delivered. Nothing is ever deleted
+         * from the journal.
+         * <p>
+         * The next reader that uses the directory continues the journal where it ends. It delivers the frames after the positions
+         * that {@link BelayReader#store} last saved, unless it is given {@link #positions(Map)}.
          *
-         * @param directory that no node and no other reader uses, made when it is not there; null for no journal.
-         * @return this.
+         * @param directory a directory that no node or other reader uses; it is created if necessary. The default, null, keeps no
+         *                  journal.
+         * @return this context.
          */
         public Context journal(final Path directory)
         {
@@ -495,11 +595,13 @@ public final class BelayReader implements AutoCloseable
         }
 
         /**
-         * Takes from a cold tier what the node's retention has deleted, then goes on at the node. A market without a position
-         * begins with the first frame there. Meanwhile {@link BelayReader#poll} waits for the cold tier.
+         * Reads the frames that the node's retention has deleted from a cold tier, and then continues at the node. A market
+         * without a position starts at the first frame in the cold tier. {@link BelayReader#poll} blocks while it reads from
+         * there.
          *
-         * @param coldTier as {@code ColdTier.archive("s3://bucket/prefix")} of belay-files gives it; null for none.
-         * @return this.
+         * @param coldTier an archive such as {@code ColdTier.archive("s3://bucket/prefix")} from the {@code belay-files} library.
+         *                 The default is null, for none.
+         * @return this context.
          */
         public Context archive(final Archive coldTier)
         {
@@ -508,11 +610,13 @@ public final class BelayReader implements AutoCloseable
         }
 
         /**
-         * Says what the reader does when its place in a market is gone, also from the {@link #archive}. For a jump it connects
-         * anew, which that {@link BelayReader#poll} waits for. {@link #jumpHandler} and {@link BelayReader#jumpCount} tell of it.
+         * Sets what the reader does if its position in a market is no longer available, from the node or the {@link #archive}.
+         * This is comparable to Kafka's {@code auto.offset.reset}. To reset a position the reader reconnects, which blocks that
+         * {@link BelayReader#poll}. {@link #jumpHandler} and {@link BelayReader#jumpCount} report each reset.
          *
-         * @param value STOP by default, and the only one for a reader with a {@link #journal}.
-         * @return this.
+         * @param value the policy. The default is {@link WhenGone#STOP}, which is also the only one allowed with a
+         *              {@link #journal}.
+         * @return this context.
          */
         public Context whenGone(final WhenGone value)
         {
@@ -521,8 +625,12 @@ public final class BelayReader implements AutoCloseable
         }
 
         /**
-         * @param handler that hears of each jump before the first frame behind it, within {@link BelayReader#connect} or a poll.
-         * @return this.
+         * Sets the handler that is notified of each {@linkplain #whenGone position reset}, before the first frame after the reset
+         * is delivered. It runs on the calling thread, during {@link BelayReader#connect} or a poll. If it throws, the exception
+         * propagates, and the next poll reports the reset again.
+         *
+         * @param handler the handler. The default does nothing.
+         * @return this context.
          */
         public Context jumpHandler(final Consumer<Jump> handler)
         {
@@ -531,9 +639,11 @@ public final class BelayReader implements AutoCloseable
         }
 
         /**
-         * @param value whether control entries are handed over too, and first of each market the entry at its position once
-         *              more: see {@link CommittedFrame#entry}.
-         * @return this.
+         * Delivers the complete log, for tools that copy it. Control entries are then delivered in addition to frames, and each
+         * market starts by redelivering the entry at its start position. Use {@link CommittedFrame#entry} to decode the entries.
+         *
+         * @param value true to deliver all entries. The default is false, for frames only.
+         * @return this context.
          */
         public Context wholeEntries(final boolean value)
         {
@@ -542,12 +652,14 @@ public final class BelayReader implements AutoCloseable
         }
 
         /**
-         * For a reader on its node's machine that stores frames later than it reads them. The node then keeps entries, and counts
-         * the lag in frames, from what is stored.
+         * Reports the application's stored positions to the node instead of the delivered ones. This is for a reader on its
+         * node's machine that stores frames some time after reading them. The node then bases retention, and the lag in frames,
+         * on what is stored.
          *
-         * @param stored gives for a market's name the position of the first entry that the node must keep, and the last txid that
-         *               is stored. It is called on the reader's thread, about ten times a second.
-         * @return this.
+         * @param stored maps a market's name to the position of the first entry that the node must keep, and the last stored
+         *               txid. It is called on the reader's thread about ten times a second. The default, null, reports the
+         *               delivered positions.
+         * @return this context.
          */
         public Context shownPositions(final Function<String, ReadPosition> stored)
         {
@@ -556,9 +668,11 @@ public final class BelayReader implements AutoCloseable
         }
 
         /**
-         * @param value whether the reader only polls now and then. The node never wakes it, and wakes other readers as early as
-         *              without it.
-         * @return this.
+         * Declares that the reader polls only occasionally. The node then never wakes it, and it does not delay the wake-ups of
+         * other readers.
+         *
+         * @param value true if the reader needs no wake-ups. The default is false.
+         * @return this context.
          */
         public Context polled(final boolean value)
         {
@@ -567,8 +681,11 @@ public final class BelayReader implements AutoCloseable
         }
 
         /**
-         * @param value whether markets without a position begin with the frames that are committed from now on.
-         * @return this.
+         * Makes markets without a {@linkplain #positions(Map) position} start at the end of the log.
+         *
+         * @param value true to deliver only the frames that are committed after connecting. The default is false, which starts at
+         *              the oldest retained frame.
+         * @return this context.
          */
         public Context liveOnly(final boolean value)
         {

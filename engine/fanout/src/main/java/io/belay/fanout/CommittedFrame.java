@@ -5,7 +5,17 @@ import io.belay.wire.FrameBatch;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** A frame that is on as many disks as its market wants. A view of the reader's memory, valid while it is handed over. */
+/**
+ * A committed frame: the bytes of one append, with their txid and timestamp. Committed means fsynced on W replicas, where W is 2,
+ * or 1 while the market runs degraded.
+ * <p>
+ * This is a flyweight over the reader's memory. The object and the buffers that it returns are valid only during
+ * {@link FrameHandler#onFrame}, and must not be modified. Not thread-safe. To keep the payload, copy it:
+ * <pre>{@code
+ * byte[] payload = new byte[frame.length()];
+ * frame.buffer().getBytes(frame.offset(), payload);
+ * }</pre>
+ */
 public final class CommittedFrame
 {
     private final UnsafeBuffer entry = new UnsafeBuffer(0, 0);
@@ -51,7 +61,7 @@ public final class CommittedFrame
         return this;
     }
 
-    /** Follows the batch, which has moved to its next frame. */
+    /** Advances this view after the batch has moved to its next frame. */
     CommittedFrame nextInBatch()
     {
         entryLength = batch.frameLength();
@@ -61,13 +71,13 @@ public final class CommittedFrame
         return this;
     }
 
-    /** There is no room for it now: it comes again, and nothing behind it before. */
+    /** Applies back pressure: this frame is delivered again later, before any frame that follows it. */
     void refuse()
     {
         isRefused = true;
     }
 
-    /** What was refused is asked about anew. */
+    /** Clears the back pressure flag before the next delivery attempt. */
     void forgetRefusal()
     {
         isRefused = false;
@@ -79,7 +89,10 @@ public final class CommittedFrame
     }
 
     /**
-     * @return the whole entry as it stands in the journal, from 0 to its capacity: see {@link Entry}. Only to be read.
+     * Returns the complete journal entry, including its header; {@link Entry} decodes it. Most applications need only
+     * {@link #buffer()}.
+     *
+     * @return a buffer that contains the entry from index 0 to its capacity, valid only during the handler's call.
      */
     public DirectBuffer entry()
     {
@@ -92,14 +105,16 @@ public final class CommittedFrame
         return entry;
     }
 
-    /** The last frame of the market up to here: this one, unless it is a control entry. */
+    /** Returns the market's last txid up to this entry, which is the entry's own txid unless it is a control entry. */
     long lastTxid()
     {
         return Entry.lastTxid(source, prefixOffset) + index;
     }
 
     /**
-     * @return name of the market.
+     * Returns the name of the frame's market.
+     *
+     * @return the name, which may be kept after the handler returns.
      */
     public String market()
     {
@@ -107,7 +122,9 @@ public final class CommittedFrame
     }
 
     /**
-     * @return id of the market.
+     * Returns the id of the frame's market.
+     *
+     * @return the 64-bit id, which is derived from the market's name.
      */
     public long marketId()
     {
@@ -115,7 +132,9 @@ public final class CommittedFrame
     }
 
     /**
-     * @return the epoch in which it was made.
+     * Returns the epoch in which the frame was appended. An epoch identifies one term of one owner.
+     *
+     * @return the epoch, which increases with every change or restart of the owner.
      */
     public long epoch()
     {
@@ -123,7 +142,10 @@ public final class CommittedFrame
     }
 
     /**
-     * @return its number among the market's entries.
+     * Returns the frame's number among all entries of its market. Control entries also have positions, so the positions of
+     * consecutive frames can have gaps.
+     *
+     * @return the position, which counts entries and not bytes.
      */
     public long position()
     {
@@ -131,7 +153,9 @@ public final class CommittedFrame
     }
 
     /**
-     * @return its number among the market's frames.
+     * Returns the frame's number among the frames of its market. Txids start at 1 and have no gaps.
+     *
+     * @return the txid, which is the one that the appending client received in its outcome.
      */
     public long txid()
     {
@@ -139,7 +163,9 @@ public final class CommittedFrame
     }
 
     /**
-     * @return its hybrid logical timestamp: milliseconds since 1970, and a counter in the low 16 bits.
+     * Returns the frame's hybrid logical clock timestamp, which always increases within a market.
+     *
+     * @return milliseconds since the Unix epoch in the high 48 bits, and a counter in the low 16 bits.
      */
     public long hlc()
     {
@@ -147,7 +173,9 @@ public final class CommittedFrame
     }
 
     /**
-     * @return what holds the bytes that were appended; only to be read, and only from {@link #offset()} on.
+     * Returns the buffer that contains the appended bytes. Read only the {@link #length()} bytes that start at {@link #offset()}.
+     *
+     * @return the buffer, valid only during the handler's call.
      */
     public DirectBuffer buffer()
     {
@@ -162,7 +190,9 @@ public final class CommittedFrame
     }
 
     /**
-     * @return where these begin.
+     * Returns where the appended bytes start.
+     *
+     * @return an index into {@link #buffer()}.
      */
     public int offset()
     {
@@ -170,7 +200,9 @@ public final class CommittedFrame
     }
 
     /**
-     * @return how many there are.
+     * Returns the length of the appended bytes.
+     *
+     * @return the length in bytes, which may be 0.
      */
     public int length()
     {

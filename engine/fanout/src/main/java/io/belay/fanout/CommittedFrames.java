@@ -18,21 +18,21 @@ import org.agrona.DirectBuffer;
 import org.agrona.collections.Long2ObjectHashMap;
 
 /**
- * Makes of a node's log what a reader wants: the committed frames of some markets. It may go on with the log of another node.
- * Knows neither time nor files. Of one thread.
+ * Extracts the committed frames of selected markets from a node's log, and can continue on the log of another node. It uses no
+ * clock and no files. Not thread-safe.
  */
 public final class CommittedFrames
 {
-    /** Looked at for each frame that may be handed over: the others are of other markets, or control entries. */
+    /** The number of entries read per requested frame, since some entries are control entries or belong to other markets. */
     private static final int ENTRIES_A_FRAME = 4;
     private static final int ENTRIES_MAX = 1 << 16;
-    /** No more is read at once: it is held in memory. */
+    /** The maximum number of bytes read at once, which bounds the memory for buffered entries. */
     private static final int BYTES_MAX = 8 << 20;
     private static final int HLC_COUNTER_BITS = 16;
 
     private final Long2ObjectHashMap<FollowedMarket> markets = new Long2ObjectHashMap<>();
     private final List<FollowedMarket> inOrder = new ArrayList<>();
-    /** Those with entries that were not handed over, each in its turn. */
+    /** The markets that have undelivered entries, in round-robin order. */
     private final ArrayDeque<FollowedMarket> waiting = new ArrayDeque<>();
     private final Consumer<FollowedMarket> mark = this::mark;
     private final CommittedFrame frame = new CommittedFrame();
@@ -40,21 +40,23 @@ public final class CommittedFrames
     private final boolean isWhole;
     private FollowedLog log;
     private boolean isMarked;
-    /** Committed frames are held that there was no room for. */
+    /** Whether committed frames may still be buffered because of the poll's limit or back pressure. */
     private boolean hasMore;
     private boolean isRefused;
     private long markedSequence;
     private long readBytes;
 
-    /** Frames alone. */
+    /** Creates an instance that delivers frames only. */
     public CommittedFrames()
     {
         this(false);
     }
 
     /**
-     * @param isWhole whether control entries come, too, and first of each market the last entry that was handled: a journal needs
-     *                them, and can see whether it is of the same history.
+     * Creates an instance that optionally delivers whole entries.
+     *
+     * @param isWhole whether to deliver control entries too, and to start each market with its last handled entry. A journal
+     *                needs the control entries, and uses the repeated entry to check that the logs have not diverged.
      */
     public CommittedFrames(final boolean isWhole)
     {
@@ -62,9 +64,9 @@ public final class CommittedFrames
     }
 
     /**
-     * Follows a market, too.
+     * Adds a market to follow.
      *
-     * @param market name of it.
+     * @param market the market's name.
      * @param from   the last frame that was handled.
      */
     public void add(final String market, final ReadPosition from)
@@ -76,9 +78,9 @@ public final class CommittedFrames
     }
 
     /**
-     * Goes on with a log, behind the frames that were handed over.
+     * Switches to a log, and resumes each market after its last delivered frame.
      *
-     * @param next that stands at the next entry of each market, or before it.
+     * @param next a log that is positioned at or before the next entry of every market.
      */
     public void follow(final FollowedLog next)
     {
@@ -91,16 +93,16 @@ public final class CommittedFrames
     }
 
     /**
-     * Hands over the next frames that are committed.
+     * Delivers the next committed frames.
      *
-     * @param handler of the frames.
-     * @param limit   how many at the most.
-     * @return how many were handed over.
-     * @throws ReaderException when it cannot go on; nothing is left out in silence.
+     * @param handler receives the frames.
+     * @param limit   the maximum number of frames to deliver.
+     * @return the number of frames delivered.
+     * @throws ReaderException if the reader cannot continue. No frame is skipped silently.
      */
     public int poll(final FrameHandler handler, final int limit)
     {
-        int count = hasMore ? deliver(handler, limit) : 0; // Else what is held would grow with the journal.
+        int count = hasMore ? deliver(handler, limit) : 0; // Drain first, or the buffers would grow with the journal.
         if (count < limit && !isRefused)
         {
             final int entries = ENTRIES_A_FRAME * Math.min(limit, ENTRIES_MAX / ENTRIES_A_FRAME);
@@ -108,7 +110,7 @@ public final class CommittedFrames
             mark();
             if (isMarked && markedSequence - log.nextSequence() < entries)
             {
-                read(entries); // Something was appended meanwhile. Nobody rings for that, and the mark would wait for it.
+                read(entries); // Entries arrived meanwhile. The watermark waits for them, and no wake-up signal will follow.
                 mark();
             }
 
@@ -120,13 +122,13 @@ public final class CommittedFrames
         return count;
     }
 
-    /** Whether the last poll may have left committed frames, for want of room. */
+    /** Returns whether the last poll may have left committed frames undelivered because of its limit or back pressure. */
     boolean hasMore()
     {
         return hasMore;
     }
 
-    /** Whether something was read that is not handed over, since it is not known to be committed. */
+    /** Returns whether any entry has been read but not delivered, because it is not yet known to be committed. */
     boolean isWaiting()
     {
         return !waiting.isEmpty();
@@ -139,7 +141,7 @@ public final class CommittedFrames
         int count = 0;
         for (int left = waiting.size(); left > 0 && count < limit; left--)
         {
-            final FollowedMarket market = waiting.peekFirst(); // It stays the first when its handler throws.
+            final FollowedMarket market = waiting.peekFirst(); // The market stays at the head if the handler throws.
             count += market.deliver(handler, frame, limit - count);
             if (frame.isRefused())
             {
@@ -166,7 +168,8 @@ public final class CommittedFrames
             readBytes = 0;
             int left = limit;
             int count = 1;
-            while (count > 0 && left > 0 && readBytes < BYTES_MAX) // Else a log would look for the next entry in its files.
+            // Without the byte check, the log would fall back to its files.
+            while (count > 0 && left > 0 && readBytes < BYTES_MAX)
             {
                 count = log.poll(onEntry, left);
                 left -= count;
@@ -232,7 +235,10 @@ public final class CommittedFrames
         }
     }
 
-    /** A mark speaks of the journal as it was then: it is believed once that was read. */
+    /**
+     * Samples and applies the commit watermarks. A watermark describes the journal as it was when sampled, so it is applied only
+     * once the journal has been read up to that point.
+     */
     private void mark()
     {
         if (!isMarked && !waiting.isEmpty())
@@ -254,7 +260,7 @@ public final class CommittedFrames
         market.mark(log.committedPosition(market.marketId), log.committedTxid(market.marketId), log.pulse());
     }
 
-    /** Whether the node owns one of the markets, as far as it has said. */
+    /** Returns whether the node reports that it owns any of the markets. */
     boolean isOwned()
     {
         for (int i = 0; i < inOrder.size(); i++)
@@ -278,7 +284,7 @@ public final class CommittedFrames
         return inOrder.size();
     }
 
-    /** Writes down where each market stands, and that the reader lives. */
+    /** Publishes the position in each market, and the reader's heartbeat. */
     void show(final ReaderRow row, final long nowNs, final Function<String, ReadPosition> stored)
     {
         boolean isAtHead = true;
@@ -295,7 +301,7 @@ public final class CommittedFrames
     }
 
     /**
-     * @return the last frame of each market that was handled.
+     * Returns the last handled frame of each market, by name.
      */
     public Map<String, ReadPosition> positions()
     {

@@ -18,8 +18,9 @@ import org.agrona.DirectBuffer;
 import org.agrona.collections.Long2ObjectHashMap;
 
 /**
- * Shows a reader's own journal to the other readers of its machine, as a node does. All that comes in is committed: as at a
- * standby that is told by txids, since a copy may lack what its readers have from elsewhere. Of the reader's thread.
+ * Publishes a reader's own journal to the other readers on its machine, in the same way as a node. Every entry is already
+ * committed. Commits are published by txid, as on a standby, because this journal may lack entries that its readers have already
+ * read elsewhere. Used only on the reader's thread.
  */
 final class CopyLog implements EntryHandler, AutoCloseable
 {
@@ -32,11 +33,13 @@ final class CopyLog implements EntryHandler, AutoCloseable
     private long beatNs = System.nanoTime();
 
     /**
-     * @param driverDirectory of the media driver that its readers name.
-     * @param name            of the reader, by which they choose it.
-     * @param journal         that is shown.
-     * @param directory       of the journal.
-     * @param markets         that come in.
+     * Creates the shared memory file and publishes it.
+     *
+     * @param driverDirectory the media driver's directory, in which other readers look for the journal.
+     * @param name            the reader's name, by which other readers select the journal.
+     * @param journal         the journal to publish.
+     * @param directory       the journal's directory.
+     * @param markets         the markets that the journal receives.
      */
     CopyLog(
         final Path driverDirectory,
@@ -62,7 +65,7 @@ final class CopyLog implements EntryHandler, AutoCloseable
         sleeper = Sleeper.ofCaller(driverDirectory);
         final Sleeper.Route route = LiveLogWriter.route(instance);
         sleeper.writes(route);
-        sleeper.writes(LiveLogWriter.routeToAwake(instance)); // It hears of no commit before that comes.
+        sleeper.writes(LiveLogWriter.routeToAwake(instance)); // There is no advance notice of commits, so wake these readers too.
         for (int i = 0; i < markets.size(); i++)
         {
             final long marketId = MarketId.of(markets.get(i));
@@ -74,13 +77,13 @@ final class CopyLog implements EntryHandler, AutoCloseable
         writer.open(journal.appendedSequence());
     }
 
-    /** An entry is in the journal. */
+    /** Publishes an entry that has been appended to the journal. */
     @Override
     public boolean onEntry(final long sequence, final DirectBuffer buffer, final int offset, final int length)
     {
         writer.onEntry(sequence, buffer, offset, length);
         final Watermarks.Mirror mark = marks.get(Entry.marketId(buffer, offset));
-        if (null != mark && Entry.WAL_FRAME == Entry.templateId(buffer, offset)) // A market that is new there has no row yet.
+        if (null != mark && Entry.WAL_FRAME == Entry.templateId(buffer, offset)) // A market that the node added later has no row.
         {
             mark.onFrameCommitted(Entry.txid(buffer, offset));
         }
@@ -88,7 +91,7 @@ final class CopyLog implements EntryHandler, AutoCloseable
         return true;
     }
 
-    /** The reader lives. */
+    /** Publishes a heartbeat if one is due. */
     void beat()
     {
         final long nowNs = System.nanoTime();
@@ -99,7 +102,10 @@ final class CopyLog implements EntryHandler, AutoCloseable
         }
     }
 
-    /** While the journal is still held: another reader may take that then, and show it under the same id. */
+    /**
+     * Deletes the shared memory file. Call this before the journal is closed, since another reader may then open the journal and
+     * publish it under the same id.
+     */
     @Override
     public void close()
     {
@@ -109,7 +115,7 @@ final class CopyLog implements EntryHandler, AutoCloseable
         }
         catch (final IOException ignore)
         {
-            // Nobody takes it for a living one.
+            // A leftover file is harmless: readers see that the journal has no writer.
         }
 
         CloseHelper.quietClose(sleeper);

@@ -17,7 +17,10 @@ import io.belay.wire.Entry;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.Long2ObjectHashMap;
 
-/** Finds the extents of markets in a node's journal. Of sealed files it walks only those in which a market passes the time. */
+/**
+ * Finds the {@link MarketExtent}s in a node's journal. A sealed file is scanned only if a market reaches the requested time in
+ * that file; otherwise its summary is enough.
+ */
 final class ExtentSearch
 {
     private static final int BATCH = 1024;
@@ -26,13 +29,13 @@ final class ExtentSearch
     private final Long2ObjectHashMap<Market> markets = new Long2ObjectHashMap<>();
     private final long hlc;
 
-    /** What is known of one market so far. */
+    /** The intermediate result for one market. */
     private static final class Market
     {
         private final String name;
         private final long nextTxid;
         private long oldestTxid = NONE;
-        /** Of the last live frame before the time. */
+        /** The txid of the last frame before the requested time that has not been superseded. */
         private long earlierTxid;
         private boolean isPastTime;
 
@@ -116,7 +119,7 @@ final class ExtentSearch
         return null != market && 0 != hlc && !market.isPastTime && 0 != summed.firstTxid() && summed.lastHlc() >= hlc;
     }
 
-    /** A later file that has txids once more has superseded the earlier ones. */
+    /** Applies a sealed file's summary. If a later file repeats txids, it has superseded the earlier frames. */
     private void onSummary(final CycleSummary.Market summed)
     {
         final Market market = markets.get(summed.marketId());
@@ -160,7 +163,7 @@ final class ExtentSearch
         }
         else if (null != market && Entry.HISTORY_BASE == templateId)
         {
-            market.oldestTxid = NONE; // No reader comes from the frames before it to those behind.
+            market.oldestTxid = NONE; // A reader cannot continue across the gap, so the earlier frames do not count.
         }
 
         return true;

@@ -2,42 +2,41 @@ package io.belay.fanout;
 
 import io.belay.journal.EntryHandler;
 
-/** A node's log as a reader sees it: the entries of its journal, and what the node says to be committed. Of one thread. */
+/** A node's log as a reader sees it: the journal's entries, and the node's commit watermarks. Not thread-safe. */
 public interface FollowedLog extends AutoCloseable
 {
     /**
-     * Goes on in the journal.
+     * Reads the next entries of the journal.
      *
-     * @param handler of all entries, of every market, in order and without a hole; its answer does not matter.
-     * @param limit   how many at the most.
-     * @return how many there were.
+     * @param handler receives the entries of all markets, in order and without gaps. If it returns false, the poll ends and the
+     *                entry is delivered again.
+     * @param limit   the maximum number of entries.
+     * @return the number of entries read.
      */
     int poll(EntryHandler handler, int limit);
 
     /**
-     * @return sequence in the journal of the next entry.
+     * Returns the journal sequence of the next entry to be read.
      */
     long nextSequence();
 
     /**
-     * @return last sequence in the journal.
+     * Returns the sequence of the last entry in the journal.
      */
     long appendedSequence();
 
     /**
-     * @param marketId of a market.
-     * @return the position up to which all is committed there; 0 where another node owns the market.
+     * Returns the position up to which a market is committed, or 0 if another node owns the market.
      */
     long committedPosition(long marketId);
 
     /**
-     * @param marketId of a market.
-     * @return the last frame that is known to be committed there.
+     * Returns the last txid of a market that this node knows to be committed.
      */
     long committedTxid(long marketId);
 
     /**
-     * @return beats of the node's heart, ten a second while it lives.
+     * Returns the node's heartbeat counter, which increases ten times a second while the node is alive.
      */
     long pulse();
 

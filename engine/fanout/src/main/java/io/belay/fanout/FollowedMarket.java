@@ -9,25 +9,26 @@ import io.belay.wire.FrameBatch;
 import org.agrona.DirectBuffer;
 
 /**
- * What a reader hears of one market: takes entries as a journal holds them, and hands each frame over once that is committed.
+ * A reader's state for one market: receives the entries in journal order, and delivers each frame once it is committed.
  * <p>
- * A journal keeps what was superseded, in front of the entry that ended it. So an entry is held until something says that it is
- * committed: a later entry of the market, or the node's marks, once all has been read that was there when they were looked at.
+ * A journal keeps superseded entries in front of the entry that supersedes them. An entry is therefore buffered until its commit
+ * is confirmed, either by a later entry of the market or by the node's watermarks. A watermark counts only after everything that
+ * was in the journal when it was sampled has been read.
  */
 final class FollowedMarket
 {
     private static final long NEVER = -1;
     /**
-     * So many beats of a node's heart it may have less than was read: another one may have gone on with frames that its own disk
-     * has not stored yet.
+     * For how many heartbeats a node's log may be shorter than what was already read. Another node may have committed frames that
+     * this node has not stored yet.
      */
     private static final long PATIENCE = 30;
 
     final String name;
     final long marketId;
-    /** For {@link CommittedFrames} alone. */
+    /** Whether this market is in the delivery queue of {@link CommittedFrames}, which alone uses this field. */
     boolean isListed;
-    /** Control entries are handed over, too, and first the last entry that was handled. */
+    /** Whether control entries are delivered too, starting with the last entry that was handled. */
     private final boolean isWhole;
     private final HeldEntries held = new HeldEntries();
     private long epoch;
@@ -35,7 +36,7 @@ final class FollowedMarket
     private long txid;
     private long hlc;
     private long lastHlc;
-    /** The last entry that was handed over, matched or stepped over; those up to there are of no interest. */
+    /** The position of the last entry that was delivered, matched or skipped. Entries up to this position are ignored. */
     private long passed;
     private boolean isMatched;
     private boolean isAnywhere;
@@ -45,16 +46,16 @@ final class FollowedMarket
     private long markedPosition;
     private long markedTxid;
     private long markedPulse;
-    /** Since when the node has less than was read. */
+    /** The heartbeat count at which the node's log was first seen to be shorter than what was read. */
     private long shortPulse = NEVER;
-    /** Of the last entry in this log, and where that epoch begins as far as was read. */
+    /** The epoch of the last entry read from this log. The next field is the first position read in that epoch. */
     private long lastEpoch;
     private long lastEpochPosition;
-    /** The last ceiling of that epoch, 0 for none. */
+    /** The position of the last clock ceiling entry in that epoch, or 0. */
     private long ceilingPosition;
-    /** Up to here all is committed, as the ceilings say. */
+    /** The position up to which the clock ceiling entries prove the log to be committed. */
     private long provenPosition;
-    /** The last entry that was passed on their word alone. */
+    /** The last position that was skipped on the evidence of clock ceiling entries alone. */
     private long provenPassed;
 
     FollowedMarket(final String name, final long marketId, final boolean isWhole)
@@ -64,7 +65,7 @@ final class FollowedMarket
         this.isWhole = isWhole;
     }
 
-    /** Begins behind a frame, which is looked for first: it may be of a history that was given up. */
+    /** Starts after a frame. That frame is first looked up and compared, because it may belong to a discarded history. */
     void begin(final ReadPosition from)
     {
         held.clear();
@@ -92,7 +93,7 @@ final class FollowedMarket
         return new ReadPosition(epoch, position, txid, hlc);
     }
 
-    /** Answers whether there is no later frame, when that one is the last committed. */
+    /** Publishes this market's position. Returns whether the reader has reached {@code lastTxid}, the last committed frame. */
     boolean show(final ReaderRow row, final int index, final long lastTxid, final ReadPosition stored)
     {
         row.market(index, marketId, null == stored ? position : stored.position(), null == stored ? txid : stored.txid());
@@ -100,19 +101,22 @@ final class FollowedMarket
         return txid >= lastTxid;
     }
 
-    /** Timestamp of the last frame that was handed over, 0 when there was none. */
+    /** Returns the timestamp of the last delivered frame, or 0 if there is none. */
     long lastHlc()
     {
         return lastHlc;
     }
 
-    /** Also for the frame that was read last: the log may never come to it. */
+    /**
+     * Returns whether entries are buffered, or the start position is still unmatched, which it may remain if the log has
+     * diverged.
+     */
     boolean isWaiting()
     {
         return !held.isEmpty() || !isMatched;
     }
 
-    /** The next entry of the journal that is of this market. */
+    /** Processes this market's next entry in the journal. */
     void onEntry(final DirectBuffer buffer, final int offset, final int length)
     {
         final int templateId = Entry.templateId(buffer, offset);
@@ -125,14 +129,15 @@ final class FollowedMarket
         {
             lastEpoch = 0;
             provenPosition = 0;
-            held.clear(); // A snapshot covers them.
+            held.clear(); // A snapshot covers the buffered entries.
         }
         else
         {
             notePrefix(buffer, offset);
             if (Entry.CEILING_LEASE == templateId)
             {
-                // An owner writes one only when its last is committed. At a standby nothing else says so of a quiet market.
+                // An owner writes a ceiling only after its previous one is committed. On a standby, this is the only evidence of
+                // commits in an idle market.
                 provenPosition = Math.max(provenPosition, ceilingPosition);
                 ceilingPosition = Entry.position(buffer, offset);
             }
@@ -186,14 +191,14 @@ final class FollowedMarket
         }
 
         provenPosition = Math.min(provenPosition, first - 1);
-        if (first <= provenPassed) // None of them was handed over, so there is nothing to undo.
+        if (first <= provenPassed) // None of these entries was delivered, so there is nothing to undo.
         {
             passed = first - 1;
             provenPassed = passed;
         }
     }
 
-    /** What the node says to be committed; true once all is read that was in the journal when it was asked. */
+    /** Samples the node's watermarks. They are valid once everything that is in the journal at this moment has been read. */
     void mark(final long byPosition, final long byTxid, final long pulse)
     {
         markedPulse = pulse;
@@ -205,7 +210,7 @@ final class FollowedMarket
     {
         committedPosition = Math.max(committedPosition, markedPosition);
         committedTxid = Math.max(committedTxid, markedTxid);
-        // A mark from before the last epoch is of an owner that may not have heard of what was read.
+        // A watermark from before the latest epoch comes from an owner that may not know of the frames that were read.
         final boolean isShort = !isMatched && markedPosition < position && lastEpoch >= epoch &&
             markedPosition >= lastEpochPosition && !isWhatWasReadHeld();
         shortPulse = !isShort ? NEVER : NEVER == shortPulse ? markedPulse : shortPulse;
@@ -217,7 +222,7 @@ final class FollowedMarket
         }
     }
 
-    /** The journal has the frame that was read last, though its node has not heard that it is committed. */
+    /** Returns whether the buffer starts with the last frame read, which the node has stored but may not know to be committed. */
     private boolean isWhatWasReadHeld()
     {
         return !held.isEmpty() && held.position() == position && isWhatWasRead(held.buffer(), held.offset());
@@ -230,9 +235,9 @@ final class FollowedMarket
     }
 
     /**
-     * Hands over what is committed.
+     * Delivers the buffered entries that are committed.
      *
-     * @return how many frames.
+     * @return the number delivered.
      */
     int deliver(final FrameHandler handler, final CommittedFrame frame, final int limit)
     {
@@ -305,13 +310,13 @@ final class FollowedMarket
         return count;
     }
 
-    /** The common case, which needs no further check. */
+    /** Returns whether the first buffered entry is simply the next frame. This is the common case, and needs no further check. */
     private boolean isNextFrame()
     {
         return isMatched && held.isFrame() && held.position() == passed + 1 && held.txid() == txid + 1;
     }
 
-    /** Throws if the entry does not continue what was read. */
+    /** Returns whether an entry is to be delivered. Throws if the entry does not continue what was read. */
     private boolean isWanted(final DirectBuffer buffer, final int offset)
     {
         requireNext(held.position(), buffer, offset);
@@ -375,7 +380,7 @@ final class FollowedMarket
             "newest snapshot, or at a node that has kept it");
     }
 
-    /** A market was quiet until retention had deleted the last frame that was read: no frame lies between, of any history. */
+    /** Returns whether a gap contains no frame of any history, as when retention has deleted an idle market's last frame. */
     private boolean isNothingMissed(final long nextEpoch, final DirectBuffer buffer, final int offset)
     {
         return (!isWhole || Entry.position(buffer, offset) == position + 1) &&

@@ -1,13 +1,18 @@
 package io.belay.fanout;
 
-/** Takes the frames of a reader, each once and in the order of its market. */
+/**
+ * Receives the frames of a {@link BelayReader}, each once and in its market's order, on the thread that polls. The handler may
+ * call {@link BelayReader#positions()} and {@link BelayReader#close()}, but must not poll the reader. A slow handler delays only
+ * its own reader.
+ */
 @FunctionalInterface
 public interface FrameHandler
 {
     /**
-     * Handles a frame. When this throws, the frame counts as not handled: it is handed over again, and none behind it before.
+     * Handles one frame. If this method throws, the exception propagates from the poll and the frame counts as not handled: it is
+     * delivered again, before any later frame of its market.
      *
-     * @param frame valid during the call only.
+     * @param frame the frame. The object and its buffers are valid only during this call.
      */
     void onFrame(CommittedFrame frame);
 }

@@ -21,8 +21,8 @@ import org.agrona.ErrorHandler;
 import org.agrona.concurrent.SystemNanoClock;
 
 /**
- * Sends the frames of this machine's nodes to readers on others, see {@link BelayReader.Context#from}. It is a reader itself, in
- * a process of its own: no node notices it. Of one thread.
+ * Serves the frames of this machine's nodes to readers on other machines; see {@link BelayReader.Context#from}. The server is
+ * itself a reader and runs in its own process, so it does not affect the nodes. Not thread-safe.
  */
 public final class FrameServer implements AutoCloseable
 {
@@ -63,7 +63,7 @@ public final class FrameServer implements AutoCloseable
             ReaderRow.showElsewhere(Path.of(streams.aeron().context().aeronDirectoryName()), name, places));
     }
 
-    /** The driver would let several listen there, and each of them answer. */
+    /** Locks the port. The media driver would otherwise let several servers share it, and each of them would respond. */
     private static LifeLocks.Held lock(final Path directory, final String endpoint)
     {
         final String port = endpoint.substring(endpoint.lastIndexOf(':') + 1);
@@ -90,13 +90,13 @@ public final class FrameServer implements AutoCloseable
     }
 
     /**
-     * Begins to listen.
+     * Creates a server and starts listening.
      *
-     * @param context of which the media driver's directory and the node's name count.
-     * @param listen  host and port for the requests of readers; port 0 for any that is free.
-     * @param errors  told what is wrong with readers and their messages.
-     * @return the server, which works while it is {@link #run}.
-     * @throws ReaderException when there is no media driver, or it cannot listen there.
+     * @param context supplies the media driver's directory and the node's name.
+     * @param listen  the {@code host:port} for readers' requests; port 0 selects a free port.
+     * @param errors  receives the errors caused by readers and their messages.
+     * @return the server, which serves readers only during {@link #run}.
+     * @throws ReaderException if there is no media driver, or the address cannot be bound.
      */
     public static FrameServer launch(final BelayReader.Context context, final String listen, final ErrorHandler errors)
     {
@@ -117,7 +117,9 @@ public final class FrameServer implements AutoCloseable
         }
     }
 
-    /** It may come later, or never, when its name was mistyped. */
+    /**
+     * Reports a node that is not running. This is not fatal: the node may start later, although its name may also be mistyped.
+     */
     private static void tellOfUnknownNode(final Path directory, final String node, final ErrorHandler errors)
     {
         if (null != node)
@@ -134,10 +136,10 @@ public final class FrameServer implements AutoCloseable
     }
 
     /**
-     * Serves readers.
+     * Serves readers on the calling thread until told to stop.
      *
-     * @param isToEnd asked again and again.
-     * @throws ReaderException when the media driver is gone.
+     * @param isToEnd checked in every duty cycle; returns true to stop.
+     * @throws ReaderException if the media driver is lost.
      */
     public void run(final BooleanSupplier isToEnd)
     {
@@ -168,7 +170,7 @@ public final class FrameServer implements AutoCloseable
     }
 
     /**
-     * @return address and port at which readers ask.
+     * Returns the {@code host:port} at which the server receives requests.
      */
     public String endpoint()
     {

@@ -2,45 +2,45 @@ package io.belay.fanout;
 
 import java.util.Map;
 
-/** Where a reader's frames come from: the nodes of this machine, or a server on another one. Of one thread. */
+/** The source of a reader's frames, such as a local node or a server on another machine. Not thread-safe. */
 public interface FrameSource extends AutoCloseable
 {
     /**
-     * Hands over the next frames.
+     * Delivers the next frames.
      *
-     * @param handler of the frames; it may {@link CommittedFrame#refuse} one, which then comes again.
-     * @param limit   how many at the most.
-     * @return how many were taken.
+     * @param handler receives the frames. It may {@linkplain CommittedFrame#refuse refuse} a frame, which is then redelivered.
+     * @param limit   the maximum number of frames.
+     * @return the number of frames that the handler accepted.
      */
     int poll(FrameHandler handler, int limit);
 
     /**
-     * Waits for what may come.
+     * Waits for more frames after an empty poll.
      *
-     * @param leftNs for so long at the most.
+     * @param leftNs the maximum time to wait, in nanoseconds.
      */
     void idle(long leftNs);
 
-    /** Something has come. */
+    /** Resets the idle strategy once a wait is over. */
     void reset();
 
     /**
-     * @return whether there is more than can be handed over now, though nobody will say when it can.
+     * Returns whether frames are pending for which no wake-up signal will come, so that the caller must poll again soon.
      */
     boolean isBehind();
 
     /**
-     * @return the last frame of each market that was handed over.
+     * Returns the last delivered frame of each market, by name.
      */
     Map<String, ReadPosition> positions();
 
     /**
-     * @return name of the node; empty while there is none.
+     * Returns the name of the node being read; empty while there is none.
      */
     String nodeName();
 
     /**
-     * @return how often it went on at another node, or at one that had begun anew.
+     * Returns how often the source has continued at another node, or at one that had restarted.
      */
     long reconnectCount();
 

@@ -1,6 +1,6 @@
 package io.belay.fanout;
 
-/** Counts the frames that a handler takes in one poll, whose refusal may come behind frames. */
+/** Counts the frames that a handler accepts in one poll, so that the count is known even if the poll ends with an exception. */
 final class HandedFrames implements FrameHandler
 {
     private FrameHandler handler;

@@ -21,7 +21,7 @@ final class HeldEntries
     /** Created for the first batch. Positioned at the first entry while {@link #isBatch}. */
     private FrameBatch batch;
 
-    // The first entry, decoded once.
+    // The fields of the first entry, decoded once.
     private boolean isBatch;
     private boolean isFrame;
     private int length;

@@ -8,7 +8,7 @@ import io.belay.journal.Journal;
 import io.belay.journal.JournalReader;
 import io.belay.journal.Watermarks;
 
-/** The log of a node in this process: what is durable in its journal, and the marks that its agents set. Of one thread. */
+/** The log of a journal in this process: its fsynced entries, and the watermarks that its agents set. Not thread-safe. */
 public final class JournalLog implements FollowedLog
 {
     private final Journal journal;
@@ -17,10 +17,12 @@ public final class JournalLog implements FollowedLog
     private final JournalReader reader;
 
     /**
-     * @param journal      of the node.
-     * @param marks        of a market, by its id.
-     * @param pulse        of the node, ten beats a second.
-     * @param fromSequence of the first entry.
+     * Opens the log.
+     *
+     * @param journal      the journal to read.
+     * @param marks        returns the watermarks for a market id.
+     * @param pulse        returns the node's heartbeat counter, which increases ten times a second.
+     * @param fromSequence the sequence of the first entry to read.
      */
     public JournalLog(
         final Journal journal, final LongFunction<Watermarks> marks, final LongSupplier pulse, final long fromSequence)
@@ -43,7 +45,7 @@ public final class JournalLog implements FollowedLog
         return reader.nextSequence();
     }
 
-    /** What is committed is durable here. */
+    /** Returns the last fsynced sequence, since every committed entry is fsynced in this journal. */
     @Override
     public long appendedSequence()
     {

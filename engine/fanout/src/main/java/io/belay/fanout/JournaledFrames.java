@@ -17,9 +17,9 @@ import io.belay.wire.MarketId;
 import org.agrona.DirectBuffer;
 
 /**
- * Frames that are in a journal of the reader's own before they are handed over. What comes from elsewhere is stored and forced as
- * whole entries, as far as there is any; what is handed over is read back from there. So the journal is complete, however far the
- * handler has come, and either goes on from its own place.
+ * Stores frames in the reader's own journal before delivering them. Whole entries from the upstream source are appended and
+ * fsynced as they arrive, and the handler's frames are read back from the journal. The journal is therefore complete regardless
+ * of the handler's progress, and each of the two resumes from its own position.
  */
 public final class JournaledFrames implements FrameSource
 {
@@ -33,10 +33,13 @@ public final class JournaledFrames implements FrameSource
     private EntryHandler listener = (sequence, buffer, offset, length) -> true;
 
     /**
-     * @param journal that nobody else writes.
-     * @param handled the last frame of each market that was handled; of markets that the journal does not hold yet, behind which
-     *                it begins.
-     * @param opener  of the source, as {@link CommittedFrames#CommittedFrames(boolean) whole} entries behind the last ones here.
+     * Opens the upstream source at the end of the journal, and prepares delivery from the handled positions.
+     *
+     * @param journal the reader's journal, which must have no other writer.
+     * @param handled the last handled frame of each market. For a market that is not in the journal yet, this is also where the
+     *                journal starts.
+     * @param opener  opens a source of {@linkplain CommittedFrames#CommittedFrames(boolean) whole entries} at the given
+     *                positions.
      */
     public JournaledFrames(
         final Journal journal,
@@ -55,12 +58,12 @@ public final class JournaledFrames implements FrameSource
         }
 
         final Watermarks marks = new Watermarks();
-        marks.commit(Long.MAX_VALUE); // Nothing else comes in here.
+        marks.commit(Long.MAX_VALUE); // This journal receives only committed entries.
         log = new JournalLog(journal, (marketId) -> marks, () -> 0, from);
         frames.follow(log);
     }
 
-    /** Told of each entry that is appended from now on; its answer does not matter. */
+    /** Sets a listener for each entry that is appended from now on. Its return value is ignored. */
     void listener(final EntryHandler next)
     {
         listener = next;
@@ -80,7 +83,7 @@ public final class JournaledFrames implements FrameSource
         return ends;
     }
 
-    /** What began behind a snapshot may hold no frame as yet. */
+    /** Returns a market's last txid. A history that starts after a snapshot may not contain any frame yet. */
     private static long lastTxid(final MarketHistory own)
     {
         final EpochChain chain = own.chain();
@@ -98,7 +101,7 @@ public final class JournaledFrames implements FrameSource
         }
         catch (final ReaderException ex)
         {
-            // It comes again: first all is handed over that came before.
+            // The error will recur, so first deliver the frames that precede it.
             refusal = ReaderException.Code.INTERRUPTED == ex.code() ? null : ex;
         }
 
@@ -120,7 +123,7 @@ public final class JournaledFrames implements FrameSource
         return count;
     }
 
-    /** The last entry of a market comes once more: it must be the same. */
+    /** Appends an entry to the journal. A market's last stored entry is received again first, and must match. */
     private void store(final CommittedFrame frame)
     {
         final MarketHistory own = journal.markets().getOrCreate(frame.marketId());
@@ -136,7 +139,7 @@ public final class JournaledFrames implements FrameSource
         {
             if (!frames.follows(frame.marketId()))
             {
-                frames.add(frame.market(), ReadPosition.BEGINNING); // The node has begun anew, and keeps it since then.
+                frames.add(frame.market(), ReadPosition.BEGINNING); // The node has restarted with an additional market.
             }
 
             append(frame.entry());
@@ -153,7 +156,7 @@ public final class JournaledFrames implements FrameSource
         {
             if (Interrupts.isPending())
             {
-                throw ReaderException.interrupted(ex); // It has stopped the preparation of the next file.
+                throw ReaderException.interrupted(ex); // The interrupt stopped the preparation of the next file.
             }
 
             throw new ReaderException(ReaderException.Code.NO_JOURNAL, "the disk of the reader's own journal is full. It holds " +

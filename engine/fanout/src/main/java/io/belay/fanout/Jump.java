@@ -1,17 +1,21 @@
 package io.belay.fanout;
 
 /**
- * A reader has left its place in a market, since that was gone: the next frame does not follow the last one.
+ * Reports that a reader has reset its position in a market, because that position was no longer available. The next frame
+ * delivered does not follow the previous one. See {@link BelayReader.Context#whenGone}. Immutable.
  *
- * @param market by name.
- * @param from   the last frame that was handed over.
- * @param to     OLDEST or NEWEST.
- * @param cause  RETIRED when frames are missing; ANOTHER_HISTORY when some that were handed over do not count any more.
+ * @param market the market's name.
+ * @param from   the last frame that was delivered before the reset.
+ * @param to     where the reader continues: {@link WhenGone#OLDEST} or {@link WhenGone#NEWEST}.
+ * @param cause  {@code RETIRED} if frames are skipped because retention deleted them; {@code ANOTHER_HISTORY} if some delivered
+ *               frames are no longer in the market's log.
  */
 public record Jump(String market, ReadPosition from, WhenGone to, ReaderException.Code cause)
 {
     /**
-     * @return what has happened, for people.
+     * Describes the reset.
+     *
+     * @return a message for people, whose wording may change.
      */
     @Override
     public String toString()

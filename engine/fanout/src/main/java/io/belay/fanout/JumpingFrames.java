@@ -12,8 +12,8 @@ import io.belay.wire.Entry;
 import org.agrona.CloseHelper;
 
 /**
- * Frames of a source that is opened anew when the place in a market is gone: that market as {@link WhenGone} says, the others
- * where they stand. So a server need not know of it, and may be of an earlier version.
+ * Reopens a source when the position in a market is no longer available. That market restarts as {@link WhenGone} specifies, and
+ * the others resume at their positions. A server needs no support for this, so it may be of an earlier version.
  */
 final class JumpingFrames implements FrameSource
 {
@@ -23,15 +23,15 @@ final class JumpingFrames implements FrameSource
     private final Function<BelayReader.Context, FrameSource> opener;
     private final HandedFrames handed = new HandedFrames();
     private final FrameHandler onFrame = this::onFrame;
-    /** Of all markets, while no source is there to say more. */
+    /** The last known position in every market. An open source has more recent ones. */
     private final Map<String, ReadPosition> positions;
-    /** Of the frame from which each market has last jumped to its oldest one. */
+    /** For each market, the timestamp of the frame from which it was last reset. Used to detect an endless loop of resets. */
     private final Map<String, Long> jumpedHlcs = new HashMap<>();
-    /** Markets that had no frame yet when retention overtook the reader: only their first one shows whether any is missing. */
+    /** The markets without a delivered frame when retention overtook the reader. Only their first frame can reveal a gap. */
     private final Set<String> doubted = new HashSet<>();
     private FrameSource source;
     private ReaderException gone;
-    /** Between two sources; empty once the node was looked for in vain. */
+    /** The name reported between two sources; empty after a failed attempt to find the node. */
     private String nodeName = "";
     private boolean isInHandler;
     private long reconnectCount;
@@ -86,7 +86,8 @@ final class JumpingFrames implements FrameSource
         }
 
         final ReadPosition to = isToOldest ? ReadPosition.BEGINNING : newest(market);
-        context.jumpHandler.accept(new Jump(market, from, context.whenGone, gone.code())); // If it throws it is told again.
+        // If the handler throws, the reset is reported again.
+        context.jumpHandler.accept(new Jump(market, from, context.whenGone, gone.code()));
         positions.put(market, to);
         jumpedHlcs.put(market, from.hlc());
         context.jumped.add(market);
@@ -145,7 +146,7 @@ final class JumpingFrames implements FrameSource
         }
         catch (final ReaderException ex)
         {
-            if (!ex.isTransient()) // Else it is waited for, as by each reader.
+            if (!ex.isTransient()) // Otherwise keep waiting for a node, as every reader does.
             {
                 throw ex;
             }
@@ -172,7 +173,10 @@ final class JumpingFrames implements FrameSource
         isInHandler = false;
     }
 
-    /** When a whole file has gone under the reader, no market is named: those that it concerns say so once they are opened. */
+    /**
+     * Handles an error from the source. If retention has deleted the file being read, the error names no market; the affected
+     * markets then fail individually when the source is reopened.
+     */
     private void onRefusal(final ReaderException refusal)
     {
         if (isInHandler || !isGone(refusal))

@@ -14,28 +14,30 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.broadcast.BroadcastBufferDescriptor;
 
 /**
- * What a node shows to the readers of its machine: a file in shared memory, in the media driver's directory.
+ * The shared memory file through which a node publishes its log to the readers on its machine. The file is in the media driver's
+ * directory.
  * <pre>
  *   0         4         8            12       16         64         128     192       256         8192
  *  +---------+---------+------------+--------+----------+----------+-------+---------+-----------+-----+- - -+------+
- *  | version | markets | length of  | node   | instance | last     | pulse | readers | names of  | row |     | ring |
- *  |         |         | a row      | id     |          | sequence |       | ask     | node and  |     |     |      |
+ *  | version | markets | length of  | node   | instance | last     | heart | reader  | names of  | row |     | ring |
+ *  |         |         | a row      | id     |          | sequence | beat  | signals | node and  |     |     |      |
  *  |         |         |            |        |          |          |       |         | journal   |     |     |      |
  *  +---------+---------+------------+--------+----------+----------+-------+---------+-----------+-----+- - -+------+
  *
  *  row:  int64 market id | int64 committed position | int64 committed txid | int32 length and UTF-8 of the name
  * </pre>
- * Where the int32 at 24 is 1, a reader sets the last byte of a row to be woken for that market alone.
- * A reader adds 2^32 to the int64 at 192; one of a version that cannot read stored batches adds 1.
- * The ring holds the entries that the node has appended to its journal last, each with the end of its sequence as its type.
- * Nobody waits for its readers: who is overtaken goes on in the journal's files.
+ * If the int32 at offset 24 is 1, a reader can set the last byte of a row to be woken for that market alone. A reader signals its
+ * presence by adding 2^32 to the int64 at offset 192; a version that cannot read stored batches adds 1.
+ * <p>
+ * The ring contains the entries that the node has most recently appended to its journal. Each record's type encodes the entry's
+ * sequence modulo {@link #TYPES}. The node never waits for readers: a reader that is lapped continues in the journal files.
  */
 final class LiveLog
 {
     static final int VERSION = 1;
-    /** Of entries, without their counters. An eighth of it is the longest entry; longer ones are read from the files. */
+    /** The ring's capacity, excluding its trailer. An entry longer than an eighth of this is read from the files instead. */
     static final int RING_BYTES = 8 << 20;
-    /** Types are positive, and begin anew behind this many sequences. */
+    /** The number of distinct record types. Types must be positive, so they wrap around after this many sequences. */
     static final long TYPES = Integer.MAX_VALUE;
 
     /** Appended to the journal's path to reject old readers; see {@link LiveLogWriter#rejectOldReaders}. */
@@ -48,7 +50,7 @@ final class LiveLog
     private static final int NODE_OFFSET = 12;
     private static final int INSTANCE_OFFSET = 16;
     private static final int WAKES_BY_MARKET_OFFSET = 24;
-    /** Each on a line of its own: the journal's thread, the node's pulse and its readers write them. */
+    /** These three have separate cache lines, because the appends, the heartbeat and the readers write them independently. */
     private static final int APPENDED_OFFSET = 64;
     private static final int PULSE_OFFSET = 128;
     private static final int READERS_OFFSET = 192;
@@ -58,7 +60,7 @@ final class LiveLog
     private static final int COMMITTED_TXID_OFFSET = 16;
     private static final int ROW_NAME_OFFSET = 24;
 
-    /** In place of what is let go. */
+    /** Wrapped in place of unmapped memory, so that a late access throws instead of crashing the JVM. */
     static final byte[] NOTHING = {};
 
     final AtomicBuffer buffer;
@@ -68,7 +70,7 @@ final class LiveLog
         this.buffer = buffer;
     }
 
-    /** Of a reader's own journal: no node has one below 1. */
+    /** Returns the id under which a reader publishes its own journal. It is negative, whereas node ids start at 1. */
     static int copyId(final long journalId)
     {
         return (int)journalId | Integer.MIN_VALUE;
@@ -105,7 +107,7 @@ final class LiveLog
             BroadcastBufferDescriptor.TRAILER_LENGTH;
     }
 
-    /** Names all that does not change; whoever maps the file sees it once the version is there. */
+    /** Writes the immutable header fields. Readers see them only after {@link #publish} has written the version. */
     void describe(
         final int nodeId, final String nodeName, final long instance, final Path journal, final List<String> marketNames)
     {
@@ -125,7 +127,7 @@ final class LiveLog
         buffer.putInt(journalOffset(), path.getBytes(StandardCharsets.UTF_8).length, LITTLE_ENDIAN);
     }
 
-    /** Lets the file go; whoever asks anything later gets an exception. */
+    /** Unmaps the file. Any later access throws an exception. */
     void unmap()
     {
         if (buffer.byteBuffer() instanceof MappedByteBuffer mapping)
@@ -196,19 +198,19 @@ final class LiveLog
         return buffer.getLong(INSTANCE_OFFSET, LITTLE_ENDIAN);
     }
 
-    /** By the journal's thread. */
+    /** Publishes the last sequence in the journal. Called on the journal's thread. */
     void appended(final long sequence)
     {
         buffer.putLongRelease(APPENDED_OFFSET, sequence);
     }
 
-    /** The last sequence in the journal. */
+    /** Returns the last sequence in the journal. */
     long appended()
     {
         return buffer.getLongVolatile(APPENDED_OFFSET);
     }
 
-    /** The node lives. */
+    /** Increments the node's heartbeat counter. */
     void beat()
     {
         buffer.putLongRelease(PULSE_OFFSET, buffer.getLong(PULSE_OFFSET) + 1);
@@ -219,7 +221,7 @@ final class LiveLog
         return buffer.getLongVolatile(PULSE_OFFSET);
     }
 
-    /** A reader lives: nothing is written into the ring where none does. One that may only look goes without the ring. */
+    /** Signals that a reader is alive; the node writes to the ring only while one is. A read-only reader cannot signal. */
     void ask()
     {
         if (isWritable())
@@ -233,7 +235,7 @@ final class LiveLog
         buffer.putInt(WAKES_BY_MARKET_OFFSET, 1, LITTLE_ENDIAN);
     }
 
-    /** Answers whether the node will do so: one of an earlier version does not, and not for a reader that may only look. */
+    /** Requests wake-ups for one market. Returns false if the node's version lacks support, or the mapping is read-only. */
     boolean askToBeWoken(final int row)
     {
         final boolean isHeard = 1 == buffer.getInt(WAKES_BY_MARKET_OFFSET, LITTLE_ENDIAN) && isWritable();
@@ -291,7 +293,7 @@ final class LiveLog
         return text(row + ROW_NAME_OFFSET);
     }
 
-    /** By the owner's thread; 0 where another node owns the market. */
+    /** Publishes the committed position, or 0 if another node owns the market. Called on the owner's thread. */
     void committedPosition(final int row, final long position)
     {
         buffer.putLongRelease(row + COMMITTED_POSITION_OFFSET, position);
@@ -302,7 +304,7 @@ final class LiveLog
         return buffer.getLongVolatile(row + COMMITTED_POSITION_OFFSET);
     }
 
-    /** By the journal's thread. */
+    /** Publishes the committed txid. Called on the journal's thread. */
     void committedTxid(final int row, final long txid)
     {
         buffer.putLongRelease(row + COMMITTED_TXID_OFFSET, txid);
@@ -313,13 +315,13 @@ final class LiveLog
         return buffer.getLongVolatile(row + COMMITTED_TXID_OFFSET);
     }
 
-    /** The end of a sequence, as the type of its record. */
+    /** Returns the record type that encodes a sequence. */
     static int type(final long sequence)
     {
         return (int)(sequence % TYPES) + 1;
     }
 
-    /** How far a record is ahead of a sequence; negative when it lies behind. */
+    /** Returns how many entries a record is ahead of a sequence; negative if it is behind. */
     static long ahead(final int type, final long sequence)
     {
         final long distance = (type - 1 - sequence % TYPES + TYPES) % TYPES;

@@ -19,12 +19,12 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.broadcast.BroadcastTransmitter;
 
 /**
- * Shows a node's log to the readers of its machine, at the price of one copy for each entry and one store for each commit. It
- * never waits, and does not know who reads.
+ * Publishes a node's log to the readers on its machine, at the cost of one copy for each entry and one memory write for each
+ * commit. It never blocks, and does not track individual readers.
  */
 public final class LiveLogWriter implements EntryHandler
 {
-    /** So many looks without a sign of a reader, and nothing is copied any more. */
+    /** After this many heartbeats without a signal from a reader, entries are no longer copied into the ring. */
     private static final int PATIENCE = 50;
 
     private final LiveLog log;
@@ -34,12 +34,14 @@ public final class LiveLogWriter implements EntryHandler
     private int quietLooks = PATIENCE;
 
     /**
-     * @param mapping     of a new file, all zeros, as long as {@link #length} says.
-     * @param nodeId      of the node.
-     * @param nodeName    of the node.
-     * @param instance    random number of this start of the node.
-     * @param journal     directory of its journal.
-     * @param marketNames of the markets, in the order of their rows.
+     * Initialises the file. Readers ignore it until {@link #open} is called.
+     *
+     * @param mapping     a new, zero-filled file of the size that {@link #length} returns.
+     * @param nodeId      the node's id.
+     * @param nodeName    the node's name.
+     * @param instance    a random number that identifies this run of the node.
+     * @param journal     the directory of the node's journal.
+     * @param marketNames the markets, in the order of their rows.
      */
     public LiveLogWriter(
         final MappedByteBuffer mapping,
@@ -60,9 +62,10 @@ public final class LiveLogWriter implements EntryHandler
     }
 
     /**
-     * @param driverDirectory of the media driver that the node uses.
-     * @param nodeId          of the node.
-     * @return the file that readers look for.
+     * Returns the path of the file that readers look for.
+     *
+     * @param driverDirectory the directory of the node's media driver.
+     * @param nodeId          the node's id.
      */
     public static Path file(final Path driverDirectory, final int nodeId)
     {
@@ -70,8 +73,9 @@ public final class LiveLogWriter implements EntryHandler
     }
 
     /**
-     * @param instance of a node's start.
-     * @return by which its readers are woken.
+     * Returns the route that wakes the readers of a node when something is committed.
+     *
+     * @param instance the random number that identifies the node's run.
      */
     public static Sleeper.Route route(final long instance)
     {
@@ -79,24 +83,25 @@ public final class LiveLogWriter implements EntryHandler
     }
 
     /**
-     * @param instance of a node's start.
-     * @return by which a reader is woken that waits awake for a commit, when it is the only one.
+     * Returns the route that wakes a sole reader just before a commit, so that it is already spinning when the commit arrives.
+     *
+     * @param instance the random number that identifies the node's run.
      */
     public static Sleeper.Route routeToAwake(final long instance)
     {
         return Sleeper.Route.toThreads(~(int)instance, (int)(instance >>> Integer.SIZE));
     }
 
-    /** By which those are woken that sleep on a sleeper of their own, and have asked for that market. */
+    /** Returns the route that wakes the {@link AgentReader}s that have requested wake-ups for one market. */
     static Sleeper.Route route(final long instance, final long marketId)
     {
         return route(instance ^ marketId);
     }
 
     /**
-     * Wakes readers of single markets, too. To be called before the mirrors are made.
+     * Enables wake-ups for individual markets. Must be called before any {@link #mirror} is created.
      *
-     * @param sleeper of the owner's thread.
+     * @param sleeper the sleeper of the owner's thread.
      */
     public void wakeByMarket(final Sleeper sleeper)
     {
@@ -105,8 +110,7 @@ public final class LiveLogWriter implements EntryHandler
     }
 
     /**
-     * @param marketNames of the markets that are shown.
-     * @return how long the file must be.
+     * Returns the size in bytes that the file needs for the given markets.
      */
     public static int length(final List<String> marketNames)
     {
@@ -114,9 +118,9 @@ public final class LiveLogWriter implements EntryHandler
     }
 
     /**
-     * Lets readers in.
+     * Makes the file visible to readers.
      *
-     * @param appendedSequence last sequence that is in the journal by now.
+     * @param appendedSequence the last sequence that is currently in the journal.
      */
     public void open(final long appendedSequence)
     {
@@ -124,7 +128,7 @@ public final class LiveLogWriter implements EntryHandler
         log.publish();
     }
 
-    /** An entry is in the journal. On the journal's thread. */
+    /** Publishes an entry that has been appended to the journal. Called on the journal's thread. */
     @Override
     public boolean onEntry(final long sequence, final DirectBuffer buffer, final int offset, final int length)
     {
@@ -138,7 +142,7 @@ public final class LiveLogWriter implements EntryHandler
         return true;
     }
 
-    /** Expands the frames only while somebody reads. */
+    /** Publishes a batch. Its frames are expanded into the ring only while a reader is present. */
     @Override
     public void onBatch(final long firstSequence, final FrameBatch batch, final int count)
     {
@@ -206,7 +210,7 @@ public final class LiveLogWriter implements EntryHandler
         }
     }
 
-    /** The node lives. Ten times a second, on the journal's thread. */
+    /** Publishes a heartbeat and checks for signals from readers. Called ten times a second on the journal's thread. */
     public void beat()
     {
         log.beat();
@@ -216,11 +220,12 @@ public final class LiveLogWriter implements EntryHandler
     }
 
     /**
-     * @param index         of a market's row.
-     * @param onNearMark    run on the owner's thread when something will be committed in a moment.
-     * @param onOwnerMark   run on the owner's thread when something was committed.
-     * @param onReplicaMark run on the journal's thread when that has learnt of a commit.
-     * @return shows what is committed in that market.
+     * Returns a mirror that publishes one market's commit watermarks.
+     *
+     * @param index         the index of the market's row.
+     * @param onNearMark    runs on the owner's thread when a commit is imminent.
+     * @param onOwnerMark   runs on the owner's thread after a commit.
+     * @param onReplicaMark runs on the journal's thread when it learns of a commit in a market that another node owns.
      */
     public Watermarks.Mirror mirror(
         final int index, final Runnable onNearMark, final Runnable onOwnerMark, final Runnable onReplicaMark)
@@ -257,7 +262,7 @@ public final class LiveLogWriter implements EntryHandler
             public void onFrameCommitted(final long txid)
             {
                 log.committedTxid(row, txid);
-                if (0 == log.committedPosition(row)) // Else the owner's thread has told it.
+                if (0 == log.committedPosition(row)) // Otherwise the owner's thread has already woken the readers.
                 {
                     onReplicaMark.run();
                 }

@@ -13,17 +13,19 @@ import io.belay.wake.WakeIdleStrategy;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.YieldingIdleStrategy;
 
-/** Frames of a node of this machine. When that dies they come from another one, as soon as there is one. */
+/** Reads frames from a node on this machine. If that node dies, continues at another one as soon as one is available. */
 final class LocalFrames implements FrameSource
 {
     private static final long LOOK_INTERVAL_NS = 1_000_000_000L;
     private static final long SHOW_INTERVAL_NS = 100_000_000L;
     private static final long SILENT_NS = 2_000_000_000L;
     private static final long BEHIND_PARK_NS = 200_000;
-    /** So long a reader that had frames lets the next ones gather for each other reader that is woken for them, too. */
+    /** After receiving frames, a reader pauses this long for each other reader, so that frames accumulate into larger polls. */
     private static final long REST_NS = 500_000;
 
-    /** So long a reader waits awake for the commit of what it has read: that is seldom later, once one disk has it. */
+    /**
+     * How long a reader spins for the commit of entries it has read. A commit rarely takes longer once one replica has fsynced.
+     */
     private static final long COMMIT_NS = 300_000;
 
     private final BelayReader.Context context;
@@ -50,8 +52,10 @@ final class LocalFrames implements FrameSource
     private long reconnectCount;
 
     /**
-     * @param context that says what to read.
-     * @param shared  of a thread with several of these, null for one of its own.
+     * Connects to a local node.
+     *
+     * @param context specifies what to read.
+     * @param shared  the sleeper of a thread that serves several sources; null to create one for this source.
      */
     LocalFrames(final BelayReader.Context context, final Sleeper shared)
     {
@@ -82,7 +86,7 @@ final class LocalFrames implements FrameSource
         live.ask();
         if (null == shared)
         {
-            CloseHelper.close(sleeper); // It is of the driver that was there.
+            CloseHelper.close(sleeper); // The old sleeper may belong to a previous media driver.
             sleeper = Sleeper.ofAgent(nodes.driverDirectory());
             idle = idleStrategy(sleeper);
             awake = LiveLogWriter.routeToAwake(live.instance());
@@ -145,7 +149,8 @@ final class LocalFrames implements FrameSource
         if (live.askToBeWoken(marketRow))
         {
             final Sleeper.Route own = LiveLogWriter.route(live.instance(), live.marketId(marketRow));
-            context.sleeper.writes(own); // For the node, which says so of no market: there may be thousands.
+            // On behalf of the node, which does not register a route for each of thousands of markets.
+            context.sleeper.writes(own);
             context.sleeper.reads(own);
         }
         else
@@ -161,7 +166,7 @@ final class LocalFrames implements FrameSource
         restNs = null == shared && !context.isPolled ? REST_NS * (sleeper.readerCount(route, awake) - 1) : 0;
     }
 
-    /** Sleeps beside a node that does, and else looks often. */
+    /** Returns an idle strategy that blocks if the node's threads block, and otherwise polls frequently. */
     static WakeIdleStrategy idleStrategy(final Sleeper sleeper)
     {
         return new WakeIdleStrategy(sleeper, Backoffs.spinBriefly(), true);
@@ -173,7 +178,7 @@ final class LocalFrames implements FrameSource
         final boolean isLive = null == from && context.isLiveOnly;
         if (null == from)
         {
-            final long txid = live.committedTxid(row); // Before the position: a later one could be of a frame behind that.
+            final long txid = live.committedTxid(row); // Read before the position, or the txid could be of a later frame.
             from = isLive ? new ReadPosition(0, live.committedPosition(row), txid) : ReadPosition.BEGINNING;
         }
 
@@ -192,7 +197,7 @@ final class LocalFrames implements FrameSource
 
         if (0 == from.position() && (isLive || 0 != from.txid()))
         {
-            // A node that has just begun may not know what is committed: the last file will do.
+            // A node that has just started may not know the committed txid; starting in the last file is then sufficient.
             log.includeBehind(live.marketId(row), 0 == from.txid() ? Long.MAX_VALUE : from.txid());
         }
         else
@@ -236,7 +241,7 @@ final class LocalFrames implements FrameSource
     {
         if (hasRead && restNs > 0)
         {
-            // Several that are woken for each frame would take the processors from the node that they follow.
+            // Waking several readers for every frame would take CPU time away from the node.
             LockSupport.parkNanos(Math.min(leftNs, restNs));
         }
         else if (0 == restNs && System.nanoTime() - commitDueNs < 0)
@@ -245,7 +250,7 @@ final class LocalFrames implements FrameSource
         }
         else
         {
-            // What is in no file yet will be in a moment, and nobody rings for that.
+            // An entry that is not yet readable from a file soon will be, and no wake-up signal announces that.
             idle.idle(isBehind() ? Math.min(leftNs, BEHIND_PARK_NS) : leftNs);
         }
 
@@ -258,7 +263,7 @@ final class LocalFrames implements FrameSource
         return null != log && log.isBehind();
     }
 
-    /** So long the caller's own sleep may last. */
+    /** Returns the maximum time in nanoseconds that a caller with its own sleeper may sleep. */
     long patienceNs()
     {
         return isBehind() ? BEHIND_PARK_NS : Long.MAX_VALUE;
@@ -280,7 +285,7 @@ final class LocalFrames implements FrameSource
         idle.reset();
     }
 
-    /** While nothing comes the node may be gone. */
+    /** Runs the periodic tasks: publishes the reader's status, and checks whether an idle node has died or restarted. */
     private void lookAround(final boolean isBusy)
     {
         final long nowNs = System.nanoTime();
@@ -292,7 +297,7 @@ final class LocalFrames implements FrameSource
 
         if (nowNs - shownNs >= SHOW_INTERVAL_NS || (isBusy && !hasFrames))
         {
-            hasFrames |= isBusy; // Until the first ones are shown, nothing would be kept for a reader that is killed.
+            hasFrames |= isBusy; // Publish the first frames at once, or nothing is retained for a reader that is killed now.
             show(nowNs);
         }
 
@@ -317,7 +322,7 @@ final class LocalFrames implements FrameSource
         }
     }
 
-    /** Another node, or the same one once it has begun anew. */
+    /** Tries to connect to another node, or to the same node after a restart. Returns false if none is available yet. */
     private boolean find()
     {
         final long nowNs = System.nanoTime();
@@ -342,7 +347,7 @@ final class LocalFrames implements FrameSource
                 return false;
             }
 
-            CloseHelper.close(log); // It is looked for anew when this reader is polled again.
+            CloseHelper.close(log); // The next poll searches for a node again.
             log = null;
             throw ex;
         }
@@ -371,7 +376,7 @@ final class LocalFrames implements FrameSource
     {
         if (null != log && null != row)
         {
-            show(System.nanoTime()); // What it took last counts, too.
+            show(System.nanoTime()); // Publish the final positions.
         }
 
         CloseHelper.closeAll(log, row, sleeper);

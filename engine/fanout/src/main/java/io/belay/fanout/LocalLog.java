@@ -14,8 +14,8 @@ import org.agrona.concurrent.broadcast.BroadcastReceiver;
 import java.io.IOException;
 
 /**
- * The log of a node of this machine: read from the ring in shared memory, and, when that has gone on without this reader, from
- * the files until the ring has the next entry again.
+ * The log of a node on this machine. Entries are read from the ring in shared memory. If the ring has overwritten the next entry,
+ * they are read from the journal files until the reader has caught up with the ring.
  */
 final class LocalLog implements FollowedLog
 {
@@ -31,7 +31,7 @@ final class LocalLog implements FollowedLog
     private boolean hasSeenCorruption;
     private long pulseAtCorruption;
 
-    /** @param live of the node, which this lets go when it is closed. */
+    /** Opens the log at its end. Takes ownership of {@code live}, which {@link #close} unmaps. */
     LocalLog(final LiveLog live) throws IOException
     {
         this.live = live;
@@ -46,13 +46,16 @@ final class LocalLog implements FollowedLog
         nextSequence = live.appended() + 1;
     }
 
-    /** Begins early enough for an entry of a market, too. */
+    /** Moves the start back, if necessary, so that it includes a market's entry at the given position. */
     void include(final long marketId, final long position)
     {
         nextSequence = Math.min(nextSequence, Math.max(files.firstSequence(), files.sequenceNotAfter(marketId, position)));
     }
 
-    /** Begins early enough for the frame behind a txid, too: what a file ends with is superseded by then, or comes before it. */
+    /**
+     * Moves the start back, if necessary, so that it includes the frame after a txid. A file whose last txid is not greater can
+     * be skipped: each of its frames either precedes that frame or has been superseded.
+     */
     void includeBehind(final long marketId, final long txid)
     {
         long from = files.firstSequence();
@@ -99,7 +102,7 @@ final class LocalLog implements FollowedLog
         return live.pulse();
     }
 
-    /** Whether something is there that was not read. */
+    /** Returns whether the journal contains entries that have not been read. */
     boolean isBehind()
     {
         return nextSequence <= live.appended();
@@ -108,7 +111,7 @@ final class LocalLog implements FollowedLog
     @Override
     public int poll(final EntryHandler handler, final int limit)
     {
-        final boolean isBehind = isBehind(); // What was appended by now is in the ring already.
+        final boolean isBehind = isBehind(); // Check first: an entry that counts as appended is already in the ring.
         final int count = pollRing(handler, limit);
 
         return isBehind && 0 == count ? readFiles(handler, limit) : count;
@@ -129,11 +132,11 @@ final class LocalLog implements FollowedLog
 
             if (!ring.validate())
             {
-                hasRecord = false; // Overwritten meanwhile: the next record shows how far the ring is.
+                hasRecord = false; // Overwritten while it was read. The next record shows the ring's position.
             }
             else if (ahead > 0)
             {
-                return count; // It is kept until the files have led up to it.
+                return count; // Keep this record until reading from the files has caught up with it.
             }
             else if (ahead < 0)
             {
@@ -157,9 +160,9 @@ final class LocalLog implements FollowedLog
     }
 
     /**
-     * While a node recovers from a crash it holds the journal's lock, so the shared memory of its previous run looks current and
-     * may announce a write that was torn. A corrupt record is therefore reported only after another heartbeat. Without one the
-     * reader finds the node silent, and connects again.
+     * Reads entries from the journal files. While a node recovers from a crash it holds the journal's lock, so the shared memory
+     * of its previous run looks current and may announce a write that was torn. A corrupt record is therefore reported only after
+     * another heartbeat. Without one, the reader finds the node unresponsive and reconnects.
      */
     private int readFiles(final EntryHandler handler, final int limit)
     {
@@ -209,6 +212,6 @@ final class LocalLog implements FollowedLog
     {
         closeReader();
         ringBuffer.wrap(LiveLog.NOTHING);
-        live.unmap(); // A reader may outlive many lives of its node.
+        live.unmap(); // A reader may outlive many restarts of its node, so mappings must not accumulate.
     }
 }

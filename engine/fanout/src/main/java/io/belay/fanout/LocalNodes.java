@@ -18,17 +18,18 @@ import io.belay.support.thread.Interrupts;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Finds the node to read from among those of a media driver. A reader that shows its own journal is taken for one only when it is
- * named, or where no node has been: nodes come back. Who keeps a journal has to name it, so that no two wait for each other.
+ * Selects the node to read from among those that use a media driver. A reader that publishes its own journal, a drop copy, can
+ * take the role of a node. It is selected only by name, or if no node has ever used the driver, since a dead node may come back.
+ * A reader that keeps a journal itself must select a drop copy by name, so that two such readers never wait for each other.
  *
- * @param driverDirectory of the media driver.
- * @param nodeName        of the node; null for the one that owns most of the markets.
- * @param markets         to be read; empty for all that the node keeps.
- * @param ownJournal      of the reader, which does not follow itself; null when it keeps none.
+ * @param driverDirectory the media driver's directory.
+ * @param nodeName        the node's name; null for the node that owns most of the markets.
+ * @param markets         the markets to read; empty for all markets of the node.
+ * @param ownJournal      the reader's own journal, which is never selected; null if it has none.
  */
 record LocalNodes(Path driverDirectory, String nodeName, List<String> markets, Path ownJournal)
 {
-    /** The best node there is now. */
+    /** Returns the mapped log of the best running node. Throws a {@link ReaderException} if there is none. */
     LiveLog choose()
     {
         final List<LiveLog> all = logs();
@@ -48,7 +49,7 @@ record LocalNodes(Path driverDirectory, String nodeName, List<String> markets, P
         finally
         {
             all.remove(chosen);
-            all.forEach(LiveLog::unmap); // A reader may look for a node for days.
+            all.forEach(LiveLog::unmap); // A reader may search for days, so mappings must not accumulate.
         }
     }
 
@@ -119,7 +120,10 @@ record LocalNodes(Path driverDirectory, String nodeName, List<String> markets, P
         return logs;
     }
 
-    /** Null while it is being made. Members of the node's group may only look, and read from the journal's files then. */
+    /**
+     * Maps a node's file, or returns null while it is being created. Members of the node's group may get only a read-only
+     * mapping, and then read from the journal files.
+     */
     private static LiveLog map(final Path file) throws IOException
     {
         return Interrupts.deferDuring(() -> mapAsPermitted(file));
@@ -145,7 +149,7 @@ record LocalNodes(Path driverDirectory, String nodeName, List<String> markets, P
             final long length = channel.size();
             if (length < LiveLog.length(List.of()))
             {
-                return null; // It is being made.
+                return null; // The file is still being created.
             }
 
             final MappedByteBuffer mapping = channel.map(mode, 0, length);
@@ -162,11 +166,11 @@ record LocalNodes(Path driverDirectory, String nodeName, List<String> markets, P
         }
         catch (final NoSuchFileException ex)
         {
-            return null; // Its node is beginning anew.
+            return null; // The node is restarting.
         }
     }
 
-    /** A node whose journal this user may not read is not absent. */
+    /** Throws if this user may not read the node's journal, so that a permission problem is not reported as a missing node. */
     private static void requireAccess(final LiveLog log)
     {
         final Path lock = JournalFiles.lockFile(log.journal());
@@ -189,7 +193,7 @@ record LocalNodes(Path driverDirectory, String nodeName, List<String> markets, P
         }
     }
 
-    /** Whether the node that a log belongs to still shows it. */
+    /** Returns whether the run of the node that published this log is still alive. */
     boolean isCurrent(final LiveLog log)
     {
         try
@@ -229,7 +233,7 @@ record LocalNodes(Path driverDirectory, String nodeName, List<String> markets, P
         return names;
     }
 
-    /** Who owns a market knows first what is committed. */
+    /** Counts the wanted markets that a node owns. The owner is preferred because it learns of commits first. */
     private int ownedCount(final LiveLog log)
     {
         int count = 0;

@@ -1,11 +1,13 @@
 package io.belay.fanout;
 
 /**
- * Which frames of a market a node keeps, and where a time lies among them. {@link ReadPosition#before} makes a place of each.
+ * The range of a market's frames that a node retains, and the frame at a given time; see {@link BelayReader#extents}.
+ * {@link ReadPosition#before} turns each of these txids into a start position. Immutable.
  *
- * @param oldestTxid of the first frame that is kept; the next one when there is none.
- * @param txidAtTime of the first frame kept that was made at the time asked for, or later; the next one when there is none.
- * @param nextTxid   of the frame that is committed next.
+ * @param oldestTxid the oldest retained frame; {@code nextTxid} if there is none.
+ * @param txidAtTime the first retained frame whose timestamp is at or after the requested time; {@code nextTxid} if there is
+ *                   none.
+ * @param nextTxid   the txid of the next frame to be committed.
  */
 public record MarketExtent(long oldestTxid, long txidAtTime, long nextTxid)
 {

@@ -4,7 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.List;
 
-/** Names of markets in a message: lines, since no name has a line break. */
+/** Encodes a list of market names for a message, one per line. Names cannot contain line breaks. */
 final class MarketLines
 {
     private MarketLines()

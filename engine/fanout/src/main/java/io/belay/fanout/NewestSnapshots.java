@@ -9,7 +9,7 @@ import io.belay.journal.SnapshotFiles;
 import io.belay.journal.StoredSnapshot;
 import io.belay.wire.MarketId;
 
-/** Tells a reader that came too late from which snapshots it can go on. */
+/** Extends a RETIRED error with the snapshots from which the reader could resume. */
 final class NewestSnapshots
 {
     private static final int NAMED_MAX = 5;
@@ -18,7 +18,7 @@ final class NewestSnapshots
     {
     }
 
-    /** The same refusal, with the snapshots of its markets that are newer than what it has read. */
+    /** Returns a copy of an error that also names each market's newest snapshot, if that is ahead of the reader's position. */
     static ReaderException named(
         final ReaderException refusal, final Path nodeDirectory, final Map<String, ReadPosition> positions)
     {
@@ -48,7 +48,7 @@ final class NewestSnapshots
         }
         catch (final IOException | SnapshotException ex)
         {
-            return null; // To look for it again is up to 'belay restore', which says what is wrong.
+            return null; // The hint is optional, and 'belay restore' reports what is wrong with the snapshot.
         }
     }
 }

@@ -3,7 +3,7 @@ package io.belay.fanout;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Where the nodes of a machine keep their files. */
+/** Finds the data directories of the nodes on this machine. */
 public final class NodeDirectories
 {
     private NodeDirectories()
@@ -11,8 +11,10 @@ public final class NodeDirectories
     }
 
     /**
-     * @param driverDirectory of a media driver.
-     * @return of each node that has used it since it began, alive or not; none where no driver can be seen.
+     * Returns the directory of every node that has used a media driver since that driver started, whether or not it still runs.
+     *
+     * @param driverDirectory the media driver's directory.
+     * @return the nodes' directories; empty if the driver's directory cannot be read.
      */
     public static List<Path> at(final Path driverDirectory)
     {

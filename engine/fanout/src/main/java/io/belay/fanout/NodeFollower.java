@@ -1,35 +1,35 @@
 package io.belay.fanout;
 
-/** Reads the committed frames of one node without ever waiting. Not thread-safe. */
+/** Reads the committed frames of one node without blocking. Not thread-safe. */
 public interface NodeFollower extends AutoCloseable
 {
     /**
-     * Hands over the next frames that are committed. Never waits.
+     * Delivers the committed frames that are available, without waiting for new ones.
      *
-     * @param handler of the frames.
-     * @param limit   how many at most.
-     * @return how many were handed over.
-     * @throws ReaderException when the reader cannot continue; no frame is skipped silently.
+     * @param handler receives the frames.
+     * @param limit   the maximum number of frames to deliver.
+     * @return the number of frames delivered.
+     * @throws ReaderException if the reader cannot continue. No frame is skipped silently.
      */
     int poll(FrameHandler handler, int limit);
 
     /**
-     * @return how long the thread may sleep after a poll without frames.
+     * Returns the maximum time in nanoseconds that the thread may sleep after a poll that delivered nothing.
      */
     long patienceNs();
 
     /**
-     * @return whether all was handed over that the node knows to be committed; false while there is no node.
+     * Returns whether every frame that the node knows to be committed has been delivered; false while there is no node.
      */
     boolean isAtHead();
 
     /**
-     * @return whether the node owns one of the markets, as far as it knows. Of a dead node that is said for up to 2 s more.
+     * Returns whether the node believes that it owns one of the markets. This can remain true for 2 s after the node dies.
      */
     boolean isAtOwner();
 
     /**
-     * @return name of the node that is read; empty while there is none.
+     * Returns the name of the node being read; empty while there is none.
      */
     String nodeName();
 

@@ -2,7 +2,7 @@ package io.belay.fanout;
 
 import io.belay.sbe.reader.ReadCode;
 
-/** What a reader could not do, as numbers on the wire. */
+/** Converts between {@link ReaderException.Code} and the error codes on the wire. */
 final class ReadCodes
 {
     private ReadCodes()

@@ -3,29 +3,33 @@ package io.belay.fanout;
 import java.util.Objects;
 
 /**
- * How far a reader has come in one market: the last frame that was handled. It means the same at every node. Two positions are
- * equal when epoch, position and txid are, for programs keep these three.
+ * A reader's position in one market, which identifies the last frame that was handled. A position is valid on every node, and
+ * across failovers and restarts. Immutable.
+ * <p>
+ * Store a position with {@link #toString} and restore it with {@link #parse}. When a reader resumes, it compares the epoch and
+ * the timestamp with the log, to detect that the log has diverged. {@link #equals} ignores the timestamp, because some programs
+ * store only the other three components.
  *
- * @param epoch    in which the frame was made; 0 when that is not known, and is not checked.
- * @param position of the frame among the market's entries; 0 when only its txid is known.
- * @param txid     of the frame; 0 for the beginning.
- * @param hlc      timestamp of the frame, which tells it from one of a market that has begun anew; 0 when that is not known,
- *                 and is not checked.
+ * @param epoch    the epoch in which the frame was appended; 0 if unknown, in which case it is not checked.
+ * @param position the frame's number among all entries of the market; 0 if only the txid is known.
+ * @param txid     the frame's txid; 0 for the beginning.
+ * @param hlc      the frame's timestamp, which distinguishes it from a frame of a market that was recreated on empty disks; 0 if
+ *                 unknown, in which case it is not checked.
  */
 public record ReadPosition(long epoch, long position, long txid, long hlc)
 {
-    /** Before the first frame that there is. */
+    /** The position before the oldest frame that is still retained, whose txid may be greater than 1. */
     public static final ReadPosition BEGINNING = new ReadPosition(0, 0, 0);
 
-    /** Of its text, before there was a {@link #parse}. */
+    /** The default {@code toString} format of a record, which earlier versions produced. */
     private static final String FORM_OF_RECORD = "^ReadPosition\\[epoch=(.*), position=(.*), txid=(.*)]$";
 
     /**
-     * As programs have stored it that know no timestamp.
+     * Creates a position without a timestamp, for programs that store only these three components.
      *
-     * @param epoch    in which the frame was made.
-     * @param position of the frame.
-     * @param txid     of the frame.
+     * @param epoch    the epoch in which the frame was appended.
+     * @param position the frame's number among all entries of the market.
+     * @param txid     the frame's txid.
      */
     public ReadPosition(final long epoch, final long position, final long txid)
     {
@@ -33,8 +37,12 @@ public record ReadPosition(long epoch, long position, long txid, long hlc)
     }
 
     /**
-     * @param txid of the frame that a reader shall get first, from 1 on.
-     * @return the place before it.
+     * Returns the position from which a reader starts with the given frame. {@code before(1)} equals {@link #BEGINNING}, so it
+     * starts at the oldest retained frame and does not fail if retention has deleted txid 1.
+     *
+     * @param txid the first frame to deliver, at least 1.
+     * @return a position that has only a txid.
+     * @throws IllegalArgumentException if the txid is less than 1.
      */
     public static ReadPosition before(final long txid)
     {
@@ -47,9 +55,11 @@ public record ReadPosition(long epoch, long position, long txid, long hlc)
     }
 
     /**
-     * @param text of a position, as {@link #toString} made it, in this version or an earlier one.
+     * Parses a stored position.
+     *
+     * @param text the result of {@link #toString} in this or an earlier version.
      * @return the position.
-     * @throws IllegalArgumentException when it is something else.
+     * @throws IllegalArgumentException if the text is not a valid position.
      */
     public static ReadPosition parse(final String text)
     {
@@ -78,7 +88,9 @@ public record ReadPosition(long epoch, long position, long txid, long hlc)
     }
 
     /**
-     * @return all of it as text, to be kept beside what the frames have changed: {@link #parse} gives it back.
+     * Formats the position for storage, in a form that {@link #parse} accepts.
+     *
+     * @return the epoch, position, txid and timestamp as decimal numbers, separated by spaces.
      */
     @Override
     public String toString()

@@ -28,16 +28,17 @@ import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.NanoClock;
 
 /**
- * Sends committed frames to readers on other machines, each over a stream of its own. It reads as they would on this machine, in
- * a process of its own: so neither its load nor its end is the node's. Knows neither Aeron nor nodes.
+ * Sends committed frames to readers on other machines, over a separate stream for each. The server reads on their behalf like a
+ * local reader, in its own process, so its load or failure does not affect the node. Streams and frame sources are injected, so
+ * this class does not depend on Aeron or on a node.
  */
 public final class ReadServer implements Agent
 {
     static final int SESSIONS_MAX = 256;
     static final int MESSAGE_LENGTH_MIN = 128 * 1024;
-    /** Readers beyond the limit that can be told so at the same time. Further ones get no answer, and ask again. */
+    /** How many readers beyond the limit can be sent a rejection at the same time. Further readers get no response, and retry. */
     static final int REFUSALS_MAX = 64;
-    /** A reader says each 100 ms that it lives. */
+    /** The session timeout. A reader sends a heartbeat every 100 ms. */
     private static final long SILENT_NS = 5_000_000_000L;
     private static final int REQUESTS_MAX = 16;
 
@@ -49,32 +50,39 @@ public final class ReadServer implements Agent
     private final MessageHandler onMessage = this::onMessage;
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final SessionTable<ReadSession> sessions;
-    /** That the next streams must carry. Few journals have long frames, and these need large buffers for each reader. */
+    /**
+     * The maximum message length for new streams. It grows on demand, because long frames are rare and need large buffers for
+     * every reader.
+     */
     private int messageLength = MESSAGE_LENGTH_MIN;
 
-    /** What a reader has said of its next request. */
+    /** The session and positions of the last ReadPlaces message, which supplies the timestamps for the next request. */
     private long toldSession;
     private List<ReadPosition> toldPlaces = List.of();
     private BiConsumer<String, Map<String, ReadPosition>> elsewhere = (name, places) -> {};
 
-    /** Opens a stream to a reader, without waiting for it. */
+    /** Opens a stream to a reader without blocking. */
     @FunctionalInterface
     public interface Opener
     {
         /**
-         * @param endpoint         of the reader.
-         * @param messageLengthMax that the stream must carry.
-         * @return the stream.
+         * Opens the stream.
+         *
+         * @param endpoint         the reader's address.
+         * @param messageLengthMax the length of the longest message that the stream must carry, in bytes.
+         * @return the stream, which may not be connected yet.
          */
         OutboundStream open(String endpoint, int messageLengthMax);
     }
 
     /**
-     * @param requests of readers.
-     * @param streams  to readers.
-     * @param sources  of frames, as a reader asks for them.
-     * @param clock    monotonic time.
-     * @param errors   told what is wrong with readers and their messages.
+     * Creates a server.
+     *
+     * @param requests the stream of readers' requests.
+     * @param streams  opens the streams to readers.
+     * @param sources  opens the frame source that a reader has requested.
+     * @param clock    a monotonic clock.
+     * @param errors   receives the errors caused by readers and their messages.
      */
     public ReadServer(
         final InboundStream requests,
@@ -92,7 +100,7 @@ public final class ReadServer implements Agent
             (reason, cause) -> errors.onError(new IllegalArgumentException("a reader " + reason, cause)));
     }
 
-    /** Told how far a reader is that reads at another server now, by its name. */
+    /** Sets the handler for the name and positions of a reader that is currently using another server. */
     void onElsewhere(final BiConsumer<String, Map<String, ReadPosition>> handler)
     {
         elsewhere = handler;
@@ -173,7 +181,7 @@ public final class ReadServer implements Agent
         }
     }
 
-    /** When the frame was made, where the reader has said so. */
+    /** Returns the timestamp that the reader has reported for one of its positions, or 0. */
     private long hlc(final long session, final int index)
     {
         return session == toldSession && index < toldPlaces.size() ? toldPlaces.get(index).hlc() : 0;
@@ -190,7 +198,7 @@ public final class ReadServer implements Agent
         final ReadSession known = sessions.find(request.session());
         if (null != known)
         {
-            known.onHeard(nowNs); // It asks until it hears the answer.
+            known.onHeard(nowNs); // A reader repeats its request until it receives the response.
 
             return;
         }
@@ -214,7 +222,7 @@ public final class ReadServer implements Agent
         final ReadSession earlier = sessions.find(endpoint);
         if (null != earlier)
         {
-            sessions.remove(earlier); // The reader has started again, and takes nothing more of that session.
+            sessions.remove(earlier); // The reader has started a new session, and ignores the old one.
         }
 
         final ReadSession session = sessions.open(
@@ -275,7 +283,7 @@ public final class ReadServer implements Agent
         }
     }
 
-    /** Whether a reader has to be looked after soon, though nobody rings for that. */
+    /** Returns whether any session needs another poll soon, although no wake-up signal will come. */
     boolean isBehind()
     {
         for (int i = sessions.size() - 1; i >= 0; i--)
@@ -303,7 +311,7 @@ public final class ReadServer implements Agent
             sessions.get(i).end(ReadCode.CLOSING, "the server ends", nowNs);
         }
 
-        sessions.expire(nowNs); // Tells the readers whose streams have room.
+        sessions.expire(nowNs); // Notifies the readers whose streams are not back pressured.
         CloseHelper.quietCloseAll(sessions, requests);
     }
 

@@ -17,12 +17,12 @@ import org.agrona.ErrorHandler;
 import org.agrona.ExpandableArrayBuffer;
 
 /**
- * One reader that a {@link ReadServer} sends frames to, over a stream of its own: so its own pace holds up no other. What finds
- * no room there stays in the node's log until it does.
+ * A {@link ReadServer}'s session with one reader. Each session has its own stream, so a slow reader delays no other. Frames that
+ * are back pressured stay in the node's log until they can be sent.
  */
 final class ReadSession extends ServerSession
 {
-    /** Of frames in a step: then the others have their turn. */
+    /** The maximum number of frames per step, after which the other sessions get their turn. */
     private static final int BATCH = 256;
     private static final long END_NS = 2_000_000_000L;
 
@@ -50,13 +50,13 @@ final class ReadSession extends ServerSession
         aliveNs = nowNs;
     }
 
-    /** Opened by the next step, which tells the reader when that fails. */
+    /** Sets the frame source. The next step opens it, and reports any failure to the reader. */
     void follow(final Supplier<FrameSource> source)
     {
         wanted = source;
     }
 
-    /** The reader is told why, as soon as it can hear. */
+    /** Ends the session. The reason is sent to the reader as soon as its stream accepts it. */
     void end(final ReadCode code, final String text, final long nowNs)
     {
         if (null == endCode)
@@ -69,7 +69,7 @@ final class ReadSession extends ServerSession
         }
     }
 
-    /** Whether the reader was told its end, or hears no more. */
+    /** Returns whether the session can be removed: the reader has been notified of its end, or has timed out. */
     @Override
     protected boolean isOver(final long nowNs, final boolean isTimedOut)
     {
@@ -88,7 +88,7 @@ final class ReadSession extends ServerSession
         }
         catch (final TransportException ex)
         {
-            return true; // The stream has ended, so nobody hears.
+            return true; // The stream has ended, so the reader cannot be notified.
         }
     }
 
@@ -168,13 +168,13 @@ final class ReadSession extends ServerSession
         }
     }
 
-    /** Whether it has to be looked after soon, though nobody rings for that. */
+    /** Returns whether this session needs another poll soon, although no wake-up signal will come. */
     boolean isBehind()
     {
         return null != frames && (!isStarted || isFull || frames.isBehind());
     }
 
-    /** Length of a frame that this stream cannot carry, 0 when there is none. */
+    /** Returns the length of a frame that is too long for this stream, or 0 if there is none. */
     int tooLong()
     {
         return tooLong;

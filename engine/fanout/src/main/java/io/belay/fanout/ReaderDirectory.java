@@ -21,14 +21,14 @@ import org.agrona.CloseHelper;
 import org.agrona.concurrent.SystemEpochClock;
 
 /**
- * Where a reader keeps a journal of its own, laid out as a node's directory, so that the same tools find it. A file beside it
- * says how far the reader's handler has come. Of one thread.
+ * The directory of a reader's own journal. It has the layout of a node's directory, so that the same tools work on it, and an
+ * additional file with the handler's positions. Not thread-safe.
  */
 public final class ReaderDirectory implements AutoCloseable
 {
     private static final String JOURNAL = "journal";
     private static final String POSITION = "position";
-    /** What each node leaves in its directory. */
+    /** The marker file that identifies a node's directory. */
     private static final String NODE_MARK = "node.mark";
 
     private final Path path;
@@ -52,7 +52,7 @@ public final class ReaderDirectory implements AutoCloseable
         return directory.resolve(JOURNAL).toAbsolutePath();
     }
 
-    /** Takes a directory for one reader, and makes it when it is not there. */
+    /** Opens and locks a directory for one reader, creating it if necessary. */
     static ReaderDirectory open(final Path path)
     {
         if (Permission.isMissing(path))
@@ -70,7 +70,7 @@ public final class ReaderDirectory implements AutoCloseable
         ResumeFile file = null;
         try
         {
-            // Programs that embed a reader need not open the JDK to Chronicle Queue that way.
+            // The default configuration bypasses Chronicle Queue's appender, so applications need no further --add-opens.
             journal = ChronicleJournal.open(JournalConfig.of(journalIn(path)), SystemEpochClock.INSTANCE);
             file = ResumeFile.open(path.resolve(POSITION));
 
@@ -83,7 +83,7 @@ public final class ReaderDirectory implements AutoCloseable
         }
     }
 
-    /** A new disk has a folder for what was lost and found. */
+    /** Returns whether a directory contains anything other than a reader's journal. A new disk's lost+found is ignored. */
     private static boolean isOfOthers(final Path path)
     {
         if (!Files.isDirectory(path) || hasOwnJournal(path))
@@ -102,21 +102,20 @@ public final class ReaderDirectory implements AutoCloseable
     }
 
     /**
-     * @param path of a directory, which need not be there.
-     * @return whether a reader keeps its journal there.
+     * Returns whether a directory, which need not exist, contains a reader's own journal.
      */
     public static boolean isReaders(final Path path)
     {
         return hasOwnJournal(path) && Files.exists(path.resolve(POSITION));
     }
 
-    /** Source trees, too, have folders of that name. */
+    /** Checks for journal files and not only for the directory, since a source tree can also have one named "journal". */
     private static boolean hasOwnJournal(final Path path)
     {
         return JournalFiles.isBegun(path.resolve(JOURNAL)) && !Files.exists(path.resolve(NODE_MARK));
     }
 
-    /** What a reader is to get, by way of the journal. */
+    /** Returns a source that stores the entries from {@code opener} in the journal, and delivers the frames from there. */
     FrameSource follow(final BelayReader.Context context, final Function<BelayReader.Context, FrameSource> opener)
     {
         handled.putAll(context.positions);
@@ -125,7 +124,7 @@ public final class ReaderDirectory implements AutoCloseable
             new JournaledFrames(journal, handled, (ends) -> opener.apply(context.positions(ends)));
         try
         {
-            store(frames.positions()); // What comes from now on is wanted, also when this reader sees none of it.
+            store(frames.positions()); // Record the start, so that a restart misses no frame even if none is handled now.
             KeptNames.keep(path, handled.keySet());
             if (!context.name.isEmpty())
             {
@@ -149,17 +148,17 @@ public final class ReaderDirectory implements AutoCloseable
         }
     }
 
-    /** The last frame of each market that was handled. */
+    /** Saves the last handled frame of each market. */
     void store(final Map<String, ReadPosition> positions)
     {
         handled.putAll(positions);
         file.store(handled);
     }
 
-    /** A piece of what there is to do beside taking entries. */
+    /** Runs one step of the journal's housekeeping, and publishes a heartbeat. */
     void doHousekeeping()
     {
-        Interrupts.runCleared(housekeeping); // With the flag set, each step would fail and start again.
+        Interrupts.runCleared(housekeeping); // With the interrupt flag set, every step would fail and restart.
         if (null != copy)
         {
             copy.beat();

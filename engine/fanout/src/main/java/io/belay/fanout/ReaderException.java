@@ -3,7 +3,11 @@ package io.belay.fanout;
 import java.util.Collection;
 import java.util.Comparator;
 
-/** What a reader could not do. The message says what to do about it. */
+/**
+ * Thrown when a {@link BelayReader} cannot connect or continue. {@link #code()} classifies the failure, and the message describes
+ * the remedy. A reader that throws from a poll has skipped no frame, so its {@linkplain BelayReader#positions() positions} remain
+ * accurate. It must still be closed.
+ */
 public final class ReaderException extends RuntimeException
 {
     private static final long serialVersionUID = 1L;
@@ -11,26 +15,38 @@ public final class ReaderException extends RuntimeException
     private final Code code;
     private final String market;
 
-    /** Kinds of failure. */
+    /** The kinds of failure. */
     public enum Code
     {
-        /** No node that shows its log uses the media driver, or not the one asked for. */
+        /**
+         * No readable node uses the media driver, the requested node does not, no server responds, or a remote reader's media
+         * driver is unavailable.
+         */
         NO_NODE,
-        /** The node does not keep the market. */
+        /** The node has no market with that name. */
         UNKNOWN_MARKET,
-        /** Retention has deleted what comes next: begin with a snapshot. */
+        /**
+         * Retention has deleted the next frame. Restart from a snapshot, or set an
+         * {@linkplain BelayReader.Context#archive archive}.
+         */
         RETIRED,
-        /** What was read is no part of the market any more: an operator has accepted its loss, or it has begun anew. */
+        /**
+         * The log has diverged: frames that were read are no longer in the market, because an operator accepted their loss or the
+         * market was recreated on empty disks. The application must undo their effects.
+         */
         ANOTHER_HISTORY,
-        /** The file that keeps positions is another one, is in use, or cannot be read or written. */
+        /** The positions file is invalid, is in use, or cannot be read or written. */
         NO_POSITIONS,
-        /** The reader's own journal is a node's or another history's, is in use, or finds no room on its disk. */
+        /**
+         * The directory for the reader's own journal belongs to something else, is in use, cannot be written, or is on a full
+         * disk.
+         */
         NO_JOURNAL,
-        /** The journal cannot be read. */
+        /** A journal or the archive is corrupt or cannot be read. */
         DAMAGED,
-        /** Another reader of the same name has taken this one's place at the server. */
+        /** Another reader with the same name has replaced this one at the server. */
         REPLACED,
-        /** The name is that of another reader; or the server has too many readers, or cannot read what was asked. */
+        /** Another local reader has the same name, the server has reached its limit of readers, or the request was invalid. */
         REFUSED,
         /** The thread was interrupted while the reader was connecting. Its interrupt flag is still set. */
         INTERRUPTED
@@ -58,19 +74,21 @@ public final class ReaderException extends RuntimeException
         return new ReaderException(Code.INTERRUPTED, "thread '" + Thread.currentThread().getName() + "' was interrupted", cause);
     }
 
-    /** Whether a reader that is connected should simply try again at its next poll. */
+    /** Returns whether a connected reader should simply try again at its next poll. */
     boolean isTransient()
     {
         return Code.NO_NODE == code || Code.INTERRUPTED == code;
     }
 
-    /** About one market, with whose name the text begins. */
+    /** Creates an error about one market. The message starts with the market's name, which {@link #told} relies on. */
     static ReaderException of(final Code code, final String market, final String words)
     {
         return new ReaderException(code, market, beginning(market) + words, null);
     }
 
-    /** As a server of any version tells it: only the beginning of its text says which of the markets is meant. */
+    /**
+     * Creates an error from a server's response. For servers of every version, only the message's prefix identifies the market.
+     */
     static ReaderException told(final Code code, final String text, final Collection<String> markets)
     {
         return new ReaderException(code, markets.stream().filter((market) -> text.startsWith(beginning(market)))
@@ -83,21 +101,25 @@ public final class ReaderException extends RuntimeException
     }
 
     /**
-     * @return name of the market whose next entry a node has retired; else empty.
+     * Returns the market that a {@link Code#RETIRED} error concerns.
+     *
+     * @return the market's name; empty for other codes, or if the error is not specific to one market.
      */
     public String market()
     {
         return Code.RETIRED == code ? market : "";
     }
 
-    /** In which the reader's place is gone, by retention or by another history; empty when that is not known. */
+    /** Returns the market whose position is unavailable because of retention or a diverged log; empty if unknown. */
     String goneMarket()
     {
         return market;
     }
 
     /**
-     * @return kind of failure.
+     * Returns the kind of failure.
+     *
+     * @return the code, never null.
      */
     public Code code()
     {

@@ -12,8 +12,8 @@ import io.belay.wake.SharedAccess;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * What a reader says of itself: a small file in the media driver's directory, beside a lock that it holds for as long as it
- * lives.
+ * The layout of a reader's status file. The file is in the media driver's directory, next to a lock that the reader holds while
+ * it is alive.
  * <pre>
  *   0         4         8     16        24     32        40           48         56           64      128    384     1024
  *  +---------+---------+-----+---------+------+---------+------------+----------+------------+-------+------+-------+--------+-
@@ -21,11 +21,12 @@ import org.agrona.concurrent.UnsafeBuffer;
  *  |         |         |     |         | ns   | ns      | ms         |          |            | ns    |      |       |        |
  *  +---------+---------+-----+---------+------+---------+------------+----------+------------+-------+------+-------+--------+-
  *
- *  market:  int64 id | int64 position and int64 txid of its last frame | int64 check of the three
+ *  market:  int64 id | int64 position and int64 txid of its last frame | int64 checksum of the three
  * </pre>
- * A second copy of all markets follows the first and is written after it, so one is intact wherever the reader stops or dies.
- * Releases up to 4599dc31 write and read the first copy only.
- * All little-endian. A reader only writes where it stands, so that it is seen to fall behind also while it stands still.
+ * All numbers are little-endian. A second copy of all markets follows the first and is written after it, so one copy is intact
+ * wherever the reader stops or dies. Releases up to 4599dc31 write and read only the first copy.
+ * <p>
+ * A reader writes its position but not its lag. Observers compute the lag, so it grows even while the reader is stalled.
  */
 final class ReaderFile
 {
@@ -47,13 +48,13 @@ final class ReaderFile
     static final int NAME_OFFSET = 128;
     static final int ERROR_OFFSET = 384;
 
-    /** Which readers live. */
+    /** The locks that show which readers are alive. */
     static final LifeLocks LOCKS = new LifeLocks(SharedAccess::grant);
 
     private static final String PREFIX = "belay-reader-";
     private static final String SUFFIX = ".row";
     private static final String LOCK_SUFFIX = ".lock";
-    /** In no name that was encoded. */
+    /** Marks anonymous readers. URL encoding never produces this character, so no name can collide with it. */
     private static final String NAMELESS = "~";
     private static final int KEY_LENGTH_MAX = 100;
 
@@ -74,7 +75,7 @@ final class ReaderFile
             NAMELESS + UUID.nameUUIDFromBytes(reader.getBytes(StandardCharsets.UTF_8))) + SUFFIX;
     }
 
-    /** The reader's name as far as the name of its file shows it; empty if it has none. */
+    /** Returns the reader's name as far as the file name contains it; empty for an anonymous reader. */
     static String readerOf(final String fileName)
     {
         final String encoded = fileName.substring(PREFIX.length(), fileName.length() - SUFFIX.length());
@@ -113,7 +114,7 @@ final class ReaderFile
         return ~(marketId + 31 * (position + 31 * txid));
     }
 
-    /** As much as there is room for. */
+    /** Writes a text, truncated to fit its field. */
     static void putText(final UnsafeBuffer buffer, final int offset, final int end, final String text)
     {
         final byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
@@ -122,7 +123,7 @@ final class ReaderFile
         buffer.putInt(offset, length, LITTLE_ENDIAN);
     }
 
-    /** Whatever stands there. */
+    /** Reads a text, and tolerates an invalid length. */
     static String text(final UnsafeBuffer buffer, final int offset, final int end)
     {
         final int length = Math.max(0, Math.min(buffer.getInt(offset, LITTLE_ENDIAN), end - offset - Integer.BYTES));

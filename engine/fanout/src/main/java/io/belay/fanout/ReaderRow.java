@@ -23,15 +23,16 @@ import org.agrona.IoUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Shows a reader to whoever looks, by stores in shared memory. With a name it stays when the reader has gone, and says how far
- * that one came; without one it goes with the reader, or is removed by the next one. Of the reader's thread.
+ * Publishes a reader's status to other processes through a memory-mapped {@link ReaderFile}. A named reader's file remains after
+ * the reader exits, and records its last positions. An anonymous reader's file is deleted on close, or by the next reader after a
+ * crash. Used only on the reader's thread.
  */
 final class ReaderRow implements AutoCloseable
 {
-    /** More than a server has readers. */
+    /** The number of named readers above which the files of dead ones are deleted. It exceeds a server's limit of readers. */
     static final int NAMES_MAX = 2 * ReadServer.SESSIONS_MAX;
     private static final long RATE_NS = 1_000_000_000L;
-    /** Who looks whether a reader lives holds its lock for a moment. */
+    /** How long to wait for the lock, which an observer holds briefly while it checks whether the reader is alive. */
     private static final long LOOK_NS_MAX = 20_000_000;
     private static final int HLC_COUNTER_BITS = 16;
     private static final String ELSEWHERE = "reads at another server";
@@ -52,14 +53,14 @@ final class ReaderRow implements AutoCloseable
     }
 
     /**
-     * Takes the row of a name, or a new one.
+     * Creates the status file for a reader, and acquires its lock.
      *
-     * @param directory   of the media driver.
-     * @param name        of the reader, empty for none.
-     * @param nodeId      of the node that it reads.
-     * @param marketCount of the markets that it reads.
-     * @return the row, which nobody sees before it is {@link #publish published}.
-     * @throws ReaderException when a living reader has the name.
+     * @param directory   the media driver's directory.
+     * @param name        the reader's name; empty for an anonymous reader.
+     * @param nodeId      the id of the node being read.
+     * @param marketCount the number of markets being read.
+     * @return the writer, whose file is invisible until it is {@linkplain #publish published}.
+     * @throws ReaderException if a running reader has the same name.
      */
     static ReaderRow take(final Path directory, final String name, final int nodeId, final int marketCount)
     {
@@ -81,7 +82,7 @@ final class ReaderRow implements AutoCloseable
         }
         catch (final IOException ex)
         {
-            buffer = new UnsafeBuffer(new byte[length]); // To be seen is worth less than to read.
+            buffer = new UnsafeBuffer(new byte[length]); // Reading matters more than being monitored.
             warnUnseen(name, file, ex);
         }
 
@@ -97,7 +98,8 @@ final class ReaderRow implements AutoCloseable
 
     private static void warnUnseen(final String name, final Path file, final IOException cause)
     {
-        if (!name.isEmpty() && !(cause instanceof NoSuchFileException)) // Otherwise the driver has removed its directory.
+        // A missing file means that the driver's directory is gone.
+        if (!name.isEmpty() && !(cause instanceof NoSuchFileException))
         {
             System.getLogger(ReaderRow.class.getName()).log(System.Logger.Level.WARNING, "reader '" + name +
                 "' cannot publish its position in " + file + ": " + cause + ". It is not monitored, and the node keeps no " +
@@ -106,11 +108,11 @@ final class ReaderRow implements AutoCloseable
     }
 
     /**
-     * Keeps the row of a reader true that has gone on at another server. Nothing is shown of one that was never here.
+     * Updates the status file of a reader that has moved to another server. Does nothing if the reader was never on this machine.
      *
-     * @param directory of the media driver.
-     * @param name      of the reader.
-     * @param places    the last frame of each market that it has handled.
+     * @param directory the media driver's directory.
+     * @param name      the reader's name.
+     * @param places    the reader's last handled frame in each market.
      */
     static void showElsewhere(final Path directory, final String name, final Map<String, ReadPosition> places)
     {
@@ -125,7 +127,7 @@ final class ReaderRow implements AutoCloseable
         }
         catch (final IOException | ReaderException ignore)
         {
-            // The driver has gone, or the reader has come back.
+            // The driver is gone, or the reader has returned.
         }
     }
 
@@ -166,11 +168,11 @@ final class ReaderRow implements AutoCloseable
         }
         catch (final IOException ignore)
         {
-            // Another user's rows may have to stay.
+            // The files of another user may not be deletable.
         }
     }
 
-    /** Removes what dead readers without a name have left; and of names, when there are many, those longest away. */
+    /** Deletes the files of dead anonymous readers, and those of the longest-dead named readers if there are too many. */
     private static void clean(final Path directory) throws IOException
     {
         final List<Path> named = new ArrayList<>();
@@ -199,7 +201,7 @@ final class ReaderRow implements AutoCloseable
         }
     }
 
-    /** False when its reader lives. */
+    /** Deletes a named reader's file. Returns false, and deletes nothing, if the reader is running. */
     static boolean forget(final Path directory, final String name) throws IOException
     {
         return removeDead(directory.resolve(ReaderFile.nameOf(name)), LOOK_NS_MAX);
@@ -225,7 +227,7 @@ final class ReaderRow implements AutoCloseable
         Files.deleteIfExists(lockOf(file));
     }
 
-    /** Lets it be seen, in place of what the name had before. */
+    /** Makes the file visible, atomically replacing any earlier file for the same name. */
     void publish()
     {
         buffer.putIntRelease(0, ReaderFile.VERSION);
@@ -242,7 +244,7 @@ final class ReaderRow implements AutoCloseable
         }
     }
 
-    /** The last frame of a market that was handed over. */
+    /** Writes the last delivered frame of a market. */
     void market(final int index, final long marketId, final long position, final long txid)
     {
         putMarket(index, marketId, position, txid);
@@ -260,11 +262,11 @@ final class ReaderRow implements AutoCloseable
     }
 
     /**
-     * The reader lives.
+     * Writes a heartbeat.
      *
-     * @param nowNs       monotonic time, which all processes of a machine share.
-     * @param isAtHead    whether it has all that is committed.
-     * @param lastFrameMs when the last frame was made that it has; 0 when it has none.
+     * @param nowNs       the monotonic time, which all processes of a machine share.
+     * @param isAtHead    whether the reader has received every committed frame.
+     * @param lastFrameMs the timestamp of the reader's last frame in milliseconds since the Unix epoch; 0 if there is none.
      */
     void beat(final long nowNs, final boolean isAtHead, final long lastFrameMs)
     {
@@ -317,7 +319,7 @@ final class ReaderRow implements AutoCloseable
         }
         catch (final IOException ignore)
         {
-            // The next reader removes it.
+            // The next reader deletes the file.
         }
 
         CloseHelper.quietClose(lock);

@@ -31,18 +31,19 @@ import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.concurrent.NanoClock;
 
 /**
- * The reader's side of a conversation with a {@link ReadServer}: asks where to go on, and asks again from there whenever the
- * server falls silent, another one answers in its place, or a frame is missing. Of several servers it asks the next one when one
- * is silent or has no node. Knows neither Aeron nor machines.
+ * The reader's side of the protocol with a {@link ReadServer}. It requests frames from its current positions, and starts a new
+ * session from there whenever the server is unresponsive, has been replaced, or a frame is missing. With several servers, it
+ * moves to the next when the current one is unresponsive or has no node. Streams and the clock are injected, so this class does
+ * not depend on Aeron.
  */
 public final class RemoteFrames
 {
     static final long ALIVE_INTERVAL_NS = 100_000_000L;
-    /** Servers are stopped for tenths of a second where processor time is capped, and asking anew opens files there. */
+    /** The server timeout. CPU limits can pause a server for tenths of a second, and a new session makes it reopen files. */
     static final long SILENT_NS = 1_000_000_000L;
     private static final long ASK_INTERVAL_NS = 250_000_000L;
     private static final long PATIENCE_NS = 3_000_000_000L;
-    /** Between two words to the servers that are not read. */
+    /** The interval at which a named reader reports its positions to the servers that it is not using. */
     static final long ELSEWHERE_NS = 10_000_000_000L;
     private static final long ELSEWHERE = 0;
 
@@ -76,7 +77,7 @@ public final class RemoteFrames
     private long sessionFrameCount;
     private long startCount;
 
-    /** Where one market stands. */
+    /** The current position in one market. */
     private static final class Place
     {
         private final String name;
@@ -101,10 +102,12 @@ public final class RemoteFrames
     }
 
     /**
-     * @param context    that says what to read.
-     * @param servers    that have it, the first to be asked first.
-     * @param clock      monotonic time.
-     * @param sessionIds random numbers.
+     * Creates a reader, which sends its first request when it is polled.
+     *
+     * @param context    specifies what to read.
+     * @param servers    the servers, in the order in which they are tried.
+     * @param clock      a monotonic clock.
+     * @param sessionIds supplies random session ids.
      */
     public RemoteFrames(
         final BelayReader.Context context,
@@ -137,12 +140,12 @@ public final class RemoteFrames
     }
 
     /**
-     * Hands over what has come, and says what there is to say.
+     * Delivers the frames that have arrived, and sends any request or heartbeat that is due.
      *
-     * @param frameHandler of the frames.
-     * @param limit        of messages.
-     * @return how many frames were taken.
-     * @throws ReaderException when the server says that it cannot go on.
+     * @param frameHandler receives the frames.
+     * @param limit        the maximum number of messages to process.
+     * @return the number of frames that the handler accepted.
+     * @throws ReaderException if the server reports that it cannot continue.
      */
     public int poll(final FrameHandler frameHandler, final int limit)
     {
@@ -150,7 +153,7 @@ public final class RemoteFrames
         final long before = frameCount;
         hasHeard = false;
         server.replies().poll(onMessage, limit);
-        heardNs = hasHeard ? clock.nanoTime() : heardNs; // A handler may have taken its time.
+        heardNs = hasHeard ? clock.nanoTime() : heardNs; // Read the clock again, since the handler may have been slow.
         if (null != end)
         {
             final ReaderException ended = end;
@@ -208,7 +211,7 @@ public final class RemoteFrames
         return to.requests().offer(staging, 0, told.limit());
     }
 
-    /** Where it stands, or is to begin. */
+    /** Returns the current positions, or the start positions before the first session. */
     private Map<String, ReadPosition> known()
     {
         return places.isEmpty() ? context.positions : positions();
@@ -253,7 +256,7 @@ public final class RemoteFrames
     {
         if (Defect.NONE != MessageGuard.check(buffer, offset, length))
         {
-            return true; // What is missing then shows by the next one.
+            return true; // If this was a frame, the next message reveals the gap.
         }
 
         final int templateId = Entry.templateId(buffer, offset);
@@ -283,7 +286,7 @@ public final class RemoteFrames
         return true;
     }
 
-    /** The last frame may be missing, too: no later one shows that. */
+    /** Checks a heartbeat's frame count, which detects a lost last frame that no later frame would reveal. */
     private void onAlive(final ReadAliveDecoder alive)
     {
         if (alive.frames() != sessionFrameCount)
@@ -325,7 +328,7 @@ public final class RemoteFrames
         hasHeard = true;
     }
 
-    /** False when the handler has no room for it: it comes again. */
+    /** Delivers a frame. Returns false if the handler refuses it, so that the stream delivers it again. */
     private boolean onFrame(final DirectBuffer buffer, final int offset, final int length)
     {
         final Place place = places.get(Entry.marketId(buffer, offset));
@@ -338,7 +341,7 @@ public final class RemoteFrames
 
         if (!crc.matches(buffer, offset, length) || !isNext(place, buffer, offset))
         {
-            begin(clock.nanoTime()); // Something is missing, or damaged: from the last one on all comes again.
+            begin(clock.nanoTime()); // A frame is missing or corrupt, so request everything after the last good one.
 
             return true;
         }
@@ -368,7 +371,7 @@ public final class RemoteFrames
 
         final long ahead = Entry.position(buffer, offset) - place.position;
 
-        // A live reader begins at a position whose txid the node may not have heard of yet.
+        // A live-only reader starts at a position whose txid the node may not know yet.
         return context.isWhole ? 0 == ahead || 1 == ahead :
             Entry.txid(buffer, offset) == place.txid + 1 || 0 == place.epoch;
     }
@@ -394,7 +397,7 @@ public final class RemoteFrames
     }
 
     /**
-     * @return the last frame of each market that was handed over.
+     * Returns the last delivered frame of each market, by name.
      */
     public Map<String, ReadPosition> positions()
     {

@@ -22,13 +22,13 @@ import org.agrona.CloseHelper;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.SystemNanoClock;
 
-/** Frames from servers on other machines, over a media driver of this one. */
+/** Reads frames from servers on other machines, through a media driver on this machine. */
 final class RemoteLink implements FrameSource
 {
     static final int REQUEST_STREAM_ID = 1101;
     static final int FRAME_STREAM_ID = 1102;
     static final int MTU_BYTES = 1408;
-    /** Of requests: an eighth of it names some 15,000 markets. */
+    /** The term length of the request stream. A message may use an eighth of it, which is enough for about 15,000 markets. */
     static final int REQUEST_TERM_BYTES = 8 << 20;
 
     private static final long IDLE_NS = 20_000_000L;
@@ -65,7 +65,7 @@ final class RemoteLink implements FrameSource
         }
     }
 
-    /** Returns when the server has said where it begins. */
+    /** Connects, and blocks until a server has confirmed the start positions. */
     static RemoteLink open(final BelayReader.Context context)
     {
         final String directory = DriverNodes.driverDirectory(context.aeronDirectoryName);

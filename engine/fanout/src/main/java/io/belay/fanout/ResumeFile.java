@@ -16,14 +16,14 @@ import io.belay.wire.MarketId;
 import org.agrona.CloseHelper;
 
 /**
- * Keeps how far a reader has come, for the next one: a line for each market, with its epoch, position, txid, name and timestamp.
- * It is replaced as a whole, so a reader that is killed finds the file before or the one after. A lock beside it is held by one
- * reader at a time. Of one thread.
+ * Stores a reader's positions for its next run. The file has one line per market, with the epoch, position, txid, name and
+ * timestamp. It is replaced atomically, so a reader that is killed leaves either the old or the new content. A lock file next to
+ * it admits one reader at a time. Not thread-safe.
  */
 public final class ResumeFile implements AutoCloseable
 {
     private static final String FIRST_LINE = "belay read 2";
-    /** Its lines have no timestamp. */
+    /** The header of format 1, whose lines have no timestamp. */
     private static final String FIRST_LINE_OF_1 = "belay read 1";
     private static final String BYTE_ORDER_MARK = "\uFEFF";
     private static final String FORM = "EPOCH POSITION TXID MARKET";
@@ -32,7 +32,7 @@ public final class ResumeFile implements AutoCloseable
 
     private final OutputFile file;
     private final LifeLocks.Held lock;
-    /** Of all markets that were ever read with it, whichever are read now. */
+    /** The positions of all markets ever read with this file, including those that are not being read now. */
     private final Map<String, ReadPosition> positions;
 
     private ResumeFile(final OutputFile file, final LifeLocks.Held lock, final Map<String, ReadPosition> positions)
@@ -43,11 +43,11 @@ public final class ResumeFile implements AutoCloseable
     }
 
     /**
-     * Takes a file for one reader.
+     * Locks and reads a positions file.
      *
-     * @param path of the file, which need not be there yet.
-     * @return the file, read.
-     * @throws ReaderException when another reader uses it, it is something else, or nothing can be written there.
+     * @param path the file, which need not exist yet.
+     * @return the open file, which the caller must close.
+     * @throws ReaderException if another reader is using the file, it is not a positions file, or it cannot be written.
      */
     public static ResumeFile open(final Path path)
     {
@@ -61,7 +61,7 @@ public final class ResumeFile implements AutoCloseable
                 throw refusal(path, "is a device or a pipe, which keeps nothing: name a file", null);
             }
 
-            read(file.file()); // Beside what is something else no lock is to be left.
+            read(file.file()); // Validate first, so that no lock file is left next to an unrelated file.
             lock = LOCKS.tryHold(file.file().resolveSibling(file.file().getFileName() + ".lock"));
         }
         catch (final IOException ex)
@@ -76,7 +76,8 @@ public final class ResumeFile implements AutoCloseable
 
         try
         {
-            return new ResumeFile(file, lock, read(file.file())); // The one before may have stored something meanwhile.
+            // Read again, since the previous reader may have written meanwhile.
+            return new ResumeFile(file, lock, read(file.file()));
         }
         catch (final ReaderException ex)
         {
@@ -91,14 +92,14 @@ public final class ResumeFile implements AutoCloseable
     }
 
     /**
-     * @return the last frame of each market that was handled; empty when there was no file.
+     * Returns the last handled frame of each market, by name; empty if the file did not exist.
      */
     public Map<String, ReadPosition> load()
     {
         return new TreeMap<>(positions);
     }
 
-    /** People look at it, and editors leave blanks, empty lines and marks of their own. */
+    /** Parses the file. People edit it by hand, so extra white space, empty lines and a byte order mark are tolerated. */
     private static Map<String, ReadPosition> read(final Path path)
     {
         final List<String> lines;
@@ -131,7 +132,7 @@ public final class ResumeFile implements AutoCloseable
             }
         }
 
-        return positions; // None when it is empty, as mktemp makes it.
+        return positions; // An empty file, such as mktemp creates, has no positions.
     }
 
     private static void requireKnown(final Path path, final String kind)
@@ -162,10 +163,10 @@ public final class ResumeFile implements AutoCloseable
     }
 
     /**
-     * Replaces what was stored of these markets. Others keep their places.
+     * Replaces the stored positions of the given markets, and keeps those of other markets.
      *
-     * @param next the last frame of each market that was handled.
-     * @throws ReaderException when that cannot be; the old one is still there.
+     * @param next the last handled frame of each market.
+     * @throws ReaderException if the file cannot be written. The previous content is then intact.
      */
     public void store(final Map<String, ReadPosition> next)
     {

@@ -18,21 +18,22 @@ import java.util.stream.Stream;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * What can be seen of a reader from another process. Files are read, not mapped: whatever a broken reader has made of its own,
- * no harm comes to who looks.
+ * The status of a reader, as observed from another process. Status files are read and not mapped, so a reader that corrupts or
+ * truncates its file cannot crash the observer.
  *
- * @param name            of the reader, empty when it has none.
- * @param pid             of its process; that of the server for one on another machine.
- * @param nodeId          of the node that it reads, or read last; below 0 when that is another reader's own journal, and 0 when
- *                        the reader {@link #isUnreadable is unreadable}.
- * @param isAlive         whether it is there.
- * @param silentNs        since it last said where it stands; it does so ten times a second while it is polled.
- * @param behindNs        since it last had all that was committed, or since its last frame was made, whichever is less; since it
- *                        began when neither was.
- * @param framesPerSecond that it took in its last whole second.
- * @param reconnectCount  how often it went on at another node, or at one that had begun anew.
- * @param error           that ended it last, or empty.
- * @param markets         where it stands.
+ * @param name            the reader's name; empty for an anonymous reader.
+ * @param pid             the reader's process id; the server's for a reader on another machine.
+ * @param nodeId          the id of the node that is or was last being read; negative for another reader's own journal, and 0 if
+ *                        the status {@linkplain #isUnreadable is unreadable}.
+ * @param isAlive         whether the reader is running.
+ * @param silentNs        the time since the reader last published its status, which it does ten times a second while it is
+ *                        polled.
+ * @param behindNs        the lag: the time since the reader was last caught up, or the age of its last frame, whichever is less.
+ *                        If neither is known, the time since the reader started.
+ * @param framesPerSecond the number of frames delivered in the last full second.
+ * @param reconnectCount  how often the reader has continued at another node, or at one that had restarted.
+ * @param error           the reader's last error; empty if there was none.
+ * @param markets         the reader's position in each market.
  */
 public record SeenReader(
     String name,
@@ -46,25 +47,25 @@ public record SeenReader(
     String error,
     List<Market> markets)
 {
-    /** It is polled. */
+    /** A reader counts as actively polled if its status is younger than this. */
     private static final long FRESH_NS = 2_000_000_000L;
-    /** Who reads while numbers are written looks once more. */
+    /** How often a file is read if a concurrent write leaves a checksum invalid. */
     private static final int LOOKS_MAX = 3;
     private static final String UNREADABLE = "its position is unknown: ";
 
     /**
-     * The last frame of a market that a reader has taken.
+     * A reader's position in one market.
      *
-     * @param id       of the market.
-     * @param position of the frame, 0 when it is not known.
-     * @param txid     of the frame, 0 when there is none.
+     * @param id       the market's id.
+     * @param position the position of the last delivered frame; 0 if unknown.
+     * @param txid     the txid of the last delivered frame; 0 if there is none.
      */
     public record Market(long id, long position, long txid)
     {
     }
 
     /**
-     * @return whether the reader's file exists but cannot be read, so that only its name is known. {@link #error} says why.
+     * Returns whether the reader's file exists but cannot be read, so that only its name is known. {@link #error} says why.
      */
     public boolean isUnreadable()
     {
@@ -72,11 +73,11 @@ public record SeenReader(
     }
 
     /**
-     * Looks at the readers of a machine.
+     * Lists the readers of a machine.
      *
-     * @param driverDirectory of the media driver that their nodes use.
-     * @return those that are there, and those with a name that were.
-     * @throws IOException when the directory cannot be read.
+     * @param driverDirectory the directory of the media driver that their nodes use.
+     * @return the running readers, and the named readers that have exited.
+     * @throws IOException if the directory cannot be read.
      */
     public static List<SeenReader> in(final Path driverDirectory) throws IOException
     {
@@ -100,12 +101,12 @@ public record SeenReader(
     }
 
     /**
-     * Removes what a reader that is gone has left, so that it is not shown, and nodes keep no files for it.
+     * Deletes the status of a reader that has exited, so that it is no longer listed and nodes retain no files for it.
      *
-     * @param driverDirectory of the media driver that its node uses.
-     * @param name            of the reader.
-     * @return false when it lives, and was left as it is.
-     * @throws IOException when this user may not remove it.
+     * @param driverDirectory the directory of the media driver that the reader's node uses.
+     * @param name            the reader's name.
+     * @return false if the reader is running, in which case nothing is deleted.
+     * @throws IOException if this user may not delete the files.
      */
     public static boolean forget(final Path driverDirectory, final String name) throws IOException
     {
@@ -115,7 +116,7 @@ public record SeenReader(
     /**
      * Lists the readers of a machine that have not declared that they can read stored batches, without their markets.
      *
-     * @param driverDirectory of the media driver that their nodes use.
+     * @param driverDirectory the directory of the media driver that their nodes use.
      * @throws IOException if the directory or a reader's file cannot be read.
      */
     public static List<SeenReader> withoutBatchSupport(final Path driverDirectory) throws IOException
@@ -148,11 +149,11 @@ public record SeenReader(
         }
         catch (final UncheckedIOException ex)
         {
-            throw ex.getCause(); // The driver removes its directory meanwhile.
+            throw ex.getCause(); // The driver is deleting its directory.
         }
     }
 
-    /** Null when it is none, or has just gone. */
+    /** Reads a status file. Returns null if it is not a valid status file, or has just been deleted. */
     private static SeenReader look(final Path file)
     {
         try
@@ -175,7 +176,7 @@ public record SeenReader(
         }
     }
 
-    /** For how long nothing was heard by a file; of one that cannot be read, for ever. */
+    /** Returns the time since a status file was last updated, or {@link Long#MAX_VALUE} if the file cannot be read. */
     static long silentNs(final Path file)
     {
         final SeenReader reader = look(file);
@@ -187,7 +188,7 @@ public record SeenReader(
     {
         if (!Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS))
         {
-            return null; // To open a pipe would wait for its writer.
+            return null; // Opening a pipe would block until it has a writer.
         }
 
         try (InputStream in = Files.newInputStream(file, LinkOption.NOFOLLOW_LINKS))
@@ -229,7 +230,7 @@ public record SeenReader(
         }
         catch (final IOException ex)
         {
-            return silentNs < FRESH_NS; // The lock of another user may be closed to this one.
+            return silentNs < FRESH_NS; // This user may not have access to another user's lock file.
         }
     }
 
@@ -245,7 +246,7 @@ public record SeenReader(
         return Long.MAX_VALUE == least ? Math.max(0, nowNs - buffer.getLong(ReaderFile.START_OFFSET, LITTLE_ENDIAN)) : least;
     }
 
-    /** With null for each that is not whole. */
+    /** Decodes the markets, with a null element for each market that has no copy with a valid checksum. */
     private static List<Market> markets(final UnsafeBuffer buffer)
     {
         final int room = (buffer.capacity() - ReaderFile.HEADER_LENGTH) / ReaderFile.MARKET_LENGTH;

@@ -1,15 +1,18 @@
 package io.belay.fanout;
 
 /**
- * What a reader does when its place in a market is gone: retention has deleted the next frame, or what it has read is of another
- * history. Its other markets go on where they are.
+ * What a reader does when its position in a market is no longer available, because retention has deleted the next frame or the
+ * log has diverged from what was read. A reset affects only that market. See {@link BelayReader.Context#whenGone}.
  */
 public enum WhenGone
 {
-    /** It throws a {@link ReaderException}, RETIRED or ANOTHER_HISTORY. */
+    /** Throws a {@link ReaderException} with the code {@code RETIRED} or {@code ANOTHER_HISTORY}. This is the default. */
     STOP,
-    /** It goes on with the first frame that its node keeps. After another history, txids that were handed over come again. */
+    /**
+     * Continues with the oldest frame that the node retains. If the log has diverged, txids that were already delivered are
+     * delivered again.
+     */
     OLDEST,
-    /** It goes on with the frames that are committed from then on. */
+    /** Skips to the end of the log, and continues with the frames that are committed from then on. */
     NEWEST
 }

@@ -1,16 +1,24 @@
 /**
- * Who follows the log: each committed frame once, in order, without a burden for the node.
+ * The reader library, which delivers each committed frame of a market once and in order, without slowing the node down.
  * <p>
- * Where to begin: {@link io.belay.fanout.BelayReader} reads, {@link io.belay.fanout.LiveLogWriter} is the node's side. A reader
- * gets the entries of the node's journal without a hole ({@code LocalLog}), sorts them by markets ({@code CommittedFrames}), and
- * holds each until it is known to be committed ({@code FollowedMarket}). {@code JumpingFrames} opens all of that anew for a
- * reader that goes on when its place is gone.
+ * Start with {@link io.belay.fanout.BelayReader}, which has a complete example. Its API consists of that class,
+ * {@link io.belay.fanout.FrameHandler}, {@link io.belay.fanout.CommittedFrame}, {@link io.belay.fanout.ReadPosition},
+ * {@link io.belay.fanout.ReaderException}, {@link io.belay.fanout.WhenGone}, {@link io.belay.fanout.Jump},
+ * {@link io.belay.fanout.MarketExtent} and {@link io.belay.fanout.Archive}. The other public types exist for Belay's own modules.
+ * <h2>Implementation notes</h2>
  * <p>
- * <b>The node writes each entry once, into a ring that forgets</b>, and each commit into a table. So any number of readers costs
- * it the same, and none can hold it up: who is overtaken reads the journal's files until the ring has the next entry again.
+ * {@link io.belay.fanout.LiveLogWriter} is the node's side. A reader takes the entries of the node's journal without gaps
+ * ({@link io.belay.fanout.LocalLog}), separates them by market ({@link io.belay.fanout.CommittedFrames}), and buffers each entry
+ * until it is known to be committed ({@link io.belay.fanout.FollowedMarket}). {@link io.belay.fanout.JumpingFrames} reopens this
+ * pipeline for a reader that resets its position when that position is no longer available.
  * <p>
- * <b>There is no thread between the owner and its readers</b>, since each hand-over of a thread takes as long as the rest of the
- * way. So the ring holds entries that are not committed yet, and readers wait for the mark. A mark is a position, without the
- * history that it is of: it is believed once the reader has read all that was in the journal when it looked at the mark.
+ * <b>The node writes each entry once, into a broadcast ring that overwrites old entries,</b> and each commit into a table. The
+ * node's cost therefore does not depend on the number of readers, and no reader exerts back pressure. A reader that has been
+ * lapped reads the journal files until the ring contains its next entry again.
+ * <p>
+ * <b>There is no thread between the owner and its readers,</b> because one hand-off between threads takes as long as the rest of
+ * the path. The ring therefore contains uncommitted entries, and readers wait for the commit watermark. A watermark is only a
+ * position, and does not identify the history that it refers to. A reader therefore applies a watermark only after it has read
+ * everything that was in the journal when it sampled that watermark.
  */
 package io.belay.fanout;
