@@ -92,8 +92,8 @@ public final class TradingProcess
         if (next != writtenCount + 1)
         {
             throw new IllegalStateException("market " + market.name() + " has " + (next - 1) + " orders of client id " +
-                CLIENT_ID + ", but " + file.toAbsolutePath() + " has " + writtenCount + ". Nothing was appended. Name the file " +
-                "that this process has always written, or give a new process a client id of its own");
+                CLIENT_ID + ", but " + file.toAbsolutePath() + " has " + writtenCount + ". Nothing was appended. Specify the " +
+                "file that this application has always used, or give a new application its own client id");
         }
     }
 

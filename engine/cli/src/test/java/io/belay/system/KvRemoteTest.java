@@ -66,7 +66,7 @@ class KvRemoteTest
             new Random(35).nextBytes(large);
             afar.put(bytes("large"), large);
             assertArrayEquals(large, afar.get("large").value());
-            awaitFailure(Result.NO_OWNER, "let this client reach other machines", () -> bound.put("a", "0"));
+            awaitFailure(Result.NO_OWNER, "enable remote access for this client", () -> bound.put("a", "0"));
             beside.put("a", "1");
             assertEquals("1", machines.opened(BelayStore.connect(on(machines, BETA))).get("a").text());
 

@@ -100,7 +100,8 @@ class PairTest
         final IllegalArgumentException tooLong = assertThrows(IllegalArgumentException.class,
             () -> append(market, bytes(Cluster.FRAME_LENGTH_MAX + 1, 1)));
         assertTrue(tooLong.getMessage().contains("1048577 bytes"), tooLong.getMessage());
-        assertTrue(tooLong.getMessage().contains("1048576 bytes; belay.frame.length.max"), tooLong.getMessage());
+        assertTrue(tooLong.getMessage().contains("1048576 bytes; the maximum is set by belay.frame.length.max"),
+            tooLong.getMessage());
         appendDurably(market, bytes(100, 1));
         assertEquals(1, JournalContent.of(alpha.directory()).frames(BTC).size());
     }
@@ -228,7 +229,8 @@ class PairTest
         final Market market = cluster.connect(ALPHA).market(BTC);
         final IllegalArgumentException tooLong =
             assertThrows(IllegalArgumentException.class, () -> append(market, bytes((64 << 10) + 1, 1)));
-        assertTrue(tooLong.getMessage().contains("65536 bytes; belay.frame.length.max"), tooLong.getMessage());
+        assertTrue(tooLong.getMessage().contains("65536 bytes; the maximum is set by belay.frame.length.max"),
+            tooLong.getMessage());
         final byte[] sent = bytes(64 << 10, 3);
         appendDurably(market, sent);
         assertArrayEquals(sent, JournalContent.of(beta.directory()).frames(BTC).get(0).bytes());

@@ -120,10 +120,10 @@ class ReaderJournalTest
     {
         refuses(CommandRun.of(command(cluster.directoryOf(ALPHA))), "belongs to a node");
         refuses(CommandRun.of(command(cluster.directoryOf(ALPHA).resolve("journal"))), "belongs to a node");
-        refuses(CommandRun.of(command(directory)), "or to something else");
+        refuses(CommandRun.of(command(directory)), "or contains other files");
         final Path sources = Files.createDirectories(directory.resolve("sources").resolve("journal"));
         Files.writeString(sources.resolve("Journal.java"), "mine");
-        refuses(CommandRun.of(command(sources.getParent())), "or to something else");
+        refuses(CommandRun.of(command(sources.getParent())), "or contains other files");
         assertEquals(1, sources.toFile().list().length);
         final CommandRun unset = CommandRun.of(command(Path.of("")));
         assertEquals(2, unset.code(), unset::toString);

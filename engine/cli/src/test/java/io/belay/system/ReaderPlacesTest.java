@@ -200,7 +200,7 @@ class ReaderPlacesTest
         expect(2, "--to must be oldest", "readers move --resume FILE --to 7");
         expect(2, "txids are per market", "readers move --resume FILE --to txid:7");
         expect(6, "has no txid 22 yet", "readers move --resume FILE --market BTC-USD --to txid:22");
-        expect(6, "does not keep market XRP", "readers move --resume FILE --market XRP --to oldest");
+        expect(6, "has no market XRP", "readers move --resume FILE --market XRP --to oldest");
         try (ResumeFile used = ResumeFile.open(file))
         {
             expect(6, "is in use", "readers move --resume FILE --to oldest");
@@ -296,7 +296,7 @@ class ReaderPlacesTest
 
         expect(6, "retention has deleted", "read --resume FILE --market BTC-USD --limit 1");
         expect(0, "needs --archive", "readers move --resume FILE --market BTC-USD --to txid:2 --dry-run");
-        expect(0, "belay: market 'BTC-USD' jumps from txid 1 to the oldest frame",
+        expect(0, "belay: market 'BTC-USD' jumps from txid 1 to the oldest retained frame",
             "read --resume FILE --market BTC-USD --payload none --limit 1 --when-gone oldest");
         expect(0, "moved BTC-USD", "readers move --resume FILE --to oldest");
         expect(0, "BTC-USD txid=", "read --resume FILE --market BTC-USD --payload none --limit 1");

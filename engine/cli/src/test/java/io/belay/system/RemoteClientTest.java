@@ -142,7 +142,7 @@ class RemoteClientTest
             final BelayException other = refusal(
                 context().remoteNode("gamma", cluster.get("belay.node.beta.clients")).connectTimeoutNs(1_500_000_000L));
 
-            return BelayException.Code.REFUSED == other.code() && other.getMessage().contains("node 'beta' answers");
+            return BelayException.Code.REFUSED == other.code() && other.getMessage().contains("belongs to node 'beta'");
         });
     }
 
@@ -162,7 +162,7 @@ class RemoteClientTest
             assertEquals(RefusalCode.NOT_OWNER, refused.code(), refused::toString);
             final BelayException elsewhere = assertThrows(BelayException.class, () -> client.market(BTC));
             assertEquals(BelayException.Code.NOT_OWNER, elsewhere.code(), elsewhere::getMessage);
-            assertTrue(elsewhere.getMessage().contains("let this client reach other machines"), elsewhere::getMessage);
+            assertTrue(elsewhere.getMessage().contains("enable remote access for this client"), elsewhere::getMessage);
         }
 
         try (BelayClient client = BelayClient.connect(context().remote(true)))

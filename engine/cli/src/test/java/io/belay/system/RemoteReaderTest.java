@@ -155,7 +155,7 @@ class RemoteReaderTest
             "127.0.0.1:0", (error) -> told.add(error.getMessage())).close();
         assertEquals(1, told.size(), told::toString);
         assertTrue(told.get(0).startsWith("node 'alhpa' does not use the media driver in "), told::toString);
-        assertTrue(told.get(0).contains("; alpha, beta are there"), told::toString);
+        assertTrue(told.get(0).contains("; alpha, beta can be read there"), told::toString);
     }
 
     @Test
@@ -164,7 +164,7 @@ class RemoteReaderTest
         final ReaderException unknown =
             assertThrows(ReaderException.class, () -> BelayReader.connect(context().markets("ETH-USD")));
         assertEquals(ReaderException.Code.UNKNOWN_MARKET, unknown.code(), unknown::getMessage);
-        assertTrue(unknown.getMessage().contains("it keeps " + BTC), unknown::getMessage);
+        assertTrue(unknown.getMessage().contains("its markets are " + BTC), unknown::getMessage);
 
         final ReaderException nonsense = assertThrows(ReaderException.class, () -> BelayReader.connect(context().from("here")));
         assertTrue(nonsense.getMessage().contains("'here'"), nonsense::getMessage);

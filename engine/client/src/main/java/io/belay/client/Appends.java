@@ -265,7 +265,8 @@ final class Appends implements Session.Listener
 
             if (owners.isAlone(nowNs))
             {
-                end.by(BelayException.Code.NODE_LOST, sessions.home().end().reason() + ", and no other is there for " +
+                end.by(BelayException.Code.NODE_LOST, sessions.home().end().reason() + ", and no other node has been reachable " +
+                    "for " +
                     context.outcomeTimeoutNs / 1_000_000 + " ms" + sessions.whyNoOther() + RECONNECT);
             }
         }
@@ -346,8 +347,8 @@ final class Appends implements Session.Listener
         final Session session = ready(market, length);
         if (sequence < 1 || inFlight.contains(sequence) || null != outcomes.retries().get(sequence))
         {
-            throw new IllegalArgumentException("append " + sequence + " cannot be sent again: " +
-                (sequence < 1 ? "sequences begin with 1" : "it still awaits its outcome"));
+            throw new IllegalArgumentException("append " + sequence + " cannot be retried: " +
+                (sequence < 1 ? "sequences begin with 1" : "it is still in flight"));
         }
         // A sequence from an earlier process may be above this client's next one. It must never be assigned to a new append, and
         // sequences can be skipped only while nothing is in flight.
@@ -387,7 +388,7 @@ final class Appends implements Session.Listener
         final Session session = ready(market, length);
         if (length > claimLengthMax())
         {
-            throw new IllegalArgumentException("a frame of " + length + " bytes cannot be claimed, only up to " +
+            throw new IllegalArgumentException("a frame of " + length + " bytes is too long to claim: the maximum is " +
                 claimLengthMax() + "; append it instead");
         }
         if (null == session || !hasRoom(market, length))
@@ -582,8 +583,8 @@ final class Appends implements Session.Listener
         claim.requireNone();
         if (length < 0 || length > frameLengthMax)
         {
-            throw new IllegalArgumentException("a frame of " + length + " bytes is not within 0 and the node's " +
-                "maximum, " + frameLengthMax + " bytes; belay.frame.length.max in the node's configuration sets it");
+            throw new IllegalArgumentException("a frame of " + length + " bytes is outside the valid range of 0 to " +
+                frameLengthMax + " bytes; the maximum is set by belay.frame.length.max in the node's configuration");
         }
 
         final Session session = market.whereabouts().session();

@@ -277,9 +277,9 @@ public final class BelayClient implements AutoCloseable
             final String nodeName = appends.openAny(own.connectTimeoutNs - (System.nanoTime() - startNs)).nodeName();
             if (nodes.remoteInWords().isEmpty())
             {
-                throw new BelayException(BelayException.Code.NO_NODE, "this client shall reach other machines, but node '" +
-                    nodeName + "' knows none that listens: set belay.node.NAME.clients=HOST:PORT at all nodes, or name one " +
-                    "to this client");
+                throw new BelayException(BelayException.Code.NO_NODE, "remote access is enabled for this client, but node '" +
+                    nodeName + "' knows no remote node's client address: set belay.node.NAME.clients=HOST:PORT on all nodes, " +
+                    "or give the client a remote node's address");
             }
 
             return new BelayClient(appends, nodeName, driver);
@@ -309,7 +309,7 @@ public final class BelayClient implements AutoCloseable
             if (RefusalCode.NONE != code)
             {
                 throw new BelayException(BelayException.Code.REFUSED,
-                    "node '" + nodeName + "' refuses this client: " + code + "; look at 'belay status'");
+                    "node '" + nodeName + "' refuses this client: " + code + "; check 'belay status'");
             }
         }
         catch (final RuntimeException ex)
@@ -798,7 +798,7 @@ public final class BelayClient implements AutoCloseable
             if (!HostAddress.isEndpoint(endpoint))
             {
                 throw new IllegalArgumentException(
-                    "node '" + name + "' cannot be at '" + endpoint + "': name its host and port, as in 10.0.0.7:20125");
+                    "node '" + name + "' has an invalid address '" + endpoint + "': specify host and port, as in 10.0.0.7:20125");
             }
             remoteNodes.put(Objects.requireNonNull(name, "name"), endpoint);
             return remote(true);
@@ -890,7 +890,7 @@ public final class BelayClient implements AutoCloseable
         {
             if (length < 0)
             {
-                throw new IllegalArgumentException("a resend buffer of " + length + " bytes cannot be");
+                throw new IllegalArgumentException("resend buffer length " + length + " is negative");
             }
             resendBufferLength = length;
             outcomeTimeoutNs = isTimeoutChosen ? outcomeTimeoutNs : 0 == length ? OUTCOME_TIMEOUT_NS : RESEND_TIMEOUT_NS;

@@ -161,9 +161,9 @@ final class BlockingCalls
             {
             }
             case UNKNOWN_MARKET -> throw new BelayException(BelayException.Code.UNKNOWN_MARKET, "node '" + nodeName +
-                "' knows no market '" + name + "'; belay.markets in its configuration lists those that it knows");
+                "' has no market '" + name + "'; check belay.markets in the node's configuration");
             case NOT_OWNER -> throw new BelayException(BelayException.Code.NOT_OWNER, "node '" + nodeName +
-                "' does not own market '" + name + "'; " + (answer.ownerName().isEmpty() ? "it knows no owner" :
+                "' does not own market '" + name + "'; " + (answer.ownerName().isEmpty() ? "the owner is unknown" :
                 Owners.elsewhere(name, answer.ownerName(), isRemote)));
             case CLIENT_REPLACED -> throw new BelayException(BelayException.Code.REPLACED, Owners.replaced(name));
             default -> throw new BelayException(BelayException.Code.REFUSED,
@@ -235,16 +235,15 @@ final class BlockingCalls
         final String connectTimeout = " within the connect timeout of " + context.connectTimeoutNs / 1_000_000 + " ms";
         if (null == session)
         {
-            return "no node has come to own the market" + connectTimeout + ". Look at 'belay status'";
+            return "no owner was found for the market" + connectTimeout + ". Check 'belay status'";
         }
 
-        final String subject = "node '" + session.nodeName() + "' did not answer";
+        final String subject = "node '" + session.nodeName() + "' did not respond";
 
         return session.isGranted() ?
-            subject + " within " + timeoutNs / 1_000_000 + " ms: it is lost or busy, and may have done what it was " +
-                "asked for. Look at 'belay status' before you ask again" :
-            subject + connectTimeout + ": it is lost or busy, and was asked for nothing yet. Look at 'belay status', " +
-                "and try again";
+            subject + " within " + timeoutNs / 1_000_000 + " ms: it is down or busy, and may have executed the request. Check " +
+            "'belay status' before you try again" :
+            subject + connectTimeout + ": it is down or busy, and no command was sent. Check 'belay status', and try again";
     }
 
     private void requireOpen(final Session session)

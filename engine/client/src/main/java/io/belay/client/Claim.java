@@ -103,7 +103,7 @@ final class Claim
     {
         if (isOpen())
         {
-            throw new IllegalStateException("a claim of market " + market.name() + " is open: commit or abort it");
+            throw new IllegalStateException("a claim on market " + market.name() + " is still open: commit or abort it first");
         }
     }
 
@@ -112,7 +112,7 @@ final class Claim
         requireOpen();
         if (ofMarket != market)
         {
-            throw new IllegalStateException("the claim is one of market " + market.name());
+            throw new IllegalStateException("the open claim belongs to market " + market.name());
         }
     }
 

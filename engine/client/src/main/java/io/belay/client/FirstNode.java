@@ -91,7 +91,7 @@ final class FirstNode
         return new BelayException(
             isRefused ? BelayException.Code.REFUSED : BelayException.Code.NO_NODE,
             !words.isEmpty() ? words.toString() : !lastLoss.isEmpty() ? lastLoss :
-                "no node uses the media driver of this machine, and none of another machine is named; say where one is, by " +
-                    "its name, host and port");
+                "no node uses the media driver of this machine, and no remote node is configured; specify a remote node's " +
+                "name, host and port");
     }
 }

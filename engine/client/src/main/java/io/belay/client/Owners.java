@@ -295,25 +295,25 @@ final class Owners
         {
             final String why = sessions.whyNotGranted(owner);
             place.despair(BelayException.Code.NODE_LOST, "market '" + market.name() + "' has had no owner on this" +
-                " machine" + (sessions.isRemote() ? ", or on another one that answers," : "") + " for " +
+                " machine" + (sessions.isRemote() ? ", or on any reachable machine," : "") + " for " +
                 timeoutNs / 1_000_000 + " ms" + (!why.isEmpty() ? ": " + why : sessions.lastLoss().isEmpty() ? "" :
-                ": " + sessions.lastLoss()) + "; look at 'belay status'");
+                ": " + sessions.lastLoss()) + "; check 'belay status'");
         }
     }
 
     static String elsewhere(final String market, final String owner, final boolean isRemote)
     {
-        return "node '" + owner + "' owns market '" + market + "', and is not at this machine's media driver. When it is dead," +
-            " start it again, or make another one the owner by 'belay promote'; when it has a driver of its own here, " +
-            "name that one's directory; when it runs on another machine, " +
-            (isRemote ? "say where: set belay.node." + owner + ".clients=HOST:PORT at the nodes, or name it to this client" :
-                "go on in a process beside it, with the same client id, or let this client reach other machines");
+        return "node '" + owner + "' owns market '" + market + "', but does not use this client's media driver. If the node is " +
+            "dead, restart it, or make another node the owner with 'belay promote'; if it uses another driver on this machine, " +
+            "specify that driver's directory; if it runs on another machine, " +
+            (isRemote ? "set belay.node." + owner + ".clients=HOST:PORT on the nodes, or give this client its address" :
+                "run the client on that machine with the same client id, or enable remote access for this client");
     }
 
     static String replaced(final String market)
     {
-        return "a later process with the same client id has appended to market '" + market + "', and has taken the place" +
-            " of this one there; if this one shall go on, close its client and connect a new one";
+        return "a later process with the same client id has appended to market '" + market + "', and has replaced this process " +
+            "there; to continue in this process, close its client and connect a new one";
     }
 
     /**

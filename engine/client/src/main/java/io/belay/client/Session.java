@@ -144,14 +144,14 @@ final class Session implements ResponseAdapter.Listener
     {
         if (!answeringName.isEmpty())
         {
-            return "where node '" + nodeName() + "' was said to be, node '" + answeringName + "' answers";
+            return "the address configured for node '" + nodeName() + "' belongs to node '" + answeringName + "'";
         }
 
         return "node '" + nodeName() + "' " + (null != openingCode() ? "refuses this client: " + openingCode() : isRemote() ?
-            "does not answer: it is down, or does not listen for other machines there (belay.node." + nodeName() +
-                ".clients), or UDP does not get through, both ways, or it seals with another secret (belay.link.secret.file), " +
-                "or this secret was revoked or its role may not append" :
-            "does not answer");
+            "does not respond: it is down, or does not listen for remote clients at that address (belay.node." + nodeName() +
+                ".clients), or UDP is blocked in either direction, or it encrypts with a different secret " +
+                "(belay.link.secret.file), or this secret was revoked or its role may not append" :
+            "does not respond");
     }
 
     /**
@@ -354,7 +354,7 @@ final class Session implements ResponseAdapter.Listener
     /** Ends the session because its request stream has failed. */
     void lose()
     {
-        end.by(BelayException.Code.NODE_LOST, "the stream to node '" + nodeName() + "' cannot send any more");
+        end.by(BelayException.Code.NODE_LOST, "the stream to node '" + nodeName() + "' has failed");
     }
 
     /** Runs a send operation and returns its result. A transport failure ends the session and returns false. */

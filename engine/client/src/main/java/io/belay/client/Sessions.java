@@ -174,7 +174,7 @@ final class Sessions implements AutoCloseable
     void silent(final Session session)
     {
         gone.add(session.nodeName());
-        lastLoss = "node '" + session.nodeName() + "' is silent";
+        lastLoss = "node '" + session.nodeName() + "' is unresponsive";
         if (session.isRemote())
         {
             session.end().by(BelayException.Code.NODE_LOST, lastLoss);
@@ -269,7 +269,7 @@ final class Sessions implements AutoCloseable
                 else
                 {
                     session.end().by(
-                        BelayException.Code.NODE_LOST, "node '" + node.nodeName() + "' was started again");
+                        BelayException.Code.NODE_LOST, "node '" + node.nodeName() + "' has restarted");
                 }
 
                 return;

@@ -62,7 +62,8 @@ interface SnapshotBytes extends AutoCloseable
             if (!Files.isRegularFile(path))
             {
                 throw new FileSystemException(
-                    path.toString(), null, "only a regular file says how long it is; write the snapshot into one first");
+                    path.toString(), null, "not a regular file, so its length is unknown; write the snapshot to a regular file " +
+                        "first");
             }
 
             // Not a channel, which an interrupt would close.

@@ -74,7 +74,7 @@ final class SnapshotCalls
         requireUsable.run();
         if (null != upload)
         {
-            throw new IllegalStateException("a snapshot is on its way: " + SnapshotProgress.class.getSimpleName() +
+            throw new IllegalStateException("a snapshot upload is in progress: " + SnapshotProgress.class.getSimpleName() +
                 " and outcome handlers must not store another one");
         }
 
@@ -106,13 +106,13 @@ final class SnapshotCalls
             }
             if (!upload.hasEnded() && clock.nanoTime() - startNs >= timeoutNs)
             {
-                upload.end(SnapshotResult.UNKNOWN, "the node took " + told + " of " + upload.totalLength() +
-                    " bytes within " + timeoutNs / 1_000_000 + " ms");
+                upload.end(SnapshotResult.UNKNOWN, "the upload timed out: the node received " + told + " of " +
+                    upload.totalLength() + " bytes within " + timeoutNs / 1_000_000 + " ms");
             }
             if (!upload.hasEnded() && isCancelled.getAsBoolean())
             {
                 upload.end(SnapshotResult.UNKNOWN, (Interrupts.isPending() ? "the thread was interrupted" :
-                    "the client was closed") + " after the node took " + told + " of " + upload.totalLength() + " bytes");
+                    "the client was closed") + " after the node received " + told + " of " + upload.totalLength() + " bytes");
             }
             if (!upload.hasEnded())
             {

@@ -64,7 +64,7 @@ final class SnapshotUpload
         }
         catch (final NoSuchAlgorithmException ex)
         {
-            throw new IllegalStateException("every Java has SHA-256", ex);
+            throw new IllegalStateException("SHA-256 is unavailable, although every JVM must provide it", ex);
         }
     }
 

@@ -56,7 +56,7 @@ class BelayClientTest
         node.isSilent = true;
 
         final String message = failure(TIMEOUT, rig::connect).getMessage();
-        assertTrue(message.startsWith("node 'alpha' did not answer within the connect timeout of "), message);
+        assertTrue(message.startsWith("node 'alpha' did not respond within the connect timeout of "), message);
     }
 
     @Test
@@ -94,8 +94,8 @@ class BelayClientTest
         failure(TIMEOUT, rig::market);
         final String message =
             failure(TIMEOUT, () -> rig.client.operator().promote("BTC-USD", false, 7_000_000)).getMessage();
-        assertEquals("node 'alpha' did not answer within 7 ms: it is lost or busy, and may have done what it was " +
-            "asked for. Look at 'belay status' before you ask again", message);
+        assertEquals("node 'alpha' did not respond within 7 ms: it is down or busy, and may have executed the request. Check " +
+            "'belay status' before you try again", message);
     }
 
     @Test

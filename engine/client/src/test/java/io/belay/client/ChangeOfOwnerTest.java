@@ -698,7 +698,7 @@ class ChangeOfOwnerTest
 
         final BelayException ex = assertThrows(BelayException.class, () -> rig.append(market, 8));
         assertEquals(BelayException.Code.NODE_LOST, ex.code());
-        assertTrue(ex.getMessage().contains("node 'alpha' is silent"), ex::getMessage);
+        assertTrue(ex.getMessage().contains("node 'alpha' is unresponsive"), ex::getMessage);
         rig.isNodeAsleep = false;
         rig.pass(200);
 

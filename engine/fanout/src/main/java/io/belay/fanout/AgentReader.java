@@ -30,7 +30,7 @@ public final class AgentReader implements NodeFollower
         final BelayReader.Context copy = new BelayReader.Context(context);
         if (null != copy.server || null != copy.journal || null != copy.archive || WhenGone.STOP != copy.whenGone)
         {
-            throw new IllegalArgumentException("a server, a journal of its own, an archive and jumps need a BelayReader");
+            throw new IllegalArgumentException("the settings from, journal, archive and whenGone require a BelayReader");
         }
 
         copy.sleeper = Objects.requireNonNull(sleeper, "sleeper");

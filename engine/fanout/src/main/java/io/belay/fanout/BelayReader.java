@@ -134,8 +134,8 @@ public final class BelayReader implements AutoCloseable
     {
         if (null != context.journal && WhenGone.STOP != context.whenGone)
         {
-            throw new IllegalArgumentException("a reader's own journal has no gap and one history, so that reader cannot jump: " +
-                "leave out journal or whenGone");
+            throw new IllegalArgumentException("a reader with its own journal cannot reset its position, because a journal " +
+                "must have no gaps and a single history: remove the journal or whenGone setting");
         }
 
         final AtomicLong jumpCount = new AtomicLong();
@@ -176,7 +176,7 @@ public final class BelayReader implements AutoCloseable
     {
         if (null != context.server)
         {
-            throw new IllegalArgumentException("a server does not say what its node keeps: ask on the machine of a node");
+            throw new IllegalArgumentException("extents are not available from a server: make this call on a node's machine");
         }
 
         final long ms = null == time ? 0 : Math.max(0, Math.min(time.toEpochMilli(), Long.MAX_VALUE >> HLC_COUNTER_BITS));
@@ -562,7 +562,7 @@ public final class BelayReader implements AutoCloseable
          */
         public Context positions(final Map<String, ReadPosition> behind)
         {
-            positions = new HashMap<>(Objects.requireNonNull(behind, "behind"));
+            positions = new HashMap<>(Objects.requireNonNull(behind, "positions"));
             return this;
         }
 

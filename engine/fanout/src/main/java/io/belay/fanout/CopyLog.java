@@ -58,8 +58,9 @@ final class CopyLog implements EntryHandler, AutoCloseable
         }
         catch (final IOException ex)
         {
-            throw new ReaderException(ReaderException.Code.NO_JOURNAL, "the reader's own journal cannot be shown to others in " +
-                driverDirectory + ": " + ex + ". Make room there, or leave the reader's name out", ex);
+            throw new ReaderException(ReaderException.Code.NO_JOURNAL, "the reader's own journal cannot be published to other " +
+                "readers in " +
+                driverDirectory + ": " + ex + ". Free some space there, or run the reader without a name", ex);
         }
 
         sleeper = Sleeper.ofCaller(driverDirectory);

@@ -185,9 +185,9 @@ final class FollowedMarket
         held.cutFrom(first);
         if (first <= handledPosition)
         {
-            throw ReaderException.of(ReaderException.Code.ANOTHER_HISTORY, name, "goes on from position " +
-                first + " in another way, though position " + handledPosition + " was read: an operator has accepted the loss " +
-                "of what came between. Undo that, and read again from there");
+            throw ReaderException.of(ReaderException.Code.ANOTHER_HISTORY, name, "has diverged at position " + first +
+                ", although position " + handledPosition + " was read: an operator has accepted the loss of the entries in " +
+                "between. Undo their effects, and read again from there");
         }
 
         provenPosition = Math.min(provenPosition, first - 1);
@@ -216,9 +216,9 @@ final class FollowedMarket
         shortPulse = !isShort ? NEVER : NEVER == shortPulse ? markedPulse : shortPulse;
         if (isShort && markedPulse - shortPulse >= PATIENCE)
         {
-            throw ReaderException.of(ReaderException.Code.ANOTHER_HISTORY, name, "has come to position " +
-                markedPosition + " only, though position " + position + " was read: it has begun anew on empty disks, or an " +
-                "operator has accepted a loss. Undo what was read, and begin anew");
+            throw ReaderException.of(ReaderException.Code.ANOTHER_HISTORY, name, "has only reached position " + markedPosition +
+                ", although position " + position + " was read: the market was recreated on empty disks, or an operator has " +
+                "accepted a loss. Undo what was read, and start over");
         }
     }
 
@@ -355,29 +355,30 @@ final class FollowedMarket
         else if (isMatched && 0 != position && txidBefore < txid)
         {
             throw ReaderException.of(ReaderException.Code.ANOTHER_HISTORY, name, "has txid " + txidBefore +
-                " at position " + passed + ", not " + txid + " as the place says behind which to read. Mend it, or begin anew");
+                " at position " + passed + ", not " + txid + " as the reader's start position says. Correct the position, or " +
+                "start over");
         }
 
         if (!isMatched && !isWhatWasRead(buffer, offset))
         {
-            throw ReaderException.of(ReaderException.Code.ANOTHER_HISTORY, name, "has another entry at " +
-                "position " + next + " than the one that was read: " +
+            throw ReaderException.of(ReaderException.Code.ANOTHER_HISTORY, name, "has a different entry at position " + next +
+                " than the one that was read: " +
                 words(nextEpoch, Entry.txid(buffer, offset), Entry.hlc(buffer, offset)) + ", not " + words(epoch, txid, hlc) +
-                ". It has begun anew on empty disks, or an operator has accepted the loss of the other one. Undo what was " +
-                "read, and begin anew");
+                ". The market was recreated on empty disks, or an operator has accepted the loss of that entry. Undo what was " +
+                "read, and start over");
         }
     }
 
     private static String words(final long epoch, final long txid, final long hlc)
     {
-        return "txid " + txid + " of epoch " + Epoch.toString(epoch) + (0 == hlc ? "" : ", made at " + HlcText.instant(hlc));
+        return "txid " + txid + " of epoch " + Epoch.toString(epoch) + (0 == hlc ? "" : ", appended at " + HlcText.instant(hlc));
     }
 
     private ReaderException retired(final String missing, final long next)
     {
         return ReaderException.of(ReaderException.Code.RETIRED, name, "has no " + missing +
-            " here any more, the next one is " + next + ": retention has deleted what comes between. Begin with the " +
-            "newest snapshot, or at a node that has kept it");
+            " here any more, the next one is " + next + ": retention has deleted the entries in between. Start from the newest " +
+            "snapshot, or read from a node that still has them");
     }
 
     /** Returns whether a gap contains no frame of any history, as when retention has deleted an idle market's last frame. */

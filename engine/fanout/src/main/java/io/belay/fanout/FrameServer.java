@@ -73,7 +73,7 @@ public final class FrameServer implements AutoCloseable
             if (null == held)
             {
                 throw new ReaderException(
-                    ReaderException.Code.REFUSED, "another 'belay serve' listens at port " + port + " already");
+                    ReaderException.Code.REFUSED, "another 'belay serve' is already listening on port " + port);
             }
 
             return held;
@@ -158,7 +158,7 @@ public final class FrameServer implements AutoCloseable
 
                 if (!streams.isDriverAlive())
                 {
-                    throw new TransportException("it is lost", streams.loss());
+                    throw new TransportException("the connection was lost", streams.loss());
                 }
             }
         }

@@ -130,9 +130,9 @@ public final class JournaledFrames implements FrameSource
         final long ahead = frame.position() - own.lastPosition();
         if ((0 == ahead && frame.hlc() != own.lastHlc()) || (ahead > 1 && 0 != own.lastPosition()))
         {
-            throw new ReaderException(ReaderException.Code.ANOTHER_HISTORY, "market '" + frame.market() + "' does not go on " +
-                "behind position " + own.lastPosition() + " as the reader's own journal holds it: that is of another cluster, " +
-                "or an operator has accepted its loss. Leave it as it is, and begin another one in an empty directory");
+            throw new ReaderException(ReaderException.Code.ANOTHER_HISTORY, "market '" + frame.market() + "' does not continue " +
+                "the reader's own journal after position " + own.lastPosition() + ": the journal is from another cluster, or " +
+                "an operator has accepted its loss. Keep that journal, and start a new one in an empty directory");
         }
 
         if (ahead > 0)
@@ -159,8 +159,8 @@ public final class JournaledFrames implements FrameSource
                 throw ReaderException.interrupted(ex); // The interrupt stopped the preparation of the next file.
             }
 
-            throw new ReaderException(ReaderException.Code.NO_JOURNAL, "the disk of the reader's own journal is full. It holds " +
-                "all that came before: make room, then read on, and nothing is missing", ex);
+            throw new ReaderException(ReaderException.Code.NO_JOURNAL, "the disk of the reader's own journal is full. The " +
+                "journal is intact: free some space and resume reading, and no frame will be missing", ex);
         }
         catch (final JournalException ex)
         {

@@ -21,8 +21,8 @@ public record Jump(String market, ReadPosition from, WhenGone to, ReaderExceptio
     public String toString()
     {
         return "market '" + market + "' jumps from txid " + from.txid() + " to " +
-            (WhenGone.OLDEST == to ? "the oldest frame that is kept: " : "the frames that are committed from now on: ") +
-            (ReaderException.Code.RETIRED == cause ? "retention has deleted the next one, so frames are left out" :
-                "what was read is of another history, and some of it does not count any more");
+            (WhenGone.OLDEST == to ? "the oldest retained frame: " : "the frames that are committed from now on: ") +
+            (ReaderException.Code.RETIRED == cause ? "retention has deleted the next frame, so frames are skipped" :
+                "the log has diverged, and some frames that were read are no longer part of it");
     }
 }

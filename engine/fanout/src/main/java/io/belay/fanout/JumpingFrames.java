@@ -81,8 +81,8 @@ final class JumpingFrames implements FrameSource
         final boolean isToOldest = WhenGone.OLDEST == context.whenGone;
         if (isToOldest && from.hlc() <= jumpedHlcs.getOrDefault(market, -1L))
         {
-            throw new ReaderException(gone.code(), market, gone.getMessage() + ". The oldest frames lead here once more, so " +
-                "the reader stops: move it behind this place, as 'belay readers move' does", gone);
+            throw new ReaderException(gone.code(), market, gone.getMessage() + ". Reading from the oldest frame has led to the " +
+                "same gap again, so the reader stops: move it past this position, for example with 'belay readers move'", gone);
         }
 
         final ReadPosition to = isToOldest ? ReadPosition.BEGINNING : newest(market);

@@ -191,8 +191,8 @@ final class LocalFrames implements FrameSource
         if (0 < committed && committed < from.position())
         {
             throw ReaderException.of(ReaderException.Code.ANOTHER_HISTORY, market, "ends at position " +
-                committed + " here, though position " + from.position() + " was read: an operator has accepted the loss of " +
-                "what lies between, or it was read in another cluster. Undo what was read, and begin anew");
+                committed + " here, although position " + from.position() + " was read: an operator has accepted the loss of " +
+                "the entries in between, or the position is from another cluster. Undo what was read, and start over");
         }
 
         if (0 == from.position() && (isLive || 0 != from.txid()))

@@ -68,9 +68,10 @@ record LocalNodes(Path driverDirectory, String nodeName, List<String> markets, P
         {
             throw new ReaderException(ReaderException.Code.NO_NODE, (null == nodeName ? "no node uses" :
                 "node '" + nodeName + "' does not use") + " the media driver in " + driverDirectory +
-                (alive.isEmpty() ? "" : "; " + String.join(", ", alive.stream().map(LiveLog::nodeName).toList()) + " are there") +
-                ". Start it with 'belay node FILE', or name the driver's directory that it uses. A reader's copy is there " +
-                "while that reader runs with the same driver");
+                (alive.isEmpty() ? "" : "; " + String.join(", ", alive.stream().map(LiveLog::nodeName).toList()) +
+                " can be read there") +
+                ". Start the node with 'belay node FILE', or specify the driver directory that it uses. A drop copy is " +
+                "available only while its reader runs with the same driver");
         }
 
         LiveLog best = null;
@@ -86,7 +87,7 @@ record LocalNodes(Path driverDirectory, String nodeName, List<String> markets, P
         {
             final LiveLog nearest = named.get(0);
             throw new ReaderException(ReaderException.Code.UNKNOWN_MARKET, "node '" + nearest.nodeName() +
-                "' does not keep market " + String.join(", ", missing(nearest)) + "; it keeps " +
+                "' has no market " + String.join(", ", missing(nearest)) + "; its markets are " +
                 String.join(", ", namesOf(nearest).stream().limit(20).toList()));
         }
 
@@ -113,8 +114,8 @@ record LocalNodes(Path driverDirectory, String nodeName, List<String> markets, P
         }
         catch (final IOException ex)
         {
-            throw new ReaderException(ReaderException.Code.NO_NODE, "no media driver can be seen in " + driverDirectory +
-                ": " + ex + ". Start one, name its directory, or read as the user that runs the node", ex);
+            throw new ReaderException(ReaderException.Code.NO_NODE, "no media driver was found in " + driverDirectory +
+                ": " + ex + ". Start one, specify its directory, or read as the user that runs the node", ex);
         }
 
         return logs;
@@ -177,7 +178,7 @@ record LocalNodes(Path driverDirectory, String nodeName, List<String> markets, P
         if (Permission.isMissing(lock))
         {
             throw new ReaderException(ReaderException.Code.NO_NODE, "node '" + log.nodeName() + "' cannot be read: " +
-                Permission.refusal(lock) + ". A node admits its group to its journal with umask 0027");
+                Permission.refusal(lock) + ". Run the node with umask 0027 to give its group access to the journal");
         }
     }
 

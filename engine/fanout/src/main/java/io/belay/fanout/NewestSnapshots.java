@@ -32,7 +32,7 @@ final class NewestSnapshots
             {
                 words.append(". The newest snapshot of '").append(market.getKey()).append("' is as of txid ")
                     .append(newest.txid()).append(": 'belay restore ").append(nodeDirectory).append(" --market ")
-                    .append(market.getKey()).append(" --out FILE' gives it back");
+                    .append(market.getKey()).append(" --out FILE' retrieves it");
                 count++;
             }
         }

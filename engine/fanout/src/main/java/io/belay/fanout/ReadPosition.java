@@ -48,7 +48,7 @@ public record ReadPosition(long epoch, long position, long txid, long hlc)
     {
         if (txid < 1)
         {
-            throw new IllegalArgumentException("txids begin with 1, so there is no place before " + txid);
+            throw new IllegalArgumentException("txids begin with 1, so there is no position before " + txid);
         }
 
         return new ReadPosition(0, 0, txid - 1);
@@ -71,7 +71,7 @@ public record ReadPosition(long epoch, long position, long txid, long hlc)
         }
         catch (final NumberFormatException | ArrayIndexOutOfBoundsException ex)
         {
-            throw new IllegalArgumentException("'" + text + "' is no position of a reader: those are four numbers", ex);
+            throw new IllegalArgumentException("'" + text + "' is not a valid reader position: expected four numbers", ex);
         }
     }
 

@@ -118,7 +118,7 @@ public final class ReadServer implements Agent
             if (session.tooLong() > messageLength)
             {
                 messageLength = session.tooLong();
-                session.end(ReadCode.CLOSING, "a longer frame comes: ask again", nowNs);
+                session.end(ReadCode.CLOSING, "the next frame is too long for this stream: reconnect", nowNs);
             }
         }
 
@@ -132,7 +132,7 @@ public final class ReadServer implements Agent
         final Defect defect = MessageGuard.check(buffer, offset, length);
         if (Defect.NONE != defect)
         {
-            errors.onError(new IllegalArgumentException("a reader sent a message that cannot be read: " + defect));
+            errors.onError(new IllegalArgumentException("a reader sent a malformed message: " + defect));
         }
         else if (ReadRequestDecoder.TEMPLATE_ID == Entry.templateId(buffer, offset))
         {
@@ -243,14 +243,15 @@ public final class ReadServer implements Agent
     {
         if (sessions.size() > SESSIONS_MAX)
         {
-            session.end(ReadCode.BUSY, "the server has " + SESSIONS_MAX + " readers, and takes no more", nowNs);
+            session.end(ReadCode.BUSY, "the server has reached its limit of " + SESSIONS_MAX + " readers", nowNs);
 
             return;
         }
 
         if (names.size() != places.size())
         {
-            session.end(ReadCode.BAD_REQUEST, names.size() + " markets with " + places.size() + " places", nowNs);
+            session.end(ReadCode.BAD_REQUEST, "the request has " + names.size() + " markets but " + places.size() + " positions",
+                nowNs);
 
             return;
         }
@@ -258,8 +259,8 @@ public final class ReadServer implements Agent
         if (!session.name.isEmpty())
         {
             named(session.name).stream().filter((other) -> other != session).forEach((other) ->
-                other.end(ReadCode.REPLACED, "another reader has come as '" + session.name + "', from " +
-                    session.endpoint() + ": give each a name of its own", nowNs));
+                other.end(ReadCode.REPLACED, "another reader has connected as '" + session.name + "', from " +
+                session.endpoint() + ": give each reader a unique name", nowNs));
         }
 
         final Map<String, ReadPosition> known = new HashMap<>();
@@ -308,7 +309,7 @@ public final class ReadServer implements Agent
         final long nowNs = clock.nanoTime();
         for (int i = 0; i < sessions.size(); i++)
         {
-            sessions.get(i).end(ReadCode.CLOSING, "the server ends", nowNs);
+            sessions.get(i).end(ReadCode.CLOSING, "the server is shutting down", nowNs);
         }
 
         sessions.expire(nowNs); // Notifies the readers whose streams are not back pressured.

@@ -118,7 +118,7 @@ final class ReadSession extends ServerSession
         catch (final RuntimeException ex)
         {
             errors.onError(ex);
-            end(ReadCode.DAMAGED, "the server could not read on: " + ex, nowNs);
+            end(ReadCode.DAMAGED, "the server failed to read the log: " + ex, nowNs);
         }
 
         return 1;

@@ -62,8 +62,8 @@ public final class ReaderDirectory implements AutoCloseable
 
         if (isOfOthers(path))
         {
-            throw new ReaderException(ReaderException.Code.NO_JOURNAL, path + " belongs to a node, or to something else, and " +
-                "was left as it is. Name a directory of the reader's own, which is empty or has its journal");
+            throw new ReaderException(ReaderException.Code.NO_JOURNAL, path + " belongs to a node or contains other files, and " +
+                "was not modified. Specify a directory that is empty or contains this reader's journal");
         }
 
         ChronicleJournal journal = null;
@@ -139,7 +139,7 @@ public final class ReaderDirectory implements AutoCloseable
         {
             frames.close();
             throw new ReaderException(
-                ReaderException.Code.NO_JOURNAL, "the names of markets cannot be kept in " + path + ": " + ex, ex);
+                ReaderException.Code.NO_JOURNAL, "the market names cannot be saved in " + path + ": " + ex, ex);
         }
         catch (final RuntimeException ex)
         {

@@ -74,8 +74,8 @@ final class ReaderRow implements AutoCloseable
             lock = ReaderFile.LOCKS.tryHold(lockOf(file), LOOK_NS_MAX);
             if (null == lock)
             {
-                throw new ReaderException(ReaderException.Code.REFUSED, "another reader on this machine is '" + name +
-                    "', and lives: end that one, or take another name");
+                throw new ReaderException(ReaderException.Code.REFUSED, "a reader named '" + name + "' is already running on " +
+                    "this machine: stop it, or choose another name");
             }
 
             buffer = new UnsafeBuffer(SharedFile.make(unfinished(file), length));

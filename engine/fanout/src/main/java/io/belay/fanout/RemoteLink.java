@@ -61,7 +61,7 @@ final class RemoteLink implements FrameSource
         catch (final IOException | IllegalArgumentException ex)
         {
             throw new ReaderException(ReaderException.Code.NO_NODE, "server '" + server +
-                "' cannot be reached. Name its host and port, as in 10.0.0.7:40500", ex);
+                "' cannot be reached. Specify its host and port, as in 10.0.0.7:40500", ex);
         }
     }
 
@@ -87,7 +87,7 @@ final class RemoteLink implements FrameSource
             }
 
             throw ex instanceof ReaderException told ? told : new ReaderException(
-                ReaderException.Code.REFUSED, "server " + context.server + " cannot be asked: " + ex.getMessage(), ex);
+                ReaderException.Code.REFUSED, "server " + context.server + " cannot be contacted: " + ex.getMessage(), ex);
         }
     }
 
@@ -100,7 +100,7 @@ final class RemoteLink implements FrameSource
         catch (final TransportException ex)
         {
             throw new ReaderException(ReaderException.Code.NO_NODE, ex.getMessage() +
-                "; start one with 'belay driver', or name the directory of one that runs", ex);
+                "; start one with 'belay driver', or specify the directory of a running driver", ex);
         }
     }
 
@@ -117,9 +117,10 @@ final class RemoteLink implements FrameSource
 
             if (System.nanoTime() - startNs > servers.size() * Connector.TIMEOUT_NS || Interrupts.isPending())
             {
-                throw new ReaderException(ReaderException.Code.NO_NODE, "no server answers at " + String.join(" or ", servers) +
-                    ". Start it beside a node there with 'belay serve', and let UDP through, both ways. Where links are " +
-                    "sealed, it answers only who has the same secret (belay.link.secret.file), and a clock within 5 minutes");
+                throw new ReaderException(ReaderException.Code.NO_NODE, "no server responds at " + String.join(" or ", servers) +
+                    ". Run 'belay serve' on that node's machine, and allow UDP in both directions. If links are encrypted, the " +
+                    "server responds only to readers that have the same secret (belay.link.secret.file) and a clock within 5 " +
+                    "minutes of its own");
             }
 
             idle.idle(IDLE_NS);

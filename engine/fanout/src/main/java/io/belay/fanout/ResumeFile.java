@@ -58,7 +58,7 @@ public final class ResumeFile implements AutoCloseable
             file = OutputFile.of(path);
             if (!file.isOrdinary())
             {
-                throw refusal(path, "is a device or a pipe, which keeps nothing: name a file", null);
+                throw refusal(path, "is a device or a pipe, which cannot store positions: specify a regular file", null);
             }
 
             read(file.file()); // Validate first, so that no lock file is left next to an unrelated file.
@@ -66,7 +66,7 @@ public final class ResumeFile implements AutoCloseable
         }
         catch (final IOException ex)
         {
-            throw refusal(path, "cannot be written: " + ex + ". Name a file in a folder that this user may write to", ex);
+            throw refusal(path, "cannot be written: " + ex + ". Specify a file in a directory that this user may write to", ex);
         }
 
         if (null == lock)
@@ -88,7 +88,7 @@ public final class ResumeFile implements AutoCloseable
 
     private static ReaderException refusal(final Path path, final String why, final Exception cause)
     {
-        return new ReaderException(ReaderException.Code.NO_POSITIONS, "the file of positions " + path + " " + why, cause);
+        return new ReaderException(ReaderException.Code.NO_POSITIONS, "the positions file " + path + " " + why, cause);
     }
 
     /**
@@ -113,7 +113,7 @@ public final class ResumeFile implements AutoCloseable
         }
         catch (final IOException ex)
         {
-            throw refusal(path, "cannot be read: " + ex + ". Name another one", ex);
+            throw refusal(path, "cannot be read: " + ex + ". Specify another file", ex);
         }
 
         final Map<String, ReadPosition> positions = new TreeMap<>();
@@ -139,8 +139,8 @@ public final class ResumeFile implements AutoCloseable
     {
         if (!FIRST_LINE.equals(kind) && !FIRST_LINE_OF_1.equals(kind))
         {
-            throw refusal(path, "is something else, or of a later version: its first line is not '" + FIRST_LINE + "'. It was " +
-                "left as it is; name another one", null);
+            throw refusal(path, "has an unknown format, or is from a later version: its first line is not '" + FIRST_LINE +
+                "'. It was not modified; specify another file", null);
         }
     }
 
@@ -157,8 +157,8 @@ public final class ResumeFile implements AutoCloseable
         }
         catch (final IllegalArgumentException | ArrayIndexOutOfBoundsException ex)
         {
-            throw refusal(path, "is damaged: line " + number + " is not '" + FORM + "' but '" + line +
-                "'. It was left as it is; mend it, or name another one", ex);
+            throw refusal(path, "is corrupt: line " + number + " is not '" + FORM + "' but '" + line +
+                "'. It was not modified; fix it, or specify another file", ex);
         }
     }
 
@@ -185,8 +185,8 @@ public final class ResumeFile implements AutoCloseable
         }
         catch (final IOException ex)
         {
-            throw new ReaderException(ReaderException.Code.NO_POSITIONS, "the positions are not stored, and those before are " +
-                "still there: " + ex.getMessage() + ". Make room, or name a file in another folder", ex);
+            throw new ReaderException(ReaderException.Code.NO_POSITIONS, "the positions could not be stored, and the previous " +
+                "ones are intact: " + ex.getMessage() + ". Free some space, or specify a file in another directory", ex);
         }
     }
 

@@ -145,7 +145,7 @@ class JournaledFramesTest
         journal.full(true);
         final ReaderException ex = assertThrows(ReaderException.class, () -> run(reader));
         assertEquals(ReaderException.Code.NO_JOURNAL, ex.code());
-        assertTrue(ex.getMessage().contains("make room"), ex::getMessage);
+        assertTrue(ex.getMessage().contains("free some space"), ex::getMessage);
 
         journal.full(false);
         run(reader);

@@ -63,7 +63,7 @@ class LocalNodesTest
     {
         final ReaderException ex = assertThrows(ReaderException.class, () -> chosen(name, ownJournal));
         assertEquals(ReaderException.Code.NO_NODE, ex.code());
-        assertTrue(ex.getMessage().contains("; copy are there"), ex::getMessage);
+        assertTrue(ex.getMessage().contains("; copy can be read there"), ex::getMessage);
     }
 
     @Test

@@ -19,7 +19,7 @@ class ReadPositionTest
         {
             final String refusal =
                 assertThrows(IllegalArgumentException.class, () -> ReadPosition.parse(text)).getMessage();
-            assertTrue(refusal.startsWith("'" + text + "' is no position"), refusal);
+            assertTrue(refusal.startsWith("'" + text + "' is not a valid reader position"), refusal);
         }
     }
 

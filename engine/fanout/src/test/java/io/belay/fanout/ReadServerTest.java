@@ -467,7 +467,7 @@ class ReadServerTest
 
         final RemoteFrames late = reader(new BelayReader.Context());
         final String refusal = assertThrows(ReaderException.class, () -> run(late, 100)).getMessage();
-        assertTrue(refusal.contains("has 256 readers"), refusal);
+        assertTrue(refusal.contains("limit of 256 readers"), refusal);
     }
 
     @Test
@@ -491,6 +491,6 @@ class ReadServerTest
         server.doWork();
 
         assertEquals(1, errors.size());
-        assertTrue(errors.get(0).getMessage().contains("cannot be read"));
+        assertTrue(errors.get(0).getMessage().contains("malformed message"));
     }
 }

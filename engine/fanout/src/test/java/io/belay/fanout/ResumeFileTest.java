@@ -61,7 +61,7 @@ class ResumeFileTest
     void shouldRefuseWhatKeepsNothingAndWhatIsNoPlace() throws IOException
     {
         assertTrue(assertThrows(ReaderException.class, () -> ResumeFile.open(Path.of("/dev/null"))).getMessage()
-            .endsWith("/dev/null is a device or a pipe, which keeps nothing: name a file"));
+            .endsWith("/dev/null is a device or a pipe, which cannot store positions: specify a regular file"));
         final Path damaged = Files.writeString(directory.resolve("places"), "belay read 2\n\n65537 264 25");
         assertTrue(assertThrows(ReaderException.class, () -> ResumeFile.open(damaged)).getMessage()
             .contains("line 3 is not 'EPOCH POSITION TXID MARKET' but '65537 264 25'"));

@@ -79,11 +79,11 @@ class ReadCommandTest
     {
         final CommandRun noMarket = read("--market", "ETH-USD");
         assertEquals(6, noMarket.code(), noMarket::toString);
-        assertTrue(noMarket.err().contains("ETH-USD") && noMarket.err().contains("it keeps " + BTC), noMarket::toString);
+        assertTrue(noMarket.err().contains("ETH-USD") && noMarket.err().contains("its markets are " + BTC), noMarket::toString);
 
         final CommandRun noNode = read("--node", "gamma");
         assertEquals(4, noNode.code(), noNode::toString);
-        assertTrue(noNode.err().contains("alpha, beta are there"), noNode::toString);
+        assertTrue(noNode.err().contains("alpha, beta can be read there"), noNode::toString);
 
         assertEquals(2, read("--market", "no name").code());
         assertEquals(2, read("--limit", "0").code());
