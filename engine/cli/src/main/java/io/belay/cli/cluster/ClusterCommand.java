@@ -14,7 +14,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Asks nodes and coordinators. Needs no media driver: it has one of its own for that moment. */
+/** The {@code belay cluster} command. Its subcommands launch an embedded media driver, so none needs to be running. */
 @Command(
     name = "cluster",
     header = "Shows the whole cluster, and asks its coordinators.",
@@ -39,7 +39,7 @@ public final class ClusterCommand implements Callable<Integer>
         return ExitCodes.USAGE;
     }
 
-    /** Of what was shown, unless it is what the leader knows. */
+    /** Prints which coordinator supplied the data if there is no leader, because that coordinator's state may be stale. */
     static void printSource(final CoordinatorInquiry.Findings findings, final PrintWriter out)
     {
         if (null == findings.leader())
@@ -54,7 +54,7 @@ public final class ClusterCommand implements Callable<Integer>
             required.stream().allMatch(findings::takesPart) ? ExitCodes.OK : ExitCodes.NEGATIVE;
     }
 
-    /** Shows members alone. */
+    /** The {@code belay cluster members} command, which lists the coordinators. */
     @Command(
         name = "members",
         description = "Shows the members: who leads, and who is away.",
@@ -82,7 +82,7 @@ public final class ClusterCommand implements Callable<Integer>
         }
     }
 
-    /** Shows members and markets. */
+    /** The {@code belay cluster keepers} command, which lists the coordinators and the placement of each market. */
     @Command(
         name = "keepers",
         description = "Shows the members, and which nodes keep the markets as these know it, also nodes that are away.",
@@ -103,7 +103,7 @@ public final class ClusterCommand implements Callable<Integer>
         }
     }
 
-    /** Shows which node holds which files. */
+    /** The {@code belay cluster files} command, which lists the market snapshots that each node has reported. */
     @Command(
         name = "files",
         description = "Shows which nodes hold which snapshots of their markets, and why others are gone, also of nodes that " +
@@ -128,7 +128,7 @@ public final class ClusterCommand implements Callable<Integer>
         }
     }
 
-    /** Has the group write a snapshot. */
+    /** The {@code belay cluster snapshot} command, which asks the coordinators to take a snapshot of their state. */
     @Command(
         name = "snapshot",
         description = "Has each member write down what was decided, so that it starts from there next time. They do so by " +

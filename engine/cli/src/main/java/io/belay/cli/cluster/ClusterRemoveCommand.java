@@ -12,7 +12,7 @@ import io.belay.wire.Epoch;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** Has the group forget a node. */
+/** The {@code belay cluster remove} command, which removes a decommissioned node from the coordinators' state. */
 @Command(
     name = "remove",
     description = "Has the coordinators forget a node that is gone for good, so that its snapshots are listed no more.",

@@ -27,7 +27,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Shows a whole cluster. */
+/** The {@code belay cluster status} command, which shows the health of all nodes, coordinators and markets. */
 @Command(
     name = "status",
     description = {
@@ -126,7 +126,10 @@ final class ClusterStatusCommand implements Callable<Integer>
         }
     }
 
-    /** Saved defaults apply even with --config and --members, because a script for 77afd287 always gives one of them. */
+    /**
+     * Returns the output mode. Saved defaults apply even with {@code --config} or {@code --members}, because a script written for
+     * release 77afd287 always passes one of these options.
+     */
     private ClusterStatusMode modeOf(final Settings settings)
     {
         final SavedDefaults saved = (SavedDefaults)spec.commandLine().getDefaultValueProvider();

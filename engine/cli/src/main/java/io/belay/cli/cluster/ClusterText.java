@@ -27,12 +27,15 @@ import io.belay.support.text.Paragraph;
 import io.belay.support.text.TerminalText;
 import io.belay.support.text.TextTable;
 
-/** A cluster for people, in 80 columns: the verdict and its reasons, then nodes, coordinators and markets. */
+/**
+ * Formats a {@link ClusterView} as text in 80 columns: the overall health and its reasons, then the nodes, coordinators and
+ * markets.
+ */
 final class ClusterText
 {
     private static final int ROWS_MAX = 12;
     private static final int NODE_LENGTH_MAX = 10;
-    /** What the other columns leave, before three of them take the name of a node. */
+    /** The width that the MARKET column shares with the three columns that contain a node name. */
     private static final int MARKET_LENGTH_MAX = 44;
     private static final int ENDPOINT_LENGTH_MAX = 22;
 
@@ -73,13 +76,14 @@ final class ClusterText
         keepers();
         secrets();
 
-        // A script of before may read the coordinators' lines, which stand alone where no node is configured.
+        // If no node is configured, the output consists of the coordinators' lines only. Scripts for earlier releases may parse
+        // those lines, so they are not wrapped.
         return text.toString().lines()
             .flatMap((line) -> view.nodes().isEmpty() ? Stream.of(line) : Paragraph.fold(line, Paragraph.COLUMNS).stream())
             .toList();
     }
 
-    /** Its end stays: names differ there. */
+    /** Shortens a name by removing its beginning, because names tend to differ at the end. */
     private static String cut(final String name, final int lengthMax)
     {
         final String shown = name.isEmpty() ? "-" : TerminalText.of(name);
@@ -92,7 +96,9 @@ final class ClusterText
         return cutHost(endpoint, ENDPOINT_LENGTH_MAX);
     }
 
-    /** Host names differ at their start. */
+    /**
+     * Shortens the host of an endpoint by removing its end, because host names tend to differ at the beginning. The port is kept.
+     */
     static String cutHost(final String endpoint, final int lengthMax)
     {
         final String port = endpoint.substring(Math.max(0, endpoint.lastIndexOf(':')));
@@ -165,7 +171,9 @@ final class ClusterText
         return null == market.row() ? "-" : Integer.toString(market.row().w());
     }
 
-    /** What the coordinators know, of markets whose owner does not say that it takes appends. */
+    /**
+     * Prints the placement recorded by the coordinators, for those markets whose owner has not reported that it accepts appends.
+     */
     private void keepers()
     {
         if (null == look.findings() || null == look.findings().state())

@@ -15,8 +15,8 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
 
 /**
- * Runs {@code belay cluster status} in the mode {@link ClusterStatusMode#COORDINATORS}. Its output and exit statuses must stay
- * those of 77afd287, so nothing may be added to them.
+ * Runs {@code belay cluster status} in the mode {@link ClusterStatusMode#COORDINATORS}. The output and exit statuses must remain
+ * identical to those of release 77afd287, so nothing may be added or reworded.
  */
 final class CoordinatorStatus
 {

@@ -9,7 +9,7 @@ import io.belay.coordination.cluster.GroupMembers;
 import io.belay.coordination.server.CoordinatorInquiry;
 import io.belay.support.text.TextTable;
 
-/** Shows the coordinators: who leads, and who is away. */
+/** Prints the table of coordinators with their addresses and states. */
 final class CoordinatorTable
 {
     private static final int NAME_WIDTH = 12;
@@ -24,7 +24,11 @@ final class CoordinatorTable
         print(members, findings, Terminal.NONE.columns(), out);
     }
 
-    /** @param width within which the state's first word must end; longer host names are shortened. */
+    /**
+     * Prints the table, followed by advice if there is no leader or a coordinator is not participating.
+     *
+     * @param width the number of columns within which the first word of the state must end; host names are shortened to fit.
+     */
     static void print(
         final GroupMembers members, final CoordinatorInquiry.Findings findings, final int width, final PrintWriter out)
     {
@@ -45,7 +49,7 @@ final class CoordinatorTable
         }
     }
 
-    /** Prints exactly what 77afd287 printed: fixed widths, and no advice that was added later. */
+    /** Prints exactly what release 77afd287 printed: fixed column widths, its wording, and no further advice. */
     static void printAsReleased(final GroupMembers members, final CoordinatorInquiry.Findings findings, final PrintWriter out)
     {
         printRows(members, findings, NAME_WIDTH, ADDRESS_WIDTH, CoordinatorTable::addressOf, out);

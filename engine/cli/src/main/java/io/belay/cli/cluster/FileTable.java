@@ -16,13 +16,13 @@ import io.belay.sbe.group.FileFate;
 import io.belay.support.text.TerminalText;
 import io.belay.support.text.TextTable;
 
-/** Shows files, and by which nodes they are held. */
+/** Prints the table of market snapshots, with the nodes that have each snapshot and those that have deleted or lost it. */
 final class FileTable
 {
-    /** Digits of a digest that tell two files apart for people. */
+    /** The number of hexadecimal digits of a digest to print, which is enough to tell files apart. */
     private static final int DIGITS = 16;
 
-    /** The same bytes under the same name, wherever they are. */
+    /** Identifies a snapshot by its market, txid and content, regardless of which node stores it. */
     private record File(String market, long txid, Sha256 sha256, long bytesLength)
     {
         static final Comparator<File> ORDER = Comparator.comparing(File::market)

@@ -11,7 +11,7 @@ import io.belay.coordination.Right;
 import io.belay.support.text.TerminalText;
 import io.belay.support.text.TextTable;
 
-/** Shows which nodes keep the markets, as the group knows it. */
+/** Prints the owner and standby of each market, as recorded by the coordinators. */
 final class KeeperTable
 {
     private static final int MARKET_WIDTH = 20;
@@ -28,7 +28,7 @@ final class KeeperTable
             TextTable.widthOf(nodeNames.values().stream(), OWNER_WIDTH), out);
     }
 
-    /** Prints with the fixed widths of 77afd287. */
+    /** Prints exactly what release 77afd287 printed: fixed column widths, and its wording. */
     static void printAsReleased(final Map<String, Right> rights, final Map<Integer, String> nodeNames, final PrintWriter out)
     {
         print(rights, nodeNames, MARKET_WIDTH, OWNER_WIDTH, out);
@@ -68,7 +68,10 @@ final class KeeperTable
         return 0 == otherId ? other : right.isHeld() ? "none: " + other + " is away" : other + silence(heldBy, nodeNames);
     }
 
-    /** So it is for a moment after the first start, and when one of the two asks other coordinators. */
+    /**
+     * Returns a note if one of the two nodes has not reported the market to the coordinators, or else an empty string. That is
+     * the case briefly after the first start, and when one node is configured with different coordinators.
+     */
     private static String silence(final HeldBy heldBy, final Map<Integer, String> nodeNames)
     {
         final boolean isOwnerSilent = !heldBy.owner().hasTold();

@@ -16,13 +16,13 @@ import io.belay.journal.JournalConfig;
 import io.belay.journal.WriteMode;
 import io.belay.node.runtime.ConfiguredNode;
 
-/** The disks under the journals of this machine. Two journals on one disk share its room. */
+/** Checks the disks that store this machine's journals. Journals on the same disk share its free space. */
 final class DiskChecks
 {
     private static final String FILE_SYSTEM = "file system";
     private static final String DURABLE = "on a local disk";
     private static final long BLOCK_BYTES_MAX = 64 << 10;
-    /** The one that is written, and the next one, which is prepared. */
+    /** The journal file that is being written, and the preallocated next file. */
     private static final long OPEN_FILES = 2;
     private static final long FILES_ADVISED = 16;
 
@@ -121,7 +121,7 @@ final class DiskChecks
                 "each gigabyte that is deleted on " + point + " delays all syncs by about 60 ms",
                 "mount it without discard, also in /etc/fstab, and trim it by fstrim.timer");
 
-            return "xfs".equals(mount.type()) ? discarding : // It takes that option at no remount.
+            return "xfs".equals(mount.type()) ? discarding : // XFS does not accept this option on a remount.
                 discarding.mendedBy("mount", "-o", "remount,nodiscard", point)
                     .mendedBy("systemctl", "enable", "--now", "fstrim.timer");
         }
@@ -182,7 +182,10 @@ final class DiskChecks
         return one > Long.MAX_VALUE - other ? Long.MAX_VALUE : one + other;
     }
 
-    /** Behind the bytes of a cycle its file has a hole, which takes no room. */
+    /**
+     * Returns the disk space that the journal uses, or 0 if it cannot be read. A file counts as at most one cycle long, because
+     * the rest of it is a sparse hole.
+     */
     private static long heldBytes(final JournalConfig journal)
     {
         try (Stream<Path> paths = Files.walk(journal.directory()))

@@ -23,7 +23,7 @@ import io.belay.node.Settings;
 import io.belay.node.config.Endpoint;
 import io.belay.node.runtime.ConfiguredNode;
 
-/** Holds this machine against a configuration. */
+/** Checks whether this machine meets the requirements of a configuration. */
 public final class Doctor
 {
     private static final String NODE = "node";
@@ -53,14 +53,14 @@ public final class Doctor
     /**
      * Runs all checks.
      *
-     * @param settings of this machine, which need name no node. Where they leave the choice to the service, each node with an
-     *                 address of this machine is checked.
-     * @param root     above {@code proc} and {@code sys}.
-     * @param network  to other machines.
-     * @param probeNs  for which syncs are timed on each disk; with 0 nothing is written.
-     * @param progress is told what takes time.
-     * @return the rows, in the order in which they are shown.
-     * @throws ConfigException when no node would start with the settings.
+     * @param settings the settings of this machine, which need not define a node. Unless they select a node with
+     *                 {@code belay.node}, every node whose endpoint is on this machine is checked.
+     * @param root     the directory that contains {@code proc} and {@code sys}.
+     * @param network  provides access to other machines.
+     * @param probeNs  how long to measure fsync latency on each disk, in nanoseconds; with 0, nothing is written.
+     * @param progress receives a message before each slow step.
+     * @return the results, in display order.
+     * @throws ConfigException if the settings are invalid, so that no node would start with them.
      */
     public static List<Check> examine(
         final Settings settings, final Path root, final Network network, final long probeNs, final Consumer<String> progress)
@@ -171,7 +171,7 @@ public final class Doctor
         }
         catch (final DriverRefusedException ex)
         {
-            return Map.of(); // The rows of the driver or of the secret say why.
+            return Map.of(); // The checks of the media driver or the secret file report the cause.
         }
     }
 
@@ -180,7 +180,7 @@ public final class Doctor
         rows.forEach((check) -> checks.add(check.about(node.name())));
     }
 
-    /** As {@link JournalFiles#writerPid}; -1 also where that cannot be seen. */
+    /** Returns the result of {@link JournalFiles#writerPid}, or -1 if it cannot be determined. */
     private static long pidOf(final ConfiguredNode node)
     {
         try

@@ -40,7 +40,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Holds this machine against what a configuration wants of it. */
+/** The {@code belay doctor} command, which checks this machine against a configuration and suggests fixes. */
 @Command(
     name = "doctor",
     header = "Checks this machine, and says how to mend it.",
@@ -83,11 +83,11 @@ public final class DoctorCommand implements Callable<Integer>
     @Spec
     private CommandSpec spec;
 
-    /** The real one. */
+    /** The implementation that uses the real resolver and network. */
     private static final class OwnNetwork implements Network
     {
         @Override
-        @SuppressWarnings("AddressSelection") // As the driver does.
+        @SuppressWarnings("AddressSelection") // Takes the first address, as the media driver does.
         public InetAddress resolve(final String host) throws UnknownHostException
         {
             return InetAddress.getByName(host);
@@ -115,7 +115,7 @@ public final class DoctorCommand implements Callable<Integer>
         }
     }
 
-    /** Of this machine. */
+    /** Creates the command for this machine's real file system and network. */
     public DoctorCommand()
     {
         this(Path.of("/"), new OwnNetwork());
@@ -171,7 +171,7 @@ public final class DoctorCommand implements Callable<Integer>
         }
         catch (final NumberFormatException ignore)
         {
-            // The same words fit.
+            // Reported below, like a value that is out of range.
         }
 
         throw new ParameterException(spec.commandLine(), "--probe " + probe + " is no time of up to " +

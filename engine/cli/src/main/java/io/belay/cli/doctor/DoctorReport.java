@@ -12,10 +12,10 @@ import io.belay.support.text.Paragraph;
 import io.belay.support.text.TerminalText;
 import io.belay.support.text.TextTable;
 
-/** Writes the doctor's checks, for people or as one JSON object. */
+/** Formats the results of {@code belay doctor} as text or as one JSON object. */
 final class DoctorReport
 {
-    /** With the results and the gaps they fill 80 columns. */
+    /** Together with the RESULT column and the gaps, these widths add up to 80 columns. */
     private static final int TITLE_MAX = 24;
     private static final int IS_MAX = 21;
     private static final int WANTED_MAX = 22;

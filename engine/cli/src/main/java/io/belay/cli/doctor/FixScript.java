@@ -8,7 +8,7 @@ import java.util.stream.Collectors;
 import io.belay.driver.Check;
 import io.belay.support.text.TerminalText;
 
-/** A script for sh that mends what commands can, and has the rest as comments. */
+/** Generates a shell script that applies the fixes that can be automated, and lists the other fixes as comments. */
 public final class FixScript
 {
     private static final String HEAD = """
@@ -24,8 +24,9 @@ public final class FixScript
     }
 
     /**
-     * @param checks passed ones too.
-     * @return the text of the script, which ends with 1 when one of its commands fails.
+     * Returns the text of the script. The script exits with status 1 if any of its commands fails.
+     *
+     * @param checks the results of all checks; only warnings and failures are included in the script.
      */
     public static String of(final List<Check> checks)
     {
@@ -50,7 +51,7 @@ public final class FixScript
         return TerminalText.of(text).lines().map((line) -> "# " + line + "\n").collect(Collectors.joining());
     }
 
-    /** A setting of the kernel is kept for the next start, too. */
+    /** Returns the script lines for one command. A sysctl setting is also written to a file, so that it survives a reboot. */
     private static String lines(final List<String> words)
     {
         final String line = words.stream().map(FixScript::quoted).collect(Collectors.joining(" ")) + OR_FAIL;

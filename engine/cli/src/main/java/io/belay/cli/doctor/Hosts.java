@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import io.belay.driver.Check;
 import io.belay.transport.UdpPorts;
 
-/** The hosts that a configuration names. Each is looked up once, for that may take long. */
+/** Resolves the host names of a configuration. Results are cached, because a lookup can be slow. */
 final class Hosts
 {
     private final Network network;

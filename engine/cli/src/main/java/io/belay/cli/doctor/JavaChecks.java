@@ -6,7 +6,7 @@ import java.util.stream.Collectors;
 
 import io.belay.driver.Check;
 
-/** The Java that runs this command, and so one that is started like it. */
+/** Checks the JVM that runs this command. The results also apply to a node that is started in the same way. */
 final class JavaChecks
 {
     private static final List<String> OPENED = List.of("jdk.internal.misc", "java.util.zip", "sun.nio.ch", "java.lang.reflect");
@@ -16,7 +16,7 @@ final class JavaChecks
     {
     }
 
-    /** An older one does not get as far as this. */
+    /** Reports the Java version. The check always passes, because an older JVM cannot load this class. */
     static Check version()
     {
         return Check.of("java", System.getProperty("java.version"), "17 or later");

@@ -8,14 +8,16 @@ import java.util.stream.Collectors;
 import io.belay.driver.Check;
 import io.belay.driver.DriverProfile;
 
-/** How the kernel is tuned. What only shortens tails is wanted by the profiles for speed alone. */
+/**
+ * Checks kernel tuning. Settings that only reduce tail latency are required only by the driver profiles that are tuned for speed.
+ */
 final class KernelChecks
 {
     private static final String CPUS = "/sys/devices/system/cpu";
     private static final String GOVERNOR = "/cpufreq/scaling_governor";
     private static final String CLOCK = "/sys/devices/system/clocksource/clocksource0/";
     private static final String HUGE_PAGES = "/sys/kernel/mm/transparent_hugepage/enabled";
-    /** Each reading of these is a call into the kernel, or coarse. */
+    /** Clock sources that need a system call for each read, or have a coarse resolution. */
     private static final Set<String> SLOW_CLOCKS = Set.of("hpet", "acpi_pm", "xen", "pit", "jiffies", "refined-jiffies");
     private static final List<String> TIME_KEEPERS = List.of("chronyd", "ntpd", "phc2sys", "ptp4l");
     private static final int SWAPPINESS_MAX = 10;
@@ -75,7 +77,7 @@ final class KernelChecks
             check.warning(why, "the kernel offers no tsc; 'dmesg | grep -i tsc' says why");
     }
 
-    /** Java cannot ask the kernel whether its clock is in step, so it is who keeps it. */
+    /** Checks for a time synchronisation service, because Java cannot ask the kernel whether the clock is synchronised. */
     private Check timeSync()
     {
         final String wanted = "NTP or PTP";

@@ -12,7 +12,10 @@ import io.belay.driver.seal.Keyring;
 import io.belay.driver.seal.Secret;
 import io.belay.node.NodeConfig;
 
-/** The ways to other machines. Who does not answer may not be started yet, which is no failure before a node runs. */
+/**
+ * Checks the secret file and the connectivity to other machines. A peer that does not respond is only a warning, because it may
+ * not have been started yet. Coordinators without a leader are a failure only if a local node is running.
+ */
 final class LinkChecks
 {
     private static final String SECRET = "secret file";
@@ -53,7 +56,9 @@ final class LinkChecks
     }
 
     /**
-     * @param hasAnswered null when it was not asked.
+     * Returns the result for the link to another node.
+     *
+     * @param hasAnswered whether the node responded, or null if it was not queried.
      */
     static Check peer(final NodeConfig.NodeAddress peer, final Boolean hasAnswered)
     {

@@ -9,19 +9,22 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * A file system as the kernel lists it.
+ * A mounted file system, as listed in {@code /proc/self/mountinfo}.
  *
- * @param device  its numbers, which are the same wherever it is mounted.
- * @param point   where it is mounted.
- * @param type    as {@code ext4}.
- * @param options of the mount and of the file system.
+ * @param device  the major and minor device number, which are the same for every mount of the file system.
+ * @param point   the mount point.
+ * @param type    the file system type, such as {@code ext4}.
+ * @param options the options of both the mount and the file system.
  */
 record Mount(String device, Path point, String type, List<String> options)
 {
     private static final Pattern LINE = Pattern.compile("\\S+ \\S+ (\\S+) \\S+ (\\S+) (\\S+) (?:\\S+ )*?- (\\S+) \\S* (\\S+)");
     private static final Pattern ESCAPE = Pattern.compile("\\\\([0-7]{3})");
 
-    /** The one that holds a path without links: the deepest, and of two in one place the later. */
+    /**
+     * Returns the mount that contains a path, which must be free of symbolic links. The deepest mount point wins; of two mounts
+     * at the same point, the later one wins.
+     */
     static Optional<Mount> of(final SystemFiles files, final Path path)
     {
         return files.text("/proc/self/mountinfo").orElse("").lines().map(LINE::matcher).filter(Matcher::matches)
@@ -41,7 +44,8 @@ record Mount(String device, Path point, String type, List<String> options)
         }
         catch (final InvalidPathException ex)
         {
-            return Stream.empty(); // Not in the letters of this process, so nothing that it names lies there.
+            // The mount point cannot be represented in this JVM's file name encoding, so no path of this process is under it.
+            return Stream.empty();
         }
     }
 }

@@ -10,30 +10,34 @@ import io.belay.driver.DriverRefusedException;
 import io.belay.driver.LinkConfig;
 import io.belay.node.NodeConfig;
 
-/** What the doctor asks of other machines. */
+/** The network access that {@code belay doctor} needs. Tests replace it with a fake. */
 public interface Network
 {
     /**
-     * @param host a name or an address.
-     * @return what the name service says.
-     * @throws UnknownHostException when it knows none.
+     * Resolves a host name.
+     *
+     * @param host a host name or an IP address.
+     * @return the address of the host.
+     * @throws UnknownHostException if the name cannot be resolved.
      */
     InetAddress resolve(String host) throws UnknownHostException;
 
     /**
-     * Asks each node at its endpoint whether it lives.
+     * Queries each node at its endpoint to find out whether it is running.
      *
-     * @param config of a node of this machine.
-     * @return by the name of each node that was asked whether it has answered.
-     * @throws DriverRefusedException when there is no driver to ask by.
+     * @param config the configuration of a node, which supplies the endpoints and the link settings.
+     * @return whether each queried node responded, by node name.
+     * @throws DriverRefusedException if no media driver can be started for the query.
      */
     Map<String, Boolean> answers(NodeConfig config);
 
     /**
-     * @param members of the group.
-     * @param link    as they seal.
-     * @return what they answer.
-     * @throws DriverRefusedException when there is no driver to ask by.
+     * Queries the coordinators.
+     *
+     * @param members the coordinators to query.
+     * @param link    the link encryption settings, which must match those of the coordinators.
+     * @return the coordinators' responses.
+     * @throws DriverRefusedException if no media driver can be started for the query.
      */
     CoordinatorInquiry.Findings coordinators(GroupMembers members, LinkConfig link);
 }

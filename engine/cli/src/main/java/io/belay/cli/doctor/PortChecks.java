@@ -13,7 +13,7 @@ import io.belay.node.config.Endpoint;
 import io.belay.node.runtime.ConfiguredNode;
 import io.belay.transport.UdpPorts;
 
-/** The ports of a node of this machine. Each is bound for a moment, and nothing is sent. */
+/** Checks that the UDP ports of a local node are available. Each port is bound briefly, and nothing is sent. */
 final class PortChecks
 {
     private static final String WANTED = "free, or its own";
@@ -51,7 +51,9 @@ final class PortChecks
     }
 
     /**
-     * @param holder the command that listens there, where that is not the node.
+     * Checks a range of consecutive ports.
+     *
+     * @param holder the command that is expected to listen there, or an empty string for the node itself.
      */
     private Check check(final String use, final Endpoint endpoint, final int count, final String holder)
     {

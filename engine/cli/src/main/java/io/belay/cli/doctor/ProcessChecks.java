@@ -11,7 +11,10 @@ import java.util.stream.Stream;
 import io.belay.driver.Check;
 import io.belay.driver.DriverProfile;
 
-/** What a process is allowed: a node that runs, else this one, whose limits need not be those of a service. */
+/**
+ * Checks the resource limits of a running node. If no node is running, checks those of this process, which may differ from the
+ * limits of a service.
+ */
 final class ProcessChecks
 {
     private static final String CGROUPS = "/sys/fs/cgroup";
@@ -25,7 +28,9 @@ final class ProcessChecks
     private final String whose;
 
     /**
-     * @param pid of a node that runs; 0 or less for none.
+     * Creates the checks for one process.
+     *
+     * @param pid the process id of a running node, or 0 or less if there is none.
      */
     ProcessChecks(final SystemFiles files, final DriverProfile profile, final long pid)
     {
@@ -62,7 +67,7 @@ final class ProcessChecks
             "belay.driver.profile=frugal, or cores of its own (cpuset) in place of the limit");
     }
 
-    /** The folder of the process's group and all above it, each of which may have a limit. */
+    /** Returns the directories of the process's cgroup and of all its ancestors, any of which may set a limit. */
     private Stream<String> groups(final String hierarchy, final String mount)
     {
         return files.find(process + "/cgroup", "^" + hierarchy + ":(/.*)$").stream()
@@ -97,7 +102,10 @@ final class ProcessChecks
             "LimitNOFILE=65536 by 'systemctl edit' of the service, or nofile in /etc/security/limits.conf");
     }
 
-    /** Other systems of this kind need it raised, so operators look for it. */
+    /**
+     * Reports the locked memory limit. Belay locks no memory, but similar systems need the limit raised, so operators look for
+     * this check.
+     */
     private Check memoryLock()
     {
         final String wanted = "any: none is locked";
@@ -126,7 +134,10 @@ final class ProcessChecks
             .mendedBy("loginctl", "enable-linger", "--", user);
     }
 
-    /** As logind reads it: the main file, then the others in the order of their names. */
+    /**
+     * Returns the effective RemoveIPC setting. Reads the files in the order that logind does: the main file, then the drop-in
+     * files by name.
+     */
     private boolean isIpcRemoved()
     {
         final Map<String, String> byName = new TreeMap<>(Map.of("", "/etc/systemd/logind.conf"));

@@ -19,12 +19,12 @@ import io.belay.journal.probe.SyncProbe;
 import io.belay.journal.probe.SyncTimes;
 import io.belay.node.config.Durations;
 
-/** How long syncs take. Each disk is probed once. */
+/** Checks fsync latency. Each disk is measured only once. */
 final class SyncChecks
 {
     private static final String SYNCS = "syncs";
     private static final long MS = TimeUnit.MILLISECONDS.toNanos(1);
-    /** Of {@code belay.disk.timeout} over the longest sync, as the manual advises. */
+    /** The recommended minimum ratio of {@code belay.disk.timeout} to the longest fsync. */
     private static final long MARGIN = 5;
     private static final String FASTER = "a disk of its own for belay.dir, best one whose cache outlasts a loss of power";
 
@@ -42,7 +42,7 @@ final class SyncChecks
         p99NsMax = 4 * medianNsMax;
     }
 
-    /** With two decimals, so that the figures of a column compare. */
+    /** Formats a duration in milliseconds with two decimals, so that the values in a column are easy to compare. */
     static String time(final long ns)
     {
         return String.format(Locale.ROOT, "%.2f ms", (double)ns / MS);

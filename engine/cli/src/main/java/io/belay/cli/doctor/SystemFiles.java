@@ -14,9 +14,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The files in which Linux and systemd tell of the machine. What cannot be read is not there.
+ * Reads the files in which Linux and systemd describe the machine. A file that cannot be read is treated as absent.
  *
- * @param root above {@code proc}, {@code sys}, {@code run} and {@code etc}.
+ * @param root the directory that contains {@code proc}, {@code sys}, {@code run} and {@code etc}.
  */
 record SystemFiles(Path root)
 {
@@ -25,7 +25,7 @@ record SystemFiles(Path root)
         return Files.exists(path(name));
     }
 
-    /** Whether an executable file of this name is on the PATH of this process. */
+    /** Returns whether an executable file with this name is on the PATH of this process. */
     boolean hasProgram(final String name)
     {
         return Stream.of(System.getenv().getOrDefault("PATH", "/bin:/usr/bin").split(":"))
@@ -45,14 +45,14 @@ record SystemFiles(Path root)
         }
     }
 
-    /** The first group of the last match, where {@code ^} and {@code $} are those of a line. */
+    /** Returns the first group of the last match in a file. {@code ^} and {@code $} match at line boundaries. */
     Optional<String> find(final String name, final String regex)
     {
         return text(name).flatMap((text) -> Pattern.compile(regex, Pattern.MULTILINE).matcher(text).results()
             .map((MatchResult match) -> match.group(1)).reduce((earlier, later) -> later));
     }
 
-    /** Names in a folder, sorted. */
+    /** Returns the sorted names of the directory entries that match a regular expression. */
     List<String> list(final String folder, final String regex)
     {
         try (Stream<Path> paths = Files.list(path(folder)))

@@ -1,8 +1,7 @@
 /**
- * What {@code belay doctor} checks. Nothing here changes the machine.
+ * The checks of {@code belay doctor}. None of them changes the machine's configuration.
  * <p>
- * Where to begin: {@code Doctor} puts the rows together, and takes those of the media driver from that driver's own checks at its
- * start. All that comes from the kernel is read through {@code SystemFiles}, all that comes from other machines through
- * {@code Network}, so tests stand in for both.
+ * Start with {@code Doctor}, which assembles the results and reuses the media driver's own startup checks. All kernel state is
+ * read through {@code SystemFiles}, and all access to other machines goes through {@code Network}, so tests can substitute both.
  */
 package io.belay.cli.doctor;

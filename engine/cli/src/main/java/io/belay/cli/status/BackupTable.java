@@ -17,10 +17,10 @@ import io.belay.cli.common.ShortFigure;
 import io.belay.node.MarketBackup;
 import io.belay.support.text.TextTable;
 
-/** The recovery points of markets as text, the worst first. */
+/** Prints the recovery point of each market as a table, worst state first. */
 public final class BackupTable
 {
-    /** What the other columns leave of 80. */
+    /** The width that the other columns leave for the market name in an 80-column line. */
     public static final int MARKET_LENGTH_MAX = 22;
 
     private record Row(String market, List<MarketBackup> backups)
@@ -47,9 +47,11 @@ public final class BackupTable
     }
 
     /**
+     * Prints the table.
+     *
      * @param isFolded whether markets in the same state share a row.
-     * @param shorten  makes a market's name fit.
-     * @param width    beyond which the table is split.
+     * @param shorten  shortens a market name to fit its column.
+     * @param width    the maximum line width; a wider table is split.
      */
     public static void print(
         final Map<String, MarketBackup> backups,
@@ -63,7 +65,8 @@ public final class BackupTable
             isFolded ? backup.state().name() : name, (key) -> new Row(name, new ArrayList<>())).backups.add(backup));
         final TextTable<Row> table = new TextTable<>(
             rows.values().stream().sorted(Comparator.comparing((Row row) -> row.first().state()).reversed()).toList());
-        // The state comes first, so that a script that searches for a line beginning with a market still finds only one.
+        // The state is the first column, so that a script that searches for a line starting with a market name finds only the row
+        // in the market table.
         table.left("BACKUP", (row) -> row.first().state().name());
         table.left("MARKET", (row) -> row.backups.size() > 1 ? row.backups.size() + " markets" : shorten.apply(row.market));
         table.right("TXID", Row::txid);

@@ -31,7 +31,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** Prints the history of nodes. */
+/** The {@code belay events} command, which prints the event logs of this machine's nodes. */
 @Command(
     name = "events",
     header = "Prints what has happened at the nodes of this machine.",
@@ -114,7 +114,7 @@ public final class EventsCommand implements Callable<Integer>
         }
         catch (final IllegalArgumentException ignore)
         {
-            // It takes more forms than times, and its words name them all.
+            // The parser's message also lists formats that are not times, so a more specific error is thrown below.
         }
 
         throw new ParameterException(

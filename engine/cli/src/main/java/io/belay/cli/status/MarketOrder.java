@@ -7,17 +7,17 @@ import java.util.function.ToDoubleFunction;
 import io.belay.node.NodeStatus;
 
 /**
- * In which order markets are shown.
+ * The order in which {@code belay status} lists markets. Ties are broken by name.
  */
 enum MarketOrder
 {
-    /** By name. */
+    /** Alphabetically by name. */
     NAME,
-    /** Most frames a second first. */
+    /** Highest frame rate first. */
     RATE,
-    /** The one whose slower replica is furthest behind in time first, then in entries. */
+    /** Largest lag of the slower replica first, compared by time and then by entries. */
     LAG,
-    /** Longest p99 of acks first. */
+    /** Highest p99 acknowledgement latency first. */
     LATENCY;
 
     List<NodeStatus.Market> of(final List<NodeStatus.Market> markets, final StatusRates rates)
@@ -37,7 +37,7 @@ enum MarketOrder
         };
     }
 
-    /** What is not known comes last. */
+    /** Returns a comparator that puts the highest value first and unknown values (NaN) last. */
     private static Comparator<NodeStatus.Market> most(final ToDoubleFunction<NodeStatus.Market> figure)
     {
         return Comparator.comparingDouble((market) ->

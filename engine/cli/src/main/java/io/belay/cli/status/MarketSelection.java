@@ -6,10 +6,10 @@ import java.util.Set;
 import io.belay.node.NodeStatus;
 
 /**
- * Which markets are shown, and in which order.
+ * Selects and sorts the markets to display.
  *
- * @param names of those wanted; all when it is empty.
- * @param order of them.
+ * @param names the names of the requested markets; empty selects all markets.
+ * @param order the sort order.
  */
 record MarketSelection(Set<String> names, MarketOrder order)
 {
@@ -20,7 +20,7 @@ record MarketSelection(Set<String> names, MarketOrder order)
             rates);
     }
 
-    /** Those wanted that the node does not keep. */
+    /** Returns the requested names of which the node has no market. */
     List<String> absent(final NodeStatus status)
     {
         return names.stream()

@@ -2,14 +2,14 @@ package io.belay.cli.status;
 
 import java.util.List;
 
-/** How many coordinators may still be lost while the others decide. */
+/** Describes how many more coordinators can fail before the quorum is lost. */
 public final class SpareCoordinators
 {
     private SpareCoordinators()
     {
     }
 
-    /** Goes on a sentence about those that are left; empty when none is away. */
+    /** Returns text to append to a sentence about the remaining coordinators, or an empty string if none is unavailable. */
     public static String afterLossOf(final List<String> away, final int count)
     {
         final int spare = (count - 1) / 2 - away.size();

@@ -28,7 +28,7 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /**
- * Shows a running node from its counters, without touching it.
+ * The {@code belay status} command, which reads a node's counters from shared memory without involving the node.
  */
 @Command(
     name = "status",
@@ -226,8 +226,9 @@ public final class StatusCommand implements Callable<Integer>
     }
 
     /**
-     * Without a status file this node cannot judge the backup: the other node's process may write it, or one of an earlier
-     * version, which an upgrade restarts last. {@code belay cluster status} and the alerts report that case.
+     * Returns the exit status. A backup affects it only if the node's directory has a cold tier status file. Without one, the
+     * backup may be written by the other node's process, or by a process of an earlier version, which an upgrade restarts last.
+     * {@code belay cluster status} and the alerts cover that case.
      */
     private static int codeOf(final NodeStatus status, final List<NodeStatus.Market> markets)
     {

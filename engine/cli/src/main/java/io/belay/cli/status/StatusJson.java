@@ -15,7 +15,7 @@ import io.belay.support.text.Line;
 import io.belay.wire.MarketId;
 
 /**
- * Writes what is seen of a node as one JSON object on one line. Rates are null while they are not known.
+ * Formats a node's status as one JSON object on one line. Unknown rates are written as null.
  */
 public final class StatusJson
 {
@@ -30,9 +30,11 @@ public final class StatusJson
     }
 
     /**
-     * @param status  of the node.
-     * @param markets to list, in their order.
-     * @param rates   of the node, or null to list none.
+     * Returns the JSON for a node's status.
+     *
+     * @param status  the status of the node.
+     * @param markets the markets to list, in order.
+     * @param rates   the node's rates, or null to omit them.
      */
     public static String of(final NodeStatus status, final List<NodeStatus.Market> markets, final StatusRates rates)
     {
@@ -46,7 +48,7 @@ public final class StatusJson
         return json.line.take();
     }
 
-    /** Of a node that cannot be read now. */
+    /** Returns the JSON for a node whose status cannot currently be read. */
     static String waiting(final String why)
     {
         final JsonLine line = new JsonLine();
@@ -102,7 +104,10 @@ public final class StatusJson
         }
     }
 
-    /** Those whose names have this before them, but for the number of errors, which stands before their list. */
+    /**
+     * Writes the metrics whose names have the given object prefix. The error count is skipped, because it is written just before
+     * the list of errors.
+     */
     private void figures(final String object)
     {
         for (final NodeField field : NodeField.values())

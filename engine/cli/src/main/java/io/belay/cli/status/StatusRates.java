@@ -7,12 +7,12 @@ import io.belay.node.NodeCounters.NodeField;
 import io.belay.node.NodeStatus;
 
 /**
- * How fast a node's figures grow, from two looks at it. What is not known is no number (NaN): at the first look, and when
- * the node was started again between the two.
+ * Computes per-second rates from two samples of a node's status. A rate is NaN if it is unknown: after the first sample, and if
+ * the node was restarted or not running between the samples.
  */
 final class StatusRates
 {
-    /** After one look only. */
+    /** The instance for which every rate is unknown. */
     static final StatusRates UNKNOWN = new StatusRates(null, null, 0);
 
     private static final double NS_PER_SECOND = 1e9;
@@ -34,9 +34,11 @@ final class StatusRates
     }
 
     /**
-     * @param before    the earlier look, or null.
-     * @param now       the later one.
-     * @param elapsedNs between them.
+     * Returns the rates between two samples.
+     *
+     * @param before    the earlier sample, or null if there is none.
+     * @param now       the later sample.
+     * @param elapsedNs the time between the samples, in nanoseconds.
      */
     static StatusRates between(final NodeStatus before, final NodeStatus now, final long elapsedNs)
     {
@@ -49,7 +51,7 @@ final class StatusRates
         return null != before;
     }
 
-    /** Between the two looks; 0 when there was one only. */
+    /** Returns the time between the two samples in seconds, or 0 if the rates are unknown. */
     double seconds()
     {
         return seconds;
@@ -60,7 +62,7 @@ final class StatusRates
         return isKnown() ? rate(before.value(field), now.value(field)) : Double.NaN;
     }
 
-    /** Frames numbered by the owner, or made durable by the standby. */
+    /** Returns the rate at which the owner assigns txids or, on a standby, at which frames are fsynced. */
     double framesPerSecond(final NodeStatus.Market market)
     {
         final NodeStatus.Market earlier = marketsBefore.get(market.name());
@@ -68,7 +70,7 @@ final class StatusRates
         return null == earlier ? Double.NaN : rate(earlier.txid(), market.txid());
     }
 
-    /** Frames that became known as committed. */
+    /** Returns the rate at which the node learns that frames are committed. */
     double commitsPerSecond(final NodeStatus.Market market)
     {
         final NodeStatus.Market earlier = marketsBefore.get(market.name());
@@ -76,7 +78,10 @@ final class StatusRates
         return null == earlier ? Double.NaN : rate(earlier.committedTxid(), market.committedTxid());
     }
 
-    /** A number may go back, as when an owner gives up what its own journal has lost; that is no rate. */
+    /**
+     * Returns the increase per second, or 0 if the value has decreased, as when an owner discards entries that its local journal
+     * has lost.
+     */
     private double rate(final long from, final long to)
     {
         return Math.max(0, to - from) / seconds;

@@ -21,7 +21,7 @@ import io.belay.support.text.TerminalText;
 import io.belay.support.text.TextTable;
 
 /**
- * One picture of a node that is watched: figures in short, in at most so many columns and rows.
+ * Renders one update of {@code belay status --watch}, with abbreviated numbers, within a given number of columns and rows.
  */
 final class StatusScreen
 {
@@ -29,7 +29,7 @@ final class StatusScreen
     private static final int STATE_LENGTH = 10;
     private static final int FIGURE_LENGTH = 5;
     private static final int STATE_AND_RATE_LENGTH = STATE_LENGTH + 1 + FIGURE_LENGTH;
-    /** What a row has beside the market's name. */
+    /** The width of a market's row, excluding the market name. */
     private static final int FIGURES_LENGTH = 65;
     private static final int ERRORS_MAX = 3;
     private static final int READERS_MAX = 5;
@@ -51,13 +51,15 @@ final class StatusScreen
     }
 
     /**
-     * @param status  of the node.
-     * @param markets to show, in their order.
-     * @param rates   of the node.
-     * @param order   of the markets, to be named.
-     * @param columns that a line may have, at least 79 when it is to be of use.
-     * @param rows    that all lines together may have; some markets are shown whatever it is.
-     * @return the lines.
+     * Renders one update.
+     *
+     * @param status  the status of the node.
+     * @param markets the markets to show, in order.
+     * @param rates   the node's rates.
+     * @param order   the sort order of the markets, which is mentioned if some markets are omitted.
+     * @param columns the maximum line length; below 79, the market table is truncated.
+     * @param rows    the maximum number of lines, which is exceeded if necessary to show a minimum number of markets.
+     * @return the lines to display.
      */
     static List<String> of(
         final NodeStatus status,
@@ -114,7 +116,10 @@ final class StatusScreen
         }
     }
 
-    /** Who goes on when an owner is silent, once for all markets of which the same is true; most of them first. */
+    /**
+     * Adds the coordinators' state and the failover candidates. Markets with the same failover behaviour share a line, and the
+     * largest group comes first.
+     */
     private void heirs(final List<NodeStatus.Market> markets)
     {
         if (!status.coordinators().names().isEmpty())
@@ -142,7 +147,7 @@ final class StatusScreen
             ", alone: " + market.mayGoAlone();
     }
 
-    /** The number of markets in each state, and the worst problem. */
+    /** Adds the number of markets in each backup state, and the worst problem. */
     private void backups(final Map<String, MarketBackup> backups)
     {
         if (!backups.isEmpty())
@@ -209,7 +214,7 @@ final class StatusScreen
         table.right(heading, cell).width(FIGURE_LENGTH);
     }
 
-    /** A long state takes the place of the rate: such a market accepts no appends. */
+    /** Formats the state and the rate. A long state replaces the rate, because a market in such a state accepts no appends. */
     private static String stateAndRate(final String state, final String rate)
     {
         return state.length() > STATE_LENGTH ?
@@ -231,7 +236,7 @@ final class StatusScreen
         return isKnown ? ShortFigure.count(lag) : "?";
     }
 
-    /** With their heading, and the line that counts the others. */
+    /** Returns the number of lines that the readers need, including the heading and the line that counts omitted readers. */
     private int readerLines()
     {
         final int count = status.readers().size();
@@ -239,7 +244,7 @@ final class StatusScreen
         return 0 == count ? 0 : 1 + Math.min(READERS_MAX + 1, count);
     }
 
-    /** Those furthest behind first. */
+    /** Adds the table of readers, largest lag first. */
     private void readers()
     {
         final List<NodeStatus.Reader> readers = status.readers();

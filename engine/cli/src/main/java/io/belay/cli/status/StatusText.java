@@ -31,7 +31,7 @@ import io.belay.wire.Epoch;
 import org.agrona.SystemUtil;
 
 /**
- * Writes what is seen of a node once, for people, with all figures in full.
+ * Formats a node's status as human-readable text, with numbers in full. Used when {@code --watch} is not given.
  */
 public final class StatusText
 {
@@ -41,7 +41,7 @@ public final class StatusText
     {
     }
 
-    /** Prints for a file or a pipe, where scripts expect one line for each row. */
+    /** Prints the status without wrapping, for a file or pipe, where scripts expect one line per row. */
     static void print(
         final NodeStatus status,
         final List<NodeStatus.Market> markets,
@@ -52,7 +52,7 @@ public final class StatusText
         print(status, markets, isWell, areAllErrors, Terminal.NONE.columns(), out);
     }
 
-    /** Prints the same information in lines of at most the given width. */
+    /** Prints the status in lines of at most the given width. */
     static void print(
         final NodeStatus status,
         final List<NodeStatus.Market> markets,
@@ -148,7 +148,10 @@ public final class StatusText
         table.right(words(Figure.of(field)).toUpperCase(Locale.ROOT), (market) -> value(Figure.of(field), market));
     }
 
-    /** Those that are named, and then all that no line has a place for. */
+    /**
+     * Formats the given fields, followed by all fields that are declared after {@code COORDINATORS_AWAY}, which have no fixed
+     * position in the output.
+     */
     static String figures(final NodeStatus status, final NodeField... named)
     {
         final Stream<NodeField> others =
@@ -159,7 +162,7 @@ public final class StatusText
             .collect(Collectors.joining("  "));
     }
 
-    /** Its name, without the object that it is in, and without a unit that its value has. */
+    /** Returns the label of a metric: its name in lower-case words, without the JSON object prefix and the {@code Ns} suffix. */
     private static String words(final Figure<?> figure)
     {
         return figure.name().replaceAll("^.*\\.|Ns$", "").replaceAll("(?=[A-Z])", " ").toLowerCase(Locale.ROOT);
@@ -178,7 +181,7 @@ public final class StatusText
         return String.format(Locale.ROOT, "%,d", value);
     }
 
-    /** Whether strangers are kept out, and by what. */
+    /** Describes whether the node's links are encrypted, and if plaintext is accepted, which network they are exposed to. */
     static String link(final NodeStatus status)
     {
         final SeenLink link = SeenLink.of(status);
@@ -219,7 +222,7 @@ public final class StatusText
             (0 == forbidden ? "" : String.format(Locale.ROOT, "  forbidden %,d", forbidden));
     }
 
-    /** Who they are, whether they decide, and what follows when they do not. */
+    /** Describes the coordinators: their names, their leader, and the consequences if some are unavailable. */
     static String coordinators(final SeenCoordinators coordinators)
     {
         return "coordinators " + String.join(", ", coordinators.names()) + ": " + (coordinators.isSilent() ?
@@ -228,7 +231,7 @@ public final class StatusText
                 SpareCoordinators.afterLossOf(coordinators.away(), coordinators.names().size()));
     }
 
-    /** For how long an owner may be silent before its heir goes on. */
+    /** Formats how long the owner may be unresponsive before the failover candidate takes over. */
     static String patience(final NodeStatus.Market market)
     {
         return SystemUtil.formatDuration(market.failoverAfterNs());
@@ -259,13 +262,13 @@ public final class StatusText
         return 0 == reader.keptBytes() ? "-" : ShortFigure.count(reader.keptBytes());
     }
 
-    /** What others have written must not look like a row of its own. */
+    /** Makes text from another process safe to print on one line, so that it cannot be mistaken for a separate row. */
     public static String oneLine(final String text)
     {
         return TerminalText.of(text).replace('\n', ' ').replace('\t', ' ');
     }
 
-    /** What was mended long ago is counted only. */
+    /** Prints the errors that last occurred at or after the given time, and only the number of older ones. */
     private static void errors(
         final NodeStatus status, final boolean isWell, final long fromMs, final PrintWriter out)
     {
@@ -328,7 +331,10 @@ public final class StatusText
         return String.join("; ", notes);
     }
 
-    /** What this standby does by itself, or an operator has to do. */
+    /**
+     * Describes what happens when the owner is unresponsive: either this standby takes over automatically, or an operator must
+     * act.
+     */
     private static String onSilence(final String self, final NodeStatus.Market market)
     {
         final MayGoAlone right = market.mayGoAlone();
@@ -345,7 +351,7 @@ public final class StatusText
             ": this one may not go on alone");
     }
 
-    /** In words, how the process is. */
+    /** Describes the state of the node's process. */
     static String state(final NodeStatus status)
     {
         if (status.starting())
@@ -361,7 +367,7 @@ public final class StatusText
         return status.alive() ? "alive" : status.isCutOff() ? "runs WITHOUT ITS MEDIA DRIVER" : "NOT RUNNING";
     }
 
-    /** What an operator must see of the journal, behind its figures. */
+    /** Returns the warning to append to the journal's metrics, or an empty string if the journal is healthy. */
     static String journalState(final NodeStatus status)
     {
         return status.journalFailed() ? "  FAILED" : status.isJournalWaiting() ? "  WAITS FOR ITS DISK" : "";

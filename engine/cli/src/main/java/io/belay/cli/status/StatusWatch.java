@@ -12,8 +12,8 @@ import io.belay.support.process.OutputReader;
 import io.belay.support.thread.Interrupts;
 
 /**
- * Looks at a node again and again, and shows each time what it is and how fast it goes. A node that stops is waited for.
- * Of one thread.
+ * Implements {@code belay status --watch}: samples a node's status periodically and prints it with rates. If the node stops, the
+ * watch waits for it to restart. Not thread-safe.
  */
 public final class StatusWatch
 {
@@ -27,12 +27,14 @@ public final class StatusWatch
     private long lastNs;
 
     /**
-     * @param source    of what is seen; it throws while the node's files are being replaced.
-     * @param selection of the markets to show.
-     * @param terminal  asked before each picture, for people resize it.
-     * @param isJson    whether one JSON object is written each time.
-     * @param rowsMax   of a picture, 0 for what the terminal has.
-     * @param out       to write to.
+     * Creates a watch.
+     *
+     * @param source    reads the node's status; throws while the node's files are being replaced.
+     * @param selection the markets to show.
+     * @param terminal  returns the current terminal; called before each update, because the terminal may have been resized.
+     * @param isJson    whether to print one JSON object per update instead of text.
+     * @param rowsMax   the maximum number of lines per update, or 0 for the height of the terminal.
+     * @param out       the output.
      */
     StatusWatch(
         final Supplier<NodeStatus> source,
@@ -51,15 +53,15 @@ public final class StatusWatch
     }
 
     /**
-     * Runs until it has shown so many pictures, it is interrupted, or nobody reads them.
+     * Prints updates until the count is reached, the thread is interrupted, or the output is closed.
      *
-     * @param intervalNs between two pictures.
-     * @param count      of pictures, 0 for no end.
-     * @return the last look, or null when the node could not be read then.
+     * @param intervalNs the pause between updates, in nanoseconds.
+     * @param count      the number of updates, or 0 for no limit.
+     * @return the last sample, or null if the last attempt to read the status failed.
      */
     NodeStatus run(final long intervalNs, final long count)
     {
-        // A rate needs two looks. Who sits at a screen is shown the first one while waiting for the second.
+        // A rate needs two samples. On a terminal, display the first sample while waiting for the second.
         final Terminal first = terminal.get();
         if (first.isScreen())
         {
@@ -79,21 +81,24 @@ public final class StatusWatch
         return last;
     }
 
-    /** From one look to the next, however long that took: rates over a shorter time would be chance. */
+    /**
+     * Sleeps for the whole interval, however long the previous update took, because rates over a shorter time would be noisy.
+     * Returns false if the thread was interrupted.
+     */
     public static boolean pause(final long intervalNs)
     {
         return Interrupts.runUntilInterrupted(() -> TimeUnit.NANOSECONDS.sleep(intervalNs));
     }
 
     /**
-     * @return whether nobody reads any more what is written: the other end of a pipe may go, as head does.
+     * Returns whether the output has been closed, as when it is piped into {@code head} and that has exited.
      */
     boolean isOutClosed()
     {
         return OutputReader.isGone(out);
     }
 
-    /** @return why the node cannot be read, or null when it was. */
+    /** Samples the node's status. Returns null on success, or else the reason why the status cannot be read. */
     private String look()
     {
         try

@@ -7,7 +7,7 @@ import java.util.function.BiConsumer;
 import io.belay.node.MarketBackup;
 import io.belay.node.NodeStatus;
 
-/** The metrics of backups. A value that is not known has no sample, since 0 would be mistaken for a measurement. */
+/** Writes the backup metrics. An unknown value has no sample, because 0 would be mistaken for a measurement. */
 final class BackupMetrics
 {
     private final List<NodeStatus> nodes;
@@ -19,7 +19,7 @@ final class BackupMetrics
         this.out = out;
     }
 
-    /** Writes nothing if no node has a cold tier. */
+    /** Writes the metrics, or nothing if no node has a cold tier. */
     static void write(final List<NodeStatus> nodes, final MetricWriter out)
     {
         if (nodes.stream().anyMatch((node) -> !node.backups().markets().isEmpty()))
@@ -68,7 +68,10 @@ final class BackupMetrics
         }
     }
 
-    /** Each distinct reason is a new series, so they are limited for each node rather than given for each market. */
+    /**
+     * Writes the reasons for unhealthy backups. Each distinct reason creates a time series, so the reasons are limited per node
+     * instead of being exported per market.
+     */
     private void problems()
     {
         out.begin("belay_backup_problem_markets", "gauge", "markets whose backup is not OK, for each of the ten worst reasons");

@@ -11,20 +11,20 @@ import io.belay.node.MarketBackup;
 import io.belay.support.text.TerminalText;
 
 /**
- * One reason why backups are not healthy.
+ * A group of markets whose backups are unhealthy for the same reason.
  *
- * @param state   of those backups.
- * @param reason  as reported.
- * @param markets that have this state and reason; at least one.
+ * @param state   the state of the backups.
+ * @param reason  the reported reason.
+ * @param markets the names of the markets with this state and reason; never empty.
  */
 public record BackupProblem(MarketBackup.State state, String reason, List<String> markets)
 {
-    /** So many are listed, since each of thousands of markets may have its own reason. */
+    /** The maximum number of problems to list. Each of thousands of markets could have a different reason. */
     static final int LISTED_MAX = 10;
 
     private static final int NAMES_MAX = 2;
 
-    /** Returns the worst first. */
+    /** Groups the unhealthy backups by state and reason, worst state first. */
     static List<BackupProblem> in(final Map<String, MarketBackup> backups)
     {
         final Map<String, BackupProblem> problems = new LinkedHashMap<>();
@@ -40,7 +40,7 @@ public record BackupProblem(MarketBackup.State state, String reason, List<String
         return problems.values().stream().sorted(Comparator.comparing(BackupProblem::state).reversed()).toList();
     }
 
-    /** Returns a line for each of the worst problems, safe to print on a terminal. */
+    /** Returns one line for each of the worst problems, escaped for printing on a terminal. */
     public static List<String> sentences(final Map<String, MarketBackup> backups)
     {
         final List<BackupProblem> problems = in(backups);

@@ -10,8 +10,9 @@ import io.belay.node.MarketBackup;
 import io.belay.node.NodeStatus;
 
 /**
- * Combines what the nodes report of each market's backup. Both nodes of a market write the same objects, so one healthy process
- * suffices. If either finds the cold tier broken or in conflict, that counts: the other may not have noticed yet.
+ * Combines the nodes' reports of each market's backup. Both nodes of a market upload the same objects, so one healthy uploader is
+ * enough. However, a BROKEN or CONFLICT report from either node takes precedence, because the other node may not have detected
+ * the problem yet.
  */
 final class ClusterBackups
 {
@@ -39,7 +40,10 @@ final class ClusterBackups
         return Collections.unmodifiableMap(combined);
     }
 
-    /** Names the node in the reason. An owner that has been replaced has nothing pending only because it sees no commits. */
+    /**
+     * Adds the node's name to the reason. A deposed owner's OK becomes UNKNOWN: that node has nothing pending only because it
+     * receives no commits.
+     */
     private static MarketBackup at(final String node, final MarketBackup backup, final boolean isReplaced)
     {
         if (backup.isOk())

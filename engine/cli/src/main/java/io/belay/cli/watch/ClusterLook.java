@@ -26,16 +26,16 @@ import io.belay.transport.AcceptedSecrets;
 import io.belay.transport.HostAddress;
 import org.agrona.CloseHelper;
 
-/** Looks at all nodes and coordinators of a configuration, as often as wanted, by a media driver of its own. Of one thread. */
+/** Polls all nodes and coordinators of a configuration through its own embedded media driver. Not thread-safe. */
 public final class ClusterLook implements AutoCloseable
 {
-    /** A first look opens streams at both ends. */
+    /** The timeout of the first poll, which has to open streams in both directions, and of each coordinator query. */
     private static final long FIRST_NS = TimeUnit.SECONDS.toNanos(3);
-    /** Nodes answer within a tenth of a second. */
+    /** The timeout of later polls. A healthy node responds within 100 ms. */
     private static final long LATER_NS = TimeUnit.MILLISECONDS.toNanos(600);
-    /** Each look costs the coordinators a sync. */
+    /** The minimum interval between coordinator queries, because a query can cost the coordinators an fsync. */
     private static final long GROUP_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
-    /** After a longer pause their last answer is not shown. */
+    /** After this long without a poll, the coordinators' previous response is too old to use. */
     private static final long STALE_NS = TimeUnit.SECONDS.toNanos(10);
 
     private final Map<String, String> endpoints = new TreeMap<>();
@@ -52,7 +52,11 @@ public final class ClusterLook implements AutoCloseable
     private long lookedNs;
     private boolean hasLooked;
 
-    /** @throws ConfigException when the settings name neither nodes nor coordinators, or are wrong. */
+    /**
+     * Launches the media driver and connects to it.
+     *
+     * @throws ConfigException if the settings define neither nodes nor coordinators, or are invalid.
+     */
     public ClusterLook(final Settings settings)
     {
         final LinkConfig link = LinkSettings.from(settings);
@@ -89,7 +93,10 @@ public final class ClusterLook implements AutoCloseable
         }
     }
 
-    /** Coordinators that are slow to answer hold up the first look only: later ones show what those have said last. */
+    /**
+     * Polls the cluster and returns its current state. Only the first poll, or the first after a long pause, waits for the
+     * coordinators; other polls use their most recent response.
+     */
     public ClusterView look()
     {
         if (hasLooked && System.nanoTime() - lookedNs >= STALE_NS)
@@ -130,7 +137,10 @@ public final class ClusterLook implements AutoCloseable
         return found;
     }
 
-    /** Returns the secrets of the members at the last look. It has no members if this command has no secret file. */
+    /**
+     * Returns the secrets that the nodes and coordinators reported in the last poll. The result is empty if this command has no
+     * secret file.
+     */
     public ClusterSecrets secrets()
     {
         return new ClusterSecrets(null == driver.link() ? List.of() : Stream.concat(
@@ -146,13 +156,13 @@ public final class ClusterLook implements AutoCloseable
             member.equals(findings.leader()) ? "LEADS" : "THERE");
     }
 
-    /** Null where none is configured. */
+    /** Returns the configured coordinators, or null if there are none. */
     public GroupMembers members()
     {
         return members;
     }
 
-    /** Of the coordinators, at the last look. */
+    /** Returns the coordinators' response that the last poll used, or null if no coordinators are configured. */
     public CoordinatorInquiry.Findings findings()
     {
         return findings;

@@ -10,24 +10,24 @@ import io.belay.support.text.JsonLine;
 import io.belay.transport.AcceptedSecrets;
 
 /**
- * The secrets that each node and coordinator accepts, by which an operator verifies a rotation or a revocation.
+ * The secrets that each node and coordinator accepts. Operators use this to verify a rotation or revocation.
  *
- * @param members all that are configured; empty if the cluster's links are not encrypted.
+ * @param members all configured nodes and coordinators; empty if the cluster's links are not encrypted.
  */
 public record ClusterSecrets(List<Member> members)
 {
     /**
-     * A node or coordinator.
+     * The secrets of one node or coordinator.
      *
      * @param kind    {@code node} or {@code coordinator}.
-     * @param name    as configured.
-     * @param secrets null if unknown.
+     * @param name    the configured name.
+     * @param secrets the reported secrets, or null if they are unknown.
      */
     public record Member(String kind, String name, AcceptedSecrets secrets)
     {
     }
 
-    /** Returns one line for each group of members that agree. */
+    /** Returns one line for each group of members that have the same secrets. */
     public List<String> lines()
     {
         final Map<String, List<String>> namesByText = new LinkedHashMap<>();
@@ -52,7 +52,7 @@ public record ClusterSecrets(List<Member> members)
         return "node".equals(label) ? entry.id() : entry.id() + " (" + label + ")";
     }
 
-    /** Adds the list {@code secrets}, if the links are encrypted. */
+    /** Adds the JSON array {@code secrets}, if the links are encrypted. */
     public void writeTo(final JsonLine line)
     {
         if (!members.isEmpty())

@@ -20,13 +20,13 @@ import io.belay.node.NodeStatus;
 import io.belay.support.text.JsonLine;
 
 /**
- * A whole cluster at one moment. Who has not answered is in it all the same.
+ * The state of a whole cluster at one point in time, including the nodes and coordinators that did not respond.
  *
- * @param time         of the look.
- * @param nodes        by name.
- * @param coordinators in their order; none where none is configured.
- * @param markets      by name.
- * @param backups      by name, of the markets for which a node with a cold tier has answered.
+ * @param time         when the cluster was polled.
+ * @param nodes        the nodes, sorted by name.
+ * @param coordinators the coordinators in configuration order; empty if none are configured.
+ * @param markets      the markets, sorted by name.
+ * @param backups      the backups by market name, for the markets reported by a node that has a cold tier.
  */
 public record ClusterView(
     Instant time,
@@ -36,11 +36,11 @@ public record ClusterView(
     Map<String, MarketBackup> backups)
 {
     /**
-     * One of the coordinators.
+     * The state of one coordinator.
      *
-     * @param name    of it.
-     * @param address its first port.
-     * @param state   LEADS, THERE, BEHIND or AWAY.
+     * @param name    the coordinator's name.
+     * @param address its host and first port.
+     * @param state   LEADS (leader), THERE (follower), BEHIND (running, but not following the leader) or AWAY (unreachable).
      */
     public record Coordinator(String name, String address, String state)
     {
@@ -50,7 +50,11 @@ public record ClusterView(
         }
     }
 
-    /** @param marketNames as configured; the nodes may tell of more. */
+    /**
+     * Combines the reports of the nodes and coordinators.
+     *
+     * @param marketNames the configured markets; other markets that the nodes report are included too.
+     */
     public static ClusterView of(
         final Instant time,
         final List<NodeView> nodes,
@@ -61,7 +65,7 @@ public record ClusterView(
         marketNames.forEach((name) -> rows.put(name, new TreeMap<>()));
         nodes.forEach((node) ->
             node.markets().forEach((row) -> rows.computeIfAbsent(row.name(), (name) -> new TreeMap<>()).put(node.name(), row)));
-        // A node may take a coordinator with it, and that may be the last one that can be spared.
+        // A machine that fails may also host a coordinator, and the quorum may not survive the loss of another one.
         final long awayCount = coordinators.stream().filter((each) -> !each.takesPart()).count();
         final String arbitrated = !isDecided(coordinators) ? "stops" :
             awayCount > 0 && awayCount >= (coordinators.size() - 1) / 2 ? "may stop" : "goes on";
@@ -88,7 +92,7 @@ public record ClusterView(
         return Collections.max(parts);
     }
 
-    /** What is wrong, a sentence each, the worst first. */
+    /** Returns one message for each problem, starting with the markets in the worst health. */
     public List<String> reasons()
     {
         final List<String> reasons = new ArrayList<>();
@@ -113,13 +117,13 @@ public record ClusterView(
         return reasons;
     }
 
-    /** One object on one line. */
+    /** Returns this view as one JSON object on one line. */
     public String json()
     {
         return json(new ClusterSecrets(List.of()));
     }
 
-    /** The same with the members' secrets. */
+    /** Returns this view, with the secrets of the nodes and coordinators, as one JSON object on one line. */
     public String json(final ClusterSecrets secrets)
     {
         final JsonLine line = new JsonLine();

@@ -12,7 +12,10 @@ import java.util.stream.Stream;
 import io.belay.coordination.server.CoordinatorReport;
 import io.belay.node.Settings;
 
-/** The metrics of this machine's standalone coordinators. A coordinator inside a node is covered by that node's metrics. */
+/**
+ * Writes the metrics of this machine's standalone coordinators. A coordinator that is embedded in a node is covered by that
+ * node's metrics.
+ */
 public final class CoordinatorMetrics
 {
     private static final String DIRECTORY_KEY = "belay.coordination.directory";
@@ -20,8 +23,11 @@ public final class CoordinatorMetrics
     private final List<Path> named;
 
     /**
-     * @param named    directories of coordinators. If there are none, the configured one is used, or else those of the package.
-     * @param settings of this machine.
+     * Creates the exporter.
+     *
+     * @param named    the coordinator directories given on the command line. If there are none, the configured directory is used,
+     *                 or else those of the packaged services.
+     * @param settings the settings of this machine.
      */
     public CoordinatorMetrics(final List<Path> named, final Settings settings)
     {
@@ -29,7 +35,7 @@ public final class CoordinatorMetrics
             List.of(settings.path(DIRECTORY_KEY)) : named;
     }
 
-    /** Returns the directories of the coordinators that are exported now. */
+    /** Returns the directories of the coordinators whose metrics are currently exported. */
     public List<Path> directories()
     {
         return !named.isEmpty() ? named : Stream.ofNullable(MachineNodes.INSTALLED.toFile().listFiles()).flatMap(Stream::of)
@@ -38,7 +44,7 @@ public final class CoordinatorMetrics
 
     void write(final MetricWriter out)
     {
-        // An old copy of a directory has the same name as the running coordinator.
+        // An old copy of a directory contains the same coordinator name as the original, so prefer the running one.
         final Map<String, CoordinatorReport> byName = new TreeMap<>();
         directories().stream().map(CoordinatorReport::read)
             .forEach((status) -> byName.merge(status.name(), status, (one, other) -> one.isRunning() ? one : other));

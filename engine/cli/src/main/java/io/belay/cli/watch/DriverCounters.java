@@ -9,14 +9,14 @@ import org.agrona.concurrent.status.CountersReader;
 /**
  * The system counters of one running media driver.
  *
- * @param startMs     when the driver started, in milliseconds since 1970.
- * @param errors      that the driver has logged.
- * @param retransmits of data that another driver reported missing.
- * @param naks        requests to other drivers for missing data.
+ * @param startMs     the driver's start time, in milliseconds since the Unix epoch.
+ * @param errors      the number of errors that the driver has logged.
+ * @param retransmits the number of retransmissions sent to other drivers.
+ * @param naks        the number of NAKs (retransmission requests) sent to other drivers.
  */
 record DriverCounters(long startMs, long errors, long retransmits, long naks)
 {
-    /** Aeron's clients give up a driver whose heartbeat is this old. */
+    /** Aeron clients consider a driver dead when its heartbeat is older than this. */
     private static final long TIMEOUT_MS = 10_000;
 
     /** Returns null if no driver is running in the directory, or if this user may not read its counters. */

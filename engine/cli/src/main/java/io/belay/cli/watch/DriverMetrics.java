@@ -10,11 +10,14 @@ import java.util.function.ToLongFunction;
 import io.belay.driver.PrivateDriver;
 import io.belay.node.NodeStatus;
 
-/** The metrics of the media drivers that running nodes use: the shared one, and a node's private one for its links. */
+/**
+ * Writes the metrics of the media drivers that running nodes use: the shared driver, and a node's private driver for its links to
+ * other nodes.
+ */
 final class DriverMetrics
 {
     private final MetricWriter out;
-    /** The counters of each driver, by its labels. */
+    /** The counters of each driver, keyed by its metric labels. */
     private final Map<String, DriverCounters> drivers = new LinkedHashMap<>();
 
     private DriverMetrics(final MetricWriter out)

@@ -14,18 +14,24 @@ import io.belay.node.NodeStatus;
 import io.belay.node.Settings;
 
 /**
- * The nodes, markets and readers that the cluster should have, so that alerts can detect their absence. They come from the
- * configuration and from the running nodes. Thread-safe.
+ * Exports the nodes, markets and readers that the cluster is expected to have, so that alerts can detect a missing one. The names
+ * come from the configuration and from the running nodes. Thread-safe.
  */
 public final class Expectations
 {
-    /** A driver that is stopping deletes the readers' files, possibly in the middle of one scrape. */
+    /**
+     * The number of scrapes in which a reader must be missing before it is forgotten. One is not enough, because a stopping media
+     * driver may delete the readers' files during a scrape.
+     */
     private static final int MISSES_TO_FORGET = 2;
 
     private final Collection<String> nodes;
     private final List<String> markets;
     private final List<String> readers;
-    /** A restart of the media driver erases its record of readers, so they are also remembered here, by name. */
+    /**
+     * The readers observed so far, by name. They are remembered here because a restart of the media driver erases its record of
+     * them.
+     */
     private final Map<String, Sighting> seenReaders = new TreeMap<>();
 
     private record Sighting(String node, long driverStartMs, int misses)

@@ -17,25 +17,28 @@ import io.belay.node.ConfigException;
 import io.belay.node.NodeStatus;
 import io.belay.node.status.NodeMarkFile;
 
-/** The nodes of this machine: those that were named, or all that are found. One that was seen stays, so its death is seen. */
+/**
+ * The nodes on this machine: either those given explicitly, or all that are discovered. A discovered node stays in the set while
+ * its mark file exists, so that it is reported as down when it dies.
+ */
 public final class MachineNodes
 {
-    /** Where the package's services keep theirs. */
+    /** The parent of the directories that the packaged services use. */
     static final Path INSTALLED = Path.of("/var/lib/belay");
 
     private final Set<Path> directories = new TreeSet<>();
     private final Path driverDirectory;
 
     /**
-     * One of them.
+     * The result of reading one node's status.
      *
-     * @param directory of the node.
-     * @param status    null when it cannot be read.
-     * @param trouble   why not.
+     * @param directory the node's directory.
+     * @param status    the status, or null if it cannot be read.
+     * @param trouble   the reason why the status cannot be read, or an empty string.
      */
     public record Seen(Path directory, NodeStatus status, String trouble)
     {
-        /** As the node calls itself, else as its directory is called. */
+        /** Returns the node's name, or the name of its directory if the status cannot be read. */
         public String name()
         {
             return null != status ? status.nodeName() : String.valueOf(directory.getFileName());
@@ -43,8 +46,10 @@ public final class MachineNodes
     }
 
     /**
-     * @param named           directories; where there is none, nodes are looked for.
-     * @param driverDirectory at which they are looked for.
+     * Creates the set.
+     *
+     * @param named           the node directories; if empty, the nodes are discovered.
+     * @param driverDirectory the directory of the media driver whose nodes are discovered.
      */
     public MachineNodes(final List<Path> named, final Path driverDirectory)
     {
@@ -70,7 +75,10 @@ public final class MachineNodes
         return List.copyOf(directories);
     }
 
-    /** Also one that has not run since the machine was started. */
+    /**
+     * Returns whether the node in a directory last used this media driver. This also finds nodes that have not run since the last
+     * reboot.
+     */
     private boolean usesDriver(final Path directory)
     {
         try (NodeMarkFile mark = NodeMarkFile.open(directory))
@@ -83,7 +91,10 @@ public final class MachineNodes
         }
     }
 
-    /** Reads shared memory, and no journal. Of two directories with one node's name, the one that was started last counts. */
+    /**
+     * Reads each node's status from shared memory, without opening its journal. If two directories contain the same node name,
+     * the one that was started most recently is used.
+     */
     public List<Seen> look()
     {
         final Map<String, Seen> byName = new TreeMap<>();
@@ -109,12 +120,12 @@ public final class MachineNodes
     /** Returns the id of each node in a running node's configuration, by name. */
     static Map<String, Integer> configuredAt(final NodeStatus node)
     {
-        // Every market has the same table of names, in which coordinators have negative ids.
+        // All markets share one table of names, in which coordinators have negative ids.
         return node.markets().stream().limit(1).flatMap((market) -> market.nodes().entrySet().stream())
             .filter((named) -> named.getKey() > 0).collect(Collectors.toMap(Map.Entry::getValue, Map.Entry::getKey));
     }
 
-    /** Where they were looked for, for people. */
+    /** Returns the message to show when no node is found, which says where nodes were searched for. */
     public String whyNone()
     {
         return "no node has used the media driver in " + driverDirectory + ": start one, or name its directory";

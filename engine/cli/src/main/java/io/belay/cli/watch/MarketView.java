@@ -8,24 +8,27 @@ import io.belay.node.MayGoAlone;
 import io.belay.node.NodeStatus;
 
 /**
- * A market as its nodes tell it together.
+ * The state of one market, combined from the reports of its nodes.
  *
- * @param name    of it.
- * @param owner   empty when nobody tells.
- * @param standby empty for none.
- * @param state   the owner's, or what is known in its place.
- * @param row     of the owner; null when no owner has answered.
- * @param loss    what the loss of one more node would mean; empty while it takes no appends.
- * @param verdict of it.
- * @param advice  what is wrong and what to do, in words that fit all markets in that case; empty when it is well.
+ * @param name    the market's name.
+ * @param owner   the owner's name, or empty if no node reports it.
+ * @param standby the standby's name, or empty if there is none.
+ * @param state   the state reported by the owner, or a summary such as NO OWNER or UNKNOWN.
+ * @param row     the owner's report of the market, or null if no owner responded.
+ * @param loss    the effect of one more node failure; empty unless an owner reports that it accepts appends.
+ * @param verdict the market's health.
+ * @param advice  the problem and its remedy, or empty if the market is healthy. The text omits the market's name, so that markets
+ *                with the same problem can be grouped.
  */
 public record MarketView(
     String name, String owner, String standby, String state, NodeStatus.Market row, String loss, Verdict verdict, String advice)
 {
     /**
-     * @param rows       by the name of each node that has answered, and keeps the market.
-     * @param arbitrated what one more loss means where coordinators decide.
-     * @param oldNodes   that are reachable, but run a version that cannot send a report.
+     * Combines the nodes' reports of one market.
+     *
+     * @param rows       the market's status by node name, for each node that responded and has the market.
+     * @param arbitrated the effect of one more node failure if the coordinators grant the degraded-mode permission.
+     * @param oldNodes   the nodes that are reachable, but run a version that cannot send a report.
      */
     static MarketView of(
         final String name, final Map<String, NodeStatus.Market> rows, final String arbitrated, final List<String> oldNodes)
@@ -63,7 +66,9 @@ public record MarketView(
             new MarketView(name, owner, standby, row.state(), row, loss, Verdict.WELL, "");
     }
 
-    /** A hand-over is a pause of milliseconds. */
+    /**
+     * Returns whether the owner accepts appends. A hand-over counts as accepting, because it pauses them for only milliseconds.
+     */
     private static boolean takesAppends(final NodeStatus.Market row)
     {
         return row.isWell() || "PASSING".equals(row.state());
@@ -85,7 +90,7 @@ public record MarketView(
         {
             case COORDINATORS -> arbitrated;
             case OWNER -> "stops if " + owner;
-            // It is the heir's own file that counts.
+            // Automatic failover depends on the standby's own configuration, so prefer its report.
             case STANDBY -> (null == standbys ? row : standbys).failoverAfterNs() > 0 ? "stops if " + standby : "stops";
             default -> "stops";
         };
@@ -112,7 +117,7 @@ public record MarketView(
                 teller.getKey() + " still hears it");
         }
 
-        // A spare may not know who holds the market now.
+        // A spare may not know the market's current owner and standby.
         final List<String> possibleOwners =
             oldNodes.stream().filter((node) -> row.isSpare() || node.equals(owner) || node.equals(row.standby())).toList();
         if (!possibleOwners.isEmpty())
@@ -127,7 +132,10 @@ public record MarketView(
             "no appends: start " + owner + next);
     }
 
-    /** One of the nodes may be taking appends, so the advice must not be to promote another. */
+    /**
+     * Returns the view of a market that a node of an earlier version may own. That node may be accepting appends, so the advice
+     * must not be to promote another node.
+     */
     private static MarketView unreported(final String name, final String owner, final String standby, final List<String> oldNodes)
     {
         return new MarketView(name, owner, standby, "UNKNOWN", null, "", Verdict.AT_RISK,

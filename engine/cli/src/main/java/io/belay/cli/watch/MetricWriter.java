@@ -5,7 +5,10 @@ import java.util.StringJoiner;
 
 import io.belay.node.status.NodeTotals;
 
-/** Writes the text that Prometheus reads, or OpenMetrics. All samples of a family follow its head. */
+/**
+ * Writes metrics in the Prometheus text format or in OpenMetrics. All samples of a metric family must be written directly after
+ * the family's header.
+ */
 final class MetricWriter
 {
     private static final int NANO_DIGITS = 9;
@@ -19,7 +22,7 @@ final class MetricWriter
         this.isOpenMetrics = isOpenMetrics;
     }
 
-    /** Name and value by turns. */
+    /** Formats a label set from alternating label names and values. */
     static String labels(final String... pairs)
     {
         final StringJoiner labels = new StringJoiner(",");
@@ -31,7 +34,11 @@ final class MetricWriter
         return labels.toString();
     }
 
-    /** @param family a counter's ends with _total. */
+    /**
+     * Starts a metric family by writing its HELP and TYPE lines.
+     *
+     * @param family the metric name, which must end in {@code _total} for a counter.
+     */
     void begin(final String family, final String type, final String help)
     {
         name = family;
@@ -54,7 +61,11 @@ final class MetricWriter
         return 0 == ns ? "0" : BigDecimal.valueOf(ns, NANO_DIGITS).stripTrailingZeros().toPlainString();
     }
 
-    /** @param first place of the histogram among the totals. */
+    /**
+     * Writes the buckets, sum and count of a histogram.
+     *
+     * @param first the index in {@code totals} at which the histogram starts.
+     */
     void histogram(final String labels, final long[] totals, final int first)
     {
         for (int i = 0; i < NodeTotals.BUCKETS; i++)

@@ -21,12 +21,13 @@ import io.belay.node.status.ProductVersion;
 import io.belay.sbe.client.RefusalCode;
 
 /**
- * The metrics of a machine's nodes. Each {@link Figure} that is a number is one, named after it: so none is declared twice. A
- * node that is not alive has no figures, since old ones would hide that.
+ * Exports the metrics of a machine's nodes in Prometheus format. Each numeric or boolean {@link Figure} becomes a metric with a
+ * derived name, so no metric is declared twice. A node that is not running exports none of these, because stale values would hide
+ * the outage.
  */
 public final class Metrics
 {
-    /** Each is a label, and errors that differ by a number are distinct. */
+    /** Limits label cardinality: each error text is a label value, and texts that differ only in a number are distinct. */
     private static final int ERRORS_MAX = 10;
     private static final int ERROR_LENGTH_MAX = 200;
 
@@ -70,7 +71,7 @@ public final class Metrics
 
         status.markets().stream().filter((market) -> !"-".equals(market.role()))
             .forEach((market) -> markets.add(node.and("market", market.name(), market)));
-        // Readers without a name are called by their pid: of several in one process the one furthest behind counts.
+        // An unnamed reader is identified by its pid. If one process has several, export the one with the largest lag.
         final Map<String, NodeStatus.Reader> byName = new TreeMap<>();
         status.readers().forEach((reader) ->
             byName.merge(reader.name(), reader, (one, other) -> one.lagFrames() >= other.lagFrames() ? one : other));
@@ -83,7 +84,11 @@ public final class Metrics
         });
     }
 
-    /** @param isOpenMetrics else the text of Prometheus, version 0.0.4. */
+    /**
+     * Returns the response body for one scrape.
+     *
+     * @param isOpenMetrics true for OpenMetrics, false for version 0.0.4 of the Prometheus text format.
+     */
     public static String of(
         final List<MachineNodes.Seen> nodes,
         final Expectations expected,
@@ -106,7 +111,7 @@ public final class Metrics
         return metrics.out.end();
     }
 
-    /** After an upgrade, a node keeps its version until it is restarted. */
+    /** Writes the versions of the exporter and of each node. They can differ after an upgrade, until the node is restarted. */
     private void versions()
     {
         out.begin("belay_build_info", "gauge", "always 1: the label is the version of this exporter");
@@ -210,9 +215,9 @@ public final class Metrics
             NodeStatus.Market::isShortOfDisks);
         for (final MarketField field : MarketField.values())
         {
-            // A spare has no series for a market, so that figure would always be 0.
+            // A spare exports no series for the market, so this metric would always be 0.
             final Figure<NodeStatus.Market> figure = MarketField.SPARE == field ? null : Figure.of(field);
-            // A standby has zeros for what only an owner knows.
+            // A standby reports 0 for values that only the owner knows, so export those for owners only.
             final boolean isOwners = null != figure && figure.name().matches("w|.*Lag.*|ack.*|standby.*");
             figure("belay_market_", figure, isOwners ? owned : markets);
         }
@@ -231,7 +236,11 @@ public final class Metrics
             NodeStatus.Reader::reconnectCount);
     }
 
-    /** journal.forceP50Ns is journal_force_p50_seconds, errorCount errors_total, and standbyLag standby_lag_entries. */
+    /**
+     * Returns the Prometheus name of a metric, without its prefix. For example, {@code journal.forceP50Ns} becomes
+     * {@code journal_force_p50_seconds}, {@code errorCount} becomes {@code errors_total}, and {@code standbyLag} becomes
+     * {@code standby_lag_entries}.
+     */
     static String nameOf(final Figure<?> figure)
     {
         final String name = figure.name().replaceFirst("Count$", "s").replaceFirst("Ns$", "Seconds")
@@ -267,7 +276,11 @@ public final class Metrics
         number(name, help, list, (seen) -> isSo.test(seen) ? 1 : 0);
     }
 
-    /** @param value in nanoseconds where the name says a duration. */
+    /**
+     * Writes a metric family with one sample per list element.
+     *
+     * @param value returns the value of a sample, in nanoseconds if the metric's name denotes a duration.
+     */
     private <T> void number(final String name, final String help, final List<Labelled<T>> list, final ToLongFunction<T> value)
     {
         out.begin(name, name.endsWith("_total") ? "counter" : "gauge", help);

@@ -25,20 +25,26 @@ import org.agrona.CloseHelper;
 /**
  * Requests status reports from nodes. Not thread-safe.
  * <p>
- * Releases up to 77afd287 do not subscribe to these requests. To tell such a node from a dead one, the inquiry opens a probe: a
- * publication that carries no messages, on a stream to which every version subscribes.
+ * Releases up to 77afd287 do not subscribe to these requests. To distinguish such a node from a dead one, this client opens a
+ * probe: a publication that carries no messages, on a stream to which every version subscribes.
  */
 public final class NodeInquiry implements AutoCloseable
 {
     private static final long LOOK_NS = TimeUnit.MILLISECONDS.toNanos(2);
-    /** A node that still sends to an earlier asker at this port may answer before this one has joined the stream. */
+    /**
+     * The retry interval. A node that is still sending to an earlier client on this port may respond before this client has
+     * joined the stream, and that response is lost.
+     */
     private static final long REPEAT_NS = TimeUnit.MILLISECONDS.toNanos(300);
-    /** A probe is opened after this fraction of the timeout, by which time a current node has usually connected. */
+    /**
+     * A probe is opened after the timeout divided by this value, by which time a node of the current version has usually
+     * connected.
+     */
     private static final int PROBE_DELAY_DIVISOR = 8;
 
     private final AeronStreams streams;
     private final Map<String, Question> questions = new TreeMap<>();
-    /** By the local address at which they arrive. */
+    /** The response streams, keyed by the local address on which they listen. */
     private final Map<String, InboundStream> answers = new HashMap<>();
 
     private static final class Question
@@ -58,8 +64,10 @@ public final class NodeInquiry implements AutoCloseable
     }
 
     /**
-     * @param endpoints      by the names of the nodes.
-     * @param aeronDirectory of a media driver that seals as theirs do.
+     * Connects to the media driver.
+     *
+     * @param endpoints      the endpoint of each node, by node name.
+     * @param aeronDirectory the directory of a media driver whose link encryption matches that of the nodes.
      */
     public NodeInquiry(final Map<String, String> endpoints, final String aeronDirectory)
     {
@@ -68,12 +76,14 @@ public final class NodeInquiry implements AutoCloseable
     }
 
     /**
-     * @param timeoutNs to wait for those that do not answer.
-     * @return of those that have, by name.
+     * Requests a report from every node, and blocks until all have responded or the timeout expires.
+     *
+     * @param timeoutNs the maximum time to wait, in nanoseconds.
+     * @return the reports of the nodes that responded, by node name.
      */
     public Map<String, NodeReport> look(final long timeoutNs)
     {
-        poll(); // What has come too late is of another time.
+        poll(); // Discard late responses to the previous query, which are stale.
         questions.values().forEach(this::begin);
         final long startNs = System.nanoTime();
         while (System.nanoTime() - startNs < timeoutNs &&
@@ -96,7 +106,7 @@ public final class NodeInquiry implements AutoCloseable
         return reports;
     }
 
-    /** Returns whether the last {@link #look} reached the node, but found a version that cannot send a report. */
+    /** Returns whether the last {@link #look} reached the node, but found that it runs a version that cannot send a report. */
     public boolean isOldVersion(final String name)
     {
         return questions.get(name).isOldVersion;
@@ -111,7 +121,10 @@ public final class NodeInquiry implements AutoCloseable
         }
     }
 
-    /** Each look has its own probe, because a publication still counts as connected for seconds after its node has died. */
+    /**
+     * Evaluates and closes the probe. Each query uses a new one, because a publication remains connected for several seconds
+     * after its node has died.
+     */
     private static void endProbe(final Question question)
     {
         question.isOldVersion =
@@ -120,7 +133,7 @@ public final class NodeInquiry implements AutoCloseable
         question.probe = null;
     }
 
-    /** Returns the secrets that a node has told during the last look, or null. */
+    /** Returns the secrets that a node reported during the last query, or null if it reported none. */
     public AcceptedSecrets secrets(final String node)
     {
         final StatusRequest request = questions.get(node).request;
@@ -147,7 +160,7 @@ public final class NodeInquiry implements AutoCloseable
         }
         catch (final IOException | AeronException | IllegalArgumentException ignore)
         {
-            // There is no way to it now.
+            // The node cannot be resolved or reached at the moment. The next query tries again.
         }
     }
 

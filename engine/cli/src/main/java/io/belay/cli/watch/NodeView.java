@@ -7,22 +7,22 @@ import io.belay.node.NodeStatus;
 import io.belay.node.runtime.NodeReport;
 
 /**
- * A node of the configuration.
+ * The state of one configured node.
  *
- * @param name         of it.
- * @param endpoint     where it was asked.
- * @param report       null when it has not answered.
- * @param isOldVersion whether it is reachable, but runs a version that cannot send a report.
+ * @param name         the node's name.
+ * @param endpoint     the endpoint at which the node was queried.
+ * @param report       the node's report, or null if it did not respond.
+ * @param isOldVersion whether the node is reachable, but runs a version that cannot send a report.
  */
 public record NodeView(String name, String endpoint, NodeReport report, boolean isOldVersion)
 {
-    /** A node that has sent a report, or is unreachable. */
+    /** Creates the view of a node that either sent a report or is unreachable. */
     public NodeView(final String name, final String endpoint, final NodeReport report)
     {
         this(name, endpoint, report, false);
     }
 
-    /** UP, or what is wrong. */
+    /** Returns UP, or a status word that names the problem. */
     public String state()
     {
         if (null == report)
@@ -44,7 +44,10 @@ public record NodeView(String name, String endpoint, NodeReport report, boolean 
         return "UP".equals(state());
     }
 
-    /** What it shows of its markets, as long as that is of now. */
+    /**
+     * Returns the markets in the node's report, or an empty list if there is no current information: the node did not respond, is
+     * stalled or is starting.
+     */
     List<NodeStatus.Market> markets()
     {
         return null == report || report.isStalled() || 0 == report.value(NodeField.STARTED) ? List.of() : report.markets();

@@ -11,13 +11,16 @@ import io.belay.files.FilesFolder;
 import io.belay.files.pull.AnnouncementLog;
 import io.belay.files.pull.PullCount;
 
-/** The metrics of the puller of announced files on each node's machine. A puller that is not running has no counts. */
+/**
+ * Writes the metrics of the puller, which downloads published files to each node's machine. A puller that is not running exports
+ * only {@code belay_files_puller_up}.
+ */
 final class PullerMetrics
 {
     private static final String UP = "up";
 
     private final MetricWriter out;
-    /** The state of each puller, by its labels. */
+    /** The state of each puller, keyed by its metric labels. */
     private final Map<String, Map<String, Long>> states = new LinkedHashMap<>();
 
     private PullerMetrics(final MetricWriter out)
@@ -59,7 +62,7 @@ final class PullerMetrics
         }
         catch (final IOException ignore)
         {
-            // A state that cannot be read is reported as down.
+            // A puller whose state cannot be read is reported as down.
         }
 
         state.put(UP, state.isEmpty() ? 0L : 1L);

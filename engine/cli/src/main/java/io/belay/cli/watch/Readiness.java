@@ -9,11 +9,11 @@ import io.belay.node.MayGoAlone;
 import io.belay.node.NodeStatus;
 
 /**
- * Decides whether a node is ready, which means that its peer may be stopped now: the node runs, and holds every acknowledged
- * entry of its markets. Rolling updates and disruption budgets act on the result.
+ * Decides whether a node is ready, which means that its peer can safely be stopped: the node is running and has every
+ * acknowledged entry of its markets. Rolling updates and Kubernetes disruption budgets depend on the result.
  * <p>
- * Readiness is not the health of the cluster. An owner that runs alone is ready, so that its broken standby can be replaced, and
- * a missing minority of coordinators changes nothing.
+ * Readiness is not the same as cluster health. An owner that runs degraded (at W=1) is ready, so that its failed standby can be
+ * replaced. The loss of a minority of the coordinators does not affect readiness.
  */
 public final class Readiness
 {
@@ -59,7 +59,7 @@ public final class Readiness
             return Optional.of("cannot write its journal");
         }
 
-        // Every node has a market, so its table could not be read.
+        // Every node has at least one market, so an empty list means that the market table could not be read.
         return status.markets().isEmpty() ? Optional.of("shows no markets") : Optional.empty();
     }
 
@@ -100,12 +100,15 @@ public final class Readiness
             return unless(1 == configuredW, "has not heard from the owner of " + name + " whether it is a spare or the standby");
         }
 
-        // The owner names a standby in an epoch with W=2 only once that has all entries. From then on each commit needs it.
+        // The owner names a standby in an epoch with W=2 only after that standby has all entries. From then on, every commit
+        // requires the standby's acknowledgement.
         return unless(market.isWell() && 2 == market.w() && status.nodeName().equals(market.standby()),
             "may lack entries of " + name + " (" + market.state() + ", W=" + market.w() + ")");
     }
 
-    /** An owner at W=1 has its permission already. */
+    /**
+     * Returns whether a failover of the market needs the coordinators. An owner at W=1 already has the degraded-mode permission.
+     */
     private static boolean needsCoordinators(final NodeStatus.Market market)
     {
         return !"-".equals(market.role()) && 2 == market.w() && MayGoAlone.COORDINATORS == market.mayGoAlone();

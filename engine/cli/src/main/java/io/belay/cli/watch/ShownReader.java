@@ -17,30 +17,33 @@ import io.belay.node.SeenReaders;
 import io.belay.node.status.KeptForReaders;
 
 /**
- * A reader of any node of a machine, for those who know the media driver and no node's directory.
+ * The state of a reader of any node on a machine, for commands that know the media driver's directory but no node directory.
  *
- * @param reader     as its node's status has it; the bytes are those that all nodes of the machine keep for it.
- * @param node       that it reads or read last, by name.
- * @param isLagKnown false when that node shows nothing, or is another reader's copy.
- * @param places     where it stands, by the name of the market.
+ * @param reader     the reader's status, as its node would report it, except that the retained bytes are summed over all nodes on
+ *                   the machine.
+ * @param node       the name of the node that the reader reads from, or last read from.
+ * @param isLagKnown false if that node publishes no status, or if the source is another reader's journal.
+ * @param places     the reader's position in each market, sorted by market name.
  */
 public record ShownReader(NodeStatus.Reader reader, String node, boolean isLagKnown, List<Place> places)
 {
     /**
-     * Where a reader stands in one market.
+     * A reader's position in one market.
      *
-     * @param market    by name; by its id when no node here shows it.
-     * @param txid      of the last frame that it has taken.
-     * @param lagFrames committed ones behind that.
+     * @param market    the market's name, or its id if no node on this machine publishes the name.
+     * @param txid      the txid of the last frame that the reader has consumed.
+     * @param lagFrames the number of committed frames after that txid.
      */
     public record Place(String market, long txid, long lagFrames)
     {
     }
 
     /**
-     * @param aeronDirectory of a media driver.
-     * @return its readers by name, also those with a name that are gone.
-     * @throws IOException when the directory cannot be read.
+     * Lists the readers of a media driver.
+     *
+     * @param aeronDirectory the media driver's directory.
+     * @return the readers sorted by name, including named readers that are no longer running.
+     * @throws IOException if the directory cannot be read.
      */
     public static List<ShownReader> in(final String aeronDirectory) throws IOException
     {
@@ -55,14 +58,14 @@ public record ShownReader(NodeStatus.Reader reader, String node, boolean isLagKn
 
         if (!BelayDriver.isAliveIn(aeronDirectory))
         {
-            nodes.committedByNode.clear(); // The files of a driver that was killed show its nodes as they were.
+            nodes.committedByNode.clear(); // The files of a killed driver still contain the nodes' last state, which is stale.
         }
 
         return SeenReader.in(Path.of(aeronDirectory)).stream().map(nodes::show)
             .sorted(Comparator.comparing((shown) -> shown.reader.name())).toList();
     }
 
-    /** What the nodes of the machine show, taken together. */
+    /** The combined status that the machine's nodes publish. */
     private static final class Nodes
     {
         private final Map<Integer, String> names = new HashMap<>();

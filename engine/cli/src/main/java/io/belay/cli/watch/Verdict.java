@@ -2,23 +2,23 @@ package io.belay.cli.watch;
 
 import java.util.Locale;
 
-/** How a cluster is, or a part of it. A later one is worse. */
+/** The health of a cluster or of one of its parts. The constants are ordered from best to worst. */
 public enum Verdict
 {
-    /** As configured. */
+    /** Healthy: everything runs as configured. */
     WELL,
-    /** All markets take appends, but something is away that was to be there, or a backup is not healthy. */
+    /** Degraded: all markets accept appends, but a node, replica or coordinator is unavailable, or a backup is unhealthy. */
     AT_RISK,
-    /** A market takes no appends, or the coordinators decide nothing. */
+    /** Unavailable: a market does not accept appends, or the coordinators have no leader. */
     DOWN;
 
-    /** For people. */
+    /** Returns the status word for text output, such as {@code AT RISK}. */
     public String words()
     {
         return name().replace('_', ' ');
     }
 
-    /** For scripts. */
+    /** Returns the value for JSON output, such as {@code at-risk}. */
     public String word()
     {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');

@@ -41,7 +41,11 @@ final class AllowedHosts
         }
     }
 
-    /** @param header null if the request has none. Browsers always send one. */
+    /**
+     * Returns whether a request with the given Host header is accepted.
+     *
+     * @param header the header's value, or null if the request has none. Browsers always send one.
+     */
     boolean allows(final String header, final InetSocketAddress listening)
     {
         if (null == header)
@@ -55,11 +59,11 @@ final class AllowedHosts
             return true;
         }
 
-        // Probes and scrapes usually name an IP address, which cannot be rebound.
+        // Probes and scrapes usually use an IP address, which is not subject to DNS rebinding.
         return !listening.getAddress().isLoopbackAddress() && (names.isEmpty() || name.matches(IP_ADDRESS));
     }
 
-    /** Removes the port and a final dot. */
+    /** Normalises a host: converts it to lower case, and removes the port and a trailing dot. */
     private static String nameIn(final String host)
     {
         return host.strip().toLowerCase(Locale.ROOT).replaceFirst("\\.?(:\\d+)?$", "");

@@ -20,7 +20,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Serves one page about the cluster. */
+/** The {@code belay dashboard} command, which serves a web page with the state of the cluster. */
 @Command(
     name = "dashboard",
     header = "Serves one live page: nodes, markets, readers, files, events.",

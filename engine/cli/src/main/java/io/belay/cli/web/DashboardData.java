@@ -20,7 +20,10 @@ import io.belay.node.history.EventFile;
 import io.belay.support.text.JsonLine;
 import org.agrona.CloseHelper;
 
-/** What the dashboard shows, as JSON. Nothing is asked while nobody looks, and no more for several who do. */
+/**
+ * Supplies the dashboard's data as JSON. The cluster is polled only on request, and the result is cached briefly, so additional
+ * viewers cause no additional polls.
+ */
 final class DashboardData implements AutoCloseable
 {
     private static final long FRESH_NS = TimeUnit.MILLISECONDS.toNanos(500);
@@ -28,7 +31,7 @@ final class DashboardData implements AutoCloseable
 
     private final Settings settings;
     private final MachineNodes nodes;
-    /** Null where no node is configured: then those of this machine are shown alone. */
+    /** Null if the configuration defines no nodes. In that case only this machine's nodes are shown. */
     private final ClusterLook cluster;
     private String json;
     private long madeNs;

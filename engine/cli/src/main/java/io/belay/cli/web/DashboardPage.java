@@ -21,10 +21,13 @@ import io.belay.driver.PropertyFile;
 import io.belay.node.ConfigException;
 import org.apache.commons.codec.digest.DigestUtils;
 
-/** The dashboard as one file: markup, style, script, and any saved data. Without data it asks its server. */
+/**
+ * Builds the dashboard as a single HTML file that contains the markup, style, script and any saved data. Without saved data, the
+ * page polls its server.
+ */
 final class DashboardPage
 {
-    /** Of a saved file, the last so many are shown. */
+    /** Only this many of the last samples in a saved file are shown. */
     private static final int SAMPLES_MAX = 600;
     private static final int SAVED_BYTES_MAX = 128 << 20;
 
@@ -32,13 +35,18 @@ final class DashboardPage
     {
     }
 
-    /** @param samples JSON objects. */
+    /**
+     * Returns the HTML of the page.
+     *
+     * @param samples the JSON objects to embed; empty for a live page.
+     */
     static String of(final List<String> samples) throws IOException
     {
         final String script = resource("dashboard.js");
         final String hash = Base64.getEncoder().encodeToString(DigestUtils.sha256(script));
 
-        // Users' names come last, and cannot end the element that holds them.
+        // The data contains user-defined names. It is substituted last, so that it is not searched for placeholders, and '<' is
+        // escaped, so that it cannot close the script element.
         return resource("dashboard.html").replace("@STYLE@", resource("dashboard.css")).replace("@HASH@", hash)
             .replace("@SCRIPT@", script).replace("@DATA@", ("[" + String.join(",", samples) + "]").replace("<", "\\u003c"));
     }
@@ -51,7 +59,11 @@ final class DashboardPage
         }
     }
 
-    /** @throws ConfigException when the file is something else. */
+    /**
+     * Reads the status samples from a file of saved JSON output.
+     *
+     * @throws ConfigException if the file contains no status, or is too large.
+     */
     static List<String> samplesIn(final Path file) throws IOException
     {
         final Deque<String> samples = new ArrayDeque<>();
@@ -75,7 +87,7 @@ final class DashboardPage
         }
         catch (final JsonParseException | NoSuchElementException ignore)
         {
-            // A watch that was interrupted may end within a line.
+            // The output of an interrupted --watch may end in the middle of a line.
         }
 
         if (samples.isEmpty())

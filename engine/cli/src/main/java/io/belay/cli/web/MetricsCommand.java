@@ -26,7 +26,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Serves the metrics of this machine's nodes. */
+/** The {@code belay metrics} command: a Prometheus exporter, with liveness and readiness probes, for this machine's nodes. */
 @Command(
     name = "metrics",
     header = "Serves the figures of this machine's nodes to Prometheus.",

@@ -17,11 +17,11 @@ import java.util.concurrent.Executors;
 final class RequestThreads implements Executor, AutoCloseable
 {
     static final int REQUESTS_MAX = 64;
-    /** A response is abandoned when newer unfinished responses hold more than this. */
+    /** An unfinished response is abandoned when newer unfinished responses together exceed this many bytes. */
     static final long RESPONSE_BYTES_MAX = 32 << 20;
 
     private final ExecutorService threads = Executors.newCachedThreadPool();
-    /** The requests that may be disconnected, oldest first, with the length of each response. */
+    /** The threads of the requests that may be disconnected, oldest first, with the length of each response. */
     private final Map<Thread, Integer> waiting = new LinkedHashMap<>();
 
     @Override
@@ -54,7 +54,10 @@ final class RequestThreads implements Executor, AutoCloseable
         }
     }
 
-    /** Declares that the calling thread may wait for its client while it holds a response of the given length. */
+    /**
+     * Declares that the calling thread is about to wait for its client while buffering a response of the given length, and may be
+     * disconnected. Disconnects the oldest requests if a limit is exceeded.
+     */
     synchronized void allowDisconnect(final int responseBytes)
     {
         waiting.put(Thread.currentThread(), responseBytes);

@@ -24,13 +24,19 @@ import io.belay.transport.HostAddress;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 
-/** Answers GET and HEAD for a few paths, until the process is told to stop. It knows no users, and changes nothing. */
+/**
+ * A read-only HTTP server without authentication, which serves GET and HEAD requests for a few paths until the process is asked
+ * to stop.
+ */
 final class WebServer
 {
     static final String TEXT = "text/plain; charset=utf-8";
 
     private static final int BACKLOG = 256;
-    /** The JDK's server copies each write into a buffer that it keeps for the connection. */
+    /**
+     * The size of each write. The JDK's server copies each write into a buffer that it retains for the connection, so large
+     * writes would waste memory.
+     */
     private static final int WRITE_BYTES = 64 << 10;
     private static final long LOOK_NS = TimeUnit.MILLISECONDS.toNanos(200);
 
@@ -42,14 +48,14 @@ final class WebServer
     private final Map<String, Lock> locks = new TreeMap<>();
     private final RequestThreads threads = new RequestThreads();
 
-    /** Answers one path. */
+    /** Produces the response for one path. */
     @FunctionalInterface
     interface Page
     {
         Answer answer(String accepted) throws IOException;
     }
 
-    /** A response. */
+    /** An HTTP response. */
     static final class Answer
     {
         private final int code;
@@ -91,12 +97,14 @@ final class WebServer
     }
 
     /**
-     * @param path that the READY line names.
-     * @param stop of the caller, so that a signal waits for what that has to close.
+     * Starts the server, prints the READY line, and blocks until a stop is requested or the thread is interrupted.
+     *
+     * @param path the path of the URL in the READY line.
+     * @param stop the caller's stop signal. The caller owns it, so that shutdown waits until the caller has closed its resources.
      */
     void run(final String path, final Stop stop) throws IOException
     {
-        // Else a client that sends or reads nothing would keep a thread for ever.
+        // Without these timeouts, a client that neither sends nor reads would occupy a thread forever.
         System.getProperties().putIfAbsent("sun.net.httpserver.maxReqTime", "10");
         System.getProperties().putIfAbsent("sun.net.httpserver.maxRspTime", "30");
         System.getProperties().putIfAbsent("sun.net.httpserver.nodelay", "true");
@@ -145,7 +153,7 @@ final class WebServer
             exchange.getResponseHeaders().set("Content-Type", answer.type);
             exchange.getResponseHeaders().set("Cache-Control", "no-store");
             exchange.getResponseHeaders().set("X-Content-Type-Options", "nosniff");
-            // With its length, since chunks are of 4 KiB, and each wakes the client.
+            // Send the content length to avoid chunked encoding, whose 4 KiB chunks would each wake the client.
             exchange.sendResponseHeaders(answer.code, isHead ? -1 : answer.body.length);
             for (int offset = 0; !isHead && offset < answer.body.length; offset += WRITE_BYTES)
             {
