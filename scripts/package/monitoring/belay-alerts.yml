@@ -1,5 +1,6 @@
-# Alerts for Prometheus. "page" wakes somebody, "ticket" can wait for the morning. MONITORING.md says what to do for each.
-# Use one job for each cluster, and call the first one "belay". Nodes, markets and readers are identified by job and name.
+# Prometheus alerting rules. Severity "page" needs an immediate response; "ticket" can wait for working hours.
+# MONITORING.md describes the response to each alert.
+# Use one job per cluster, and name the first job "belay". Nodes, markets and readers are identified by job and name.
 groups:
   - name: belay-page
     rules:
@@ -9,9 +10,9 @@ groups:
         labels:
           severity: page
         annotations:
-          summary: "Node {{ $labels.node }} does not run, or waits for its media driver."
+          summary: "Node {{ $labels.node }} is not running, or is waiting for its media driver."
           runbook: "/usr/share/doc/belay/MONITORING.md, Alerts: BelayNodeDown"
-      # A node whose exporter cannot be scraped is left to BelayMetricsDown.
+      # If the node's exporter cannot be scraped, BelayMetricsDown fires instead.
       - alert: BelayNodeMissing
         expr: |-
           max by (job, node) (belay_expected_node)
@@ -23,7 +24,7 @@ groups:
         annotations:
           summary: "Node {{ $labels.node }} is configured, but no exporter reports it."
           runbook: "/usr/share/doc/belay/MONITORING.md, Alerts: BelayNodeMissing"
-      # The subquery follows a node from one instance to the next, as when its pod gets a new address.
+      # The subquery tracks a node across changes of its instance label, for example when its pod gets a new address.
       - alert: BelayNodeCrashLoop
         expr: changes((max by (job, node) (belay_node_start_time_seconds))[15m:15s]) >= 3
         for: 0s
@@ -38,7 +39,7 @@ groups:
         labels:
           severity: page
         annotations:
-          summary: "{{ $labels.instance }} does not answer: its machine or its belay metrics is down."
+          summary: "Cannot scrape {{ $labels.instance }}: the machine or its 'belay metrics' exporter is down."
           runbook: "/usr/share/doc/belay/MONITORING.md, Alerts: BelayMetricsDown"
       # A target that service discovery has dropped has no series, not even up == 0.
       - alert: BelayTargetsMissing
@@ -49,11 +50,12 @@ groups:
         labels:
           severity: page
         annotations:
-          summary: "Job {{ $labels.job }} has no targets: nothing of this cluster is monitored."
+          summary: "Job {{ $labels.job }} has no targets: this cluster is not monitored."
           runbook: "/usr/share/doc/belay/MONITORING.md, Alerts: BelayTargetsMissing"
-      # The best evidence for each market counts: its owner, else a standby that follows the owner, else a standby that has lost
-      # it. A stalled node's last report is no evidence. With no evidence the market is down, unless some node cannot be seen:
-      # then BelayMetricsDown or BelayNodeMissing fires instead.
+      # Each market is judged by the best available report: from its owner, else from a standby that follows the owner, else
+      # from a standby that has lost contact with the owner. A stalled node's last report does not show that a market is up.
+      # A market without any report is down, unless a node's metrics are unavailable: then BelayMetricsDown or
+      # BelayNodeMissing fires instead.
       - alert: BelayMarketsDown
         expr: |-
           count by (job) ((
@@ -71,7 +73,7 @@ groups:
         labels:
           severity: page
         annotations:
-          summary: "Markets that take no appends: {{ or $value `all` }}."
+          summary: "Markets not accepting appends: {{ or $value `all` }}."
           runbook: "/usr/share/doc/belay/MONITORING.md, Alerts: BelayMarketsDown"
       - alert: BelayMarketsOnOneDisk
         expr: sum by (job, instance, node) (belay_market_short_of_disks) > 0
@@ -79,7 +81,7 @@ groups:
         labels:
           severity: page
         annotations:
-          summary: "Markets that are on the disk of {{ $labels.node }} alone: {{ $value }}."
+          summary: "Markets running degraded (W=1) with their only replica on {{ $labels.node }}: {{ $value }}."
           runbook: "/usr/share/doc/belay/MONITORING.md, Alerts: BelayMarketsOnOneDisk"
       - alert: BelayNodeStalled
         expr: belay_node_stalled == 1
@@ -87,7 +89,7 @@ groups:
         labels:
           severity: page
         annotations:
-          summary: "Node {{ $labels.node }} stands still."
+          summary: "Node {{ $labels.node }} is stalled: one of its threads is making no progress."
           runbook: "/usr/share/doc/belay/MONITORING.md, Alerts: BelayNodeStalled"
       - alert: BelayDiskFull
         expr: belay_journal_waits_for_disk == 1 or belay_journal_failed == 1
@@ -95,7 +97,7 @@ groups:
         labels:
           severity: page
         annotations:
-          summary: "The journal of {{ $labels.node }} cannot write."
+          summary: "Node {{ $labels.node }} cannot write its journal: the disk is full or has failed."
           runbook: "/usr/share/doc/belay/MONITORING.md, Alerts: BelayDiskFull"
       - alert: BelayCoordinatorsSilent
         expr: max by (job) (belay_coordinators_silent) == 1
@@ -103,9 +105,9 @@ groups:
         labels:
           severity: page
         annotations:
-          summary: "No coordinator leads: no market survives the loss of a node."
+          summary: "The coordinators have no leader: markets that depend on them stop if a node fails."
           runbook: "/usr/share/doc/belay/MONITORING.md, Alerts: BelayCoordinatorsSilent"
-      # Either node's report counts. The range keeps the alert firing while a restarted process reports UNKNOWN.
+      # A report from either node is enough. The range keeps the alert firing while a restarted process reports UNKNOWN.
       - alert: BelayBackupBroken
         expr: |-
           count by (job) (max by (job, market) (max_over_time(belay_market_backup_info{state="BROKEN"}[5m])
@@ -124,11 +126,11 @@ groups:
         labels:
           severity: page
         annotations:
-          summary: "Markets with two histories in the cold tier: {{ $value }}."
+          summary: "Markets with diverged logs in the cold tier: {{ $value }}."
           runbook: "/usr/share/doc/belay/MONITORING.md, Alerts: BelayBackupConflict"
   - name: belay-ticket
     rules:
-      # One healthy process suffices for a market. The range keeps restarts of a failing process from resetting the delay.
+      # One healthy uploader per market is enough. The range prevents restarts of a failing uploader from resetting "for".
       - alert: BelayBackupOld
         expr: |-
           count by (job) (max by (job, market) (max_over_time(belay_market_backup_info{state=~"FAILING|OLD"}[3m]))
@@ -137,7 +139,7 @@ groups:
         labels:
           severity: ticket
         annotations:
-          summary: "Markets whose uploads to the cold tier fail or are late: {{ $value }}."
+          summary: "Markets whose uploads to the cold tier are failing or late: {{ $value }}."
           runbook: "/usr/share/doc/belay/MONITORING.md, Alerts: BelayBackupOld"
       - alert: BelayBackupUnknown
         expr: |-
@@ -147,7 +149,7 @@ groups:
         labels:
           severity: ticket
         annotations:
-          summary: "Markets whose recovery point no node knows: {{ $value }}."
+          summary: "Markets whose recovery point is unknown to all nodes: {{ $value }}."
           runbook: "/usr/share/doc/belay/MONITORING.md, Alerts: BelayBackupUnknown"
       - alert: BelayFailover
         expr: increase(belay_failovers_total[15m]) > 0
@@ -155,7 +157,7 @@ groups:
         labels:
           severity: ticket
         annotations:
-          summary: "Node {{ $labels.node }} has taken markets over from a silent owner."
+          summary: "Node {{ $labels.node }} has taken over markets from an unresponsive owner."
           runbook: "/usr/share/doc/belay/MONITORING.md, Alerts: BelayFailover"
       - alert: BelayCoordinatorAway
         expr: |-
@@ -165,7 +167,7 @@ groups:
         labels:
           severity: ticket
         annotations:
-          summary: "Coordinators that take no part: {{ $value }}."
+          summary: "Coordinators that are unreachable or behind: {{ $value }}."
           runbook: "/usr/share/doc/belay/MONITORING.md, Alerts: BelayCoordinatorAway"
       - alert: BelayDiskFillsUp
         expr: |-
@@ -199,7 +201,7 @@ groups:
         labels:
           severity: ticket
         annotations:
-          summary: "Syncs at {{ $labels.node }} take {{ $value | humanizeDuration }} (p99)."
+          summary: "The p99 fsync latency on {{ $labels.node }} is {{ $value | humanizeDuration }}."
           runbook: "/usr/share/doc/belay/MONITORING.md, Alerts: BelaySlowSyncs"
       - alert: BelayRefusals
         expr: rate(belay_refusals_total{code!~"NOT_OWNER|WINDOW_FULL|OUT_OF_TURN|CLOSING"}[5m]) > 0
@@ -209,8 +211,8 @@ groups:
         annotations:
           summary: "Node {{ $labels.node }} keeps refusing appends: {{ $labels.code }}."
           runbook: "/usr/share/doc/belay/MONITORING.md, Alerts: BelayRefusals"
-      # A reader that has moved leaves an old record on the first machine. One that was running when its exporter went down is
-      # left to BelayMetricsDown for an hour.
+      # A reader that has moved leaves a stale record on its previous machine. If a reader was running when its exporter went
+      # down, only BelayMetricsDown fires during the first hour.
       - alert: BelayReaderBehind
         expr: |-
           max by (job, reader) (belay_reader_lag_seconds > 60 and belay_reader_up == 1)
@@ -232,7 +234,7 @@ groups:
         labels:
           severity: ticket
         annotations:
-          summary: "The driver of {{ $labels.node }} refuses datagrams, or its secret file."
+          summary: "The media driver of {{ $labels.node }} is rejecting datagrams, or has rejected its secret file."
           runbook: "/usr/share/doc/belay/MONITORING.md, Alerts: BelayDatagramsRefused"
       - alert: BelayPlaintextAccepted
         expr: belay_link_takes_plain == 1 and (belay_link_secrets > 0 or belay_link_encryption_required == 1)
@@ -240,7 +242,7 @@ groups:
         labels:
           severity: ticket
         annotations:
-          summary: "The driver of {{ $labels.node }} accepts unencrypted datagrams although encryption is configured."
+          summary: "The media driver of {{ $labels.node }} accepts unencrypted datagrams although encryption is configured."
           runbook: "/usr/share/doc/belay/MONITORING.md, Alerts: BelayPlaintextAccepted"
       - alert: BelayErrors
         expr: increase(belay_errors_total[10m]) > 0
@@ -248,7 +250,7 @@ groups:
         labels:
           severity: ticket
         annotations:
-          summary: "Node {{ $labels.node }} keeps seeing errors."
+          summary: "Node {{ $labels.node }} keeps logging errors."
           runbook: "/usr/share/doc/belay/MONITORING.md, Alerts: BelayErrors"
       - alert: BelayDriverErrors
         expr: increase(belay_driver_errors_total[10m]) > 0
@@ -258,7 +260,7 @@ groups:
         annotations:
           summary: "The {{ $labels.driver }} media driver of {{ $labels.node }} keeps logging errors."
           runbook: "/usr/share/doc/belay/MONITORING.md, Alerts: BelayDriverErrors"
-      # Five failures in 15 minutes, each of which may be too short for its own alert.
+      # Fires after five failures in 15 minutes, each of which may be too short to trigger its own alert.
       - alert: BelayFlapping
         expr: |-
           label_replace(changes(up[15m]) >= 10 and on (job) max_over_time(belay_node_up[15m]), "what", "scrapes", "", "")
@@ -272,5 +274,5 @@ groups:
         labels:
           severity: ticket
         annotations:
-          summary: "Short repeated failures at {{ $labels.instance }}: {{ $labels.what }}."
+          summary: "Repeated brief failures on {{ $labels.instance }}: {{ $labels.what }}."
           runbook: "/usr/share/doc/belay/MONITORING.md, Alerts: BelayFlapping"

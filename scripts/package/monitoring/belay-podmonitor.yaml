@@ -1,5 +1,5 @@
-# For the Prometheus Operator: scrapes the pods of ../kubernetes, ready or not, under the job name that the alerts expect.
-# Add the labels that the podMonitorSelector of your Prometheus requires. Give each further cluster its own job name.
+# For the Prometheus Operator: scrapes the pods defined in ../kubernetes, ready or not, under the job name that the alerts expect.
+# Add the labels that the podMonitorSelector of your Prometheus requires. Give each additional cluster its own job name.
 apiVersion: monitoring.coreos.com/v1
 kind: PodMonitor
 metadata:

@@ -1,4 +1,5 @@
-# A whole configuration for a look: prometheus --config.file=prometheus.yml. For your own, take the job and the rules.
+# A complete configuration for trying out the metrics and alerts: prometheus --config.file=prometheus.yml.
+# For an existing Prometheus, copy the scrape job and the rule file into its configuration.
 global:
   scrape_interval: 5s
   evaluation_interval: 5s
@@ -7,4 +8,4 @@ rule_files:
 scrape_configs:
   - job_name: belay
     static_configs:
-      - targets: ["localhost:9464"] # One for each machine.
+      - targets: ["localhost:9464"] # One target per machine.

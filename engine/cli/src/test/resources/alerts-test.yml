@@ -4,7 +4,7 @@ rule_files:
   - ../../../../../scripts/package/monitoring/belay-alerts.yml
 evaluation_interval: 1m
 tests:
-  # Alpha dies after a minute. Its standby takes ETH over, and may not take BTC.
+  # Alpha dies after a minute. Its standby takes over ETH, but is not permitted to take over BTC.
   - interval: 15s
     input_series:
       - { series: 'up{job="belay",instance="a"}', values: 1x25 }
@@ -37,9 +37,9 @@ tests:
         exp_alerts:
           - exp_labels: { job: belay, severity: page }
             exp_annotations:
-              summary: "Markets that take no appends: 1."
+              summary: "Markets not accepting appends: 1."
               runbook: "/usr/share/doc/belay/MONITORING.md, Alerts: BelayMarketsDown"
-  # No node is left to speak of markets.
+  # No node is left to report on the markets.
   - interval: 15s
     input_series:
       - { series: 'up{job="belay",instance="a"}', values: 1x25 }
@@ -51,9 +51,9 @@ tests:
         exp_alerts:
           - exp_labels: { job: belay, severity: page }
             exp_annotations:
-              summary: "Markets that take no appends: all."
+              summary: "Markets not accepting appends: all."
               runbook: "/usr/share/doc/belay/MONITORING.md, Alerts: BelayMarketsDown"
-  # Backups: one healthy process suffices, whatever the other one lacks.
+  # Backups: one healthy uploader is enough, whatever the state of the other.
   - interval: 1m
     input_series:
       - { series: 'belay_market_backup_info{job="belay",node="alpha",market="BTC",state="OK"}', values: 1x20 }
@@ -63,7 +63,7 @@ tests:
     promql_expr_test:
       - expr: count by (alertname) (ALERTS{alertname=~"BelayBackup.*",alertstate="firing"})
         eval_time: 10m
-  # A healthy process hides no corruption and no conflict that the other one has found.
+  # A healthy uploader does not hide corruption or a conflict that the other has found.
   - interval: 1m
     input_series:
       - { series: 'belay_market_backup_info{job="belay",node="alpha",market="BTC",state="OK"}', values: 1x20 }
@@ -76,7 +76,7 @@ tests:
         exp_samples:
           - { labels: '{alertname="BelayBackupBroken"}', value: 1 }
           - { labels: '{alertname="BelayBackupConflict"}', value: 1 }
-  # A healthy market hides no other market, and a restart of a few minutes raises nothing.
+  # A healthy market does not hide another market, and a restart of a few minutes fires no alert.
   - interval: 1m
     input_series:
       - { series: 'belay_market_backup_info{job="belay",node="alpha",market="BTC",state="OK"}', values: 1x20 }

@@ -1,14 +1,19 @@
 
 'use strict';
 
-// What users have named reaches the page as text nodes only: nothing here parses markup.
+// User-defined names are inserted only as text nodes. This script never parses markup.
 
 const POINTS_MAX = 600;
 const ROWS_MAX = 100;
 const SVG = 'http://www.w3.org/2000/svg';
 
-const history = []; // Of each look: its time, and rate and p99 by market.
+const history = []; // One element per sample: its time, and the rate and p99 latency of each market.
 let shown = null;
+
+// Explanations of the status words and JSON values that the server sends.
+const HEALTH_MEANINGS = { 'well': 'healthy', 'at-risk': 'degraded', 'down': 'unavailable' };
+const COORDINATOR_ROLES = { LEADS: 'leader', THERE: 'follower', BEHIND: 'not following', AWAY: 'unreachable' };
+const DOWNLOAD_STATES = { 'no puller runs': 'puller not running', 'all here': 'all downloaded', 'cannot be seen': 'unknown' };
 
 const $ = (selector) => document.querySelector(selector);
 
@@ -51,7 +56,7 @@ function combinedBackup(statuses, name) {
   return all.some(isUnrestorable) ? all.at(-1) : all[0];
 }
 
-// A node's own status in the form of a cluster's.
+// Converts the output of 'belay status' to the structure of 'belay cluster status'.
 function clusterOf(statuses) {
   const nodes = statuses.map((node) => ({
     ...node,
@@ -63,13 +68,13 @@ function clusterOf(statuses) {
   const markets = new Map();
   for (const node of statuses) {
     for (const market of node.markets.filter((each) => each.role === 'owner' || !markets.has(each.market))) {
-      const isWell = ['LIVE', 'FOLLOWING', 'PASSING'].includes(market.state) || market.role === '-';
+      const isHealthy = ['LIVE', 'FOLLOWING', 'PASSING'].includes(market.state) || market.role === '-';
       markets.set(market.market, {
         ...market,
         backup: combinedBackup(statuses, market.market),
         owner: market.role === 'owner' ? node.node : null,
         standby: market.role === 'standby' ? node.node : null,
-        verdict: !node.alive || !isWell ? 'down' : market.role === 'owner' && market.w === 1 ? 'at-risk' : 'well',
+        verdict: !node.alive || !isHealthy ? 'down' : market.role === 'owner' && market.w === 1 ? 'at-risk' : 'well',
       });
     }
   }
@@ -80,14 +85,14 @@ function clusterOf(statuses) {
   }
   return {
     verdict: ['down', 'at-risk', 'well'].find((verdict) => verdicts.includes(verdict)) ?? 'down',
-    reasons: [nodes.length ? 'Only what ' + nodes.map((node) => node.node).join(' and ') + ' can see.' : 'No node was found.',
+    reasons: [nodes.length ? 'Based only on the status of ' + nodes.map((node) => node.node).join(' and ') + '.' : 'No node was found.',
       ...badBackups ? [`Markets whose backup is not OK: ${badBackups}.`] : []],
     nodes, coordinators: [], markets: [...markets.values()],
   };
 }
 
-// Takes what the server answers, a saved 'cluster status', or a saved 'status'.
-function take(sample) {
+// Adds a sample: a response from the server, or the saved output of 'belay cluster status' or 'belay status'.
+function addSample(sample) {
   const last = history.at(-1);
   const statuses = sample.statuses ?? (sample.node ? [sample] : []);
   const cluster = sample.cluster ?? (sample.verdict ? sample : clusterOf(statuses));
@@ -111,7 +116,7 @@ function take(sample) {
   shown = { cluster, statuses, dated, files: sample.files, events: sample.events };
 }
 
-// From 0 to the highest value, with gaps where none is known.
+// Draws a line chart that is scaled from 0 to the maximum value, with gaps where the value is unknown.
 function curve(valueOf) {
   const values = history.map(valueOf);
   const top = Math.max(1, ...values.filter(Number.isFinite));
@@ -134,11 +139,11 @@ function chart(selector, valueOf, format) {
   const { svg, top, span } = curve(valueOf);
   $(selector + ' > div').replaceChildren(
     element('div', 'now', format(valueOf(history.at(-1)))),
-    element('div', 'scale', top > 1 ? 'highest ' + format(top) : '\u00a0'), svg,
-    element('div', 'scale', element('span', '', history.length > 1 ? time(span * 1e6) + ' before' : ''), element('span', '', 'last look')));
+    element('div', 'scale', top > 1 ? 'max ' + format(top) : '\u00a0'), svg,
+    element('div', 'scale', element('span', '', history.length > 1 ? time(span * 1e6) + ' earlier' : ''), element('span', '', 'latest')));
 }
 
-// A column is its heading, its cell, and its class.
+// Fills a section's table. Each column is an array: [heading, function that returns the cell's content, CSS class].
 function table(section, rows, none, columns) {
   const cell = (row, [heading, valueOf, className]) => {
     const made = element('td', className ?? '', valueOf(row) ?? '-');
@@ -152,9 +157,9 @@ function table(section, rows, none, columns) {
   $(section + ' > p').textContent = !rows.length ? none : rows.length > ROWS_MAX ? `And ${rows.length - ROWS_MAX} more.` : '';
 }
 
-function card(name, state, verdict, figures) {
+function card(name, state, verdict, metrics) {
   return element('article', '', element('h3', '', element('span', '', name), element('span', verdict, state)),
-    element('dl', '', ...figures.filter(([, value]) => value !== undefined)
+    element('dl', '', ...metrics.filter(([, value]) => value !== undefined)
       .flatMap(([label, value]) => [element('dt', '', label), element('dd', '', value)])));
 }
 
@@ -163,17 +168,17 @@ function drawNodes({ cluster, dated }) {
   const cards = cluster.nodes.map((node) => card(node.node, node.state, verdicts[node.state] ?? 'down', [
     ['endpoint', node.endpoint],
     ...node.owns === undefined ? [] : [
-      ['runs for', dated && node.state === 'UP' ? time((dated - node.startMs) * 1e6) : undefined],
-      ['owns markets', node.owns], ['clients', node.clients],
-      ['acks p50, p99', time(node.ackP50Ns) + ', ' + time(node.ackP99Ns)], ['syncs p99', time(node.forceP99Ns)],
+      ['uptime', dated && node.state === 'UP' ? time((dated - node.startMs) * 1e6) : undefined],
+      ['markets owned', node.owns], ['clients', node.clients],
+      ['ack p50, p99', time(node.ackP50Ns) + ', ' + time(node.ackP99Ns)], ['fsync p99', time(node.forceP99Ns)],
       ['errors', node.errorCount]],
   ]));
   if (cluster.coordinators.length) {
-    const there = cluster.coordinators.filter((each) => ['LEADS', 'THERE'].includes(each.state)).length;
-    cards.push(card('Coordinators', `${there} of ${cluster.coordinators.length}`,
+    const participating = cluster.coordinators.filter((each) => ['LEADS', 'THERE'].includes(each.state)).length;
+    cards.push(card('Coordinators', `${participating} of ${cluster.coordinators.length}`,
       !cluster.coordinators.some((each) => each.state === 'LEADS') ? 'down' :
-        there < cluster.coordinators.length ? 'at-risk' : 'well',
-      cluster.coordinators.map((each) => [each.coordinator, each.state])));
+        participating < cluster.coordinators.length ? 'at-risk' : 'well',
+      cluster.coordinators.map((each) => [each.coordinator, `${each.state} (${COORDINATOR_ROLES[each.state] ?? 'unknown'})`])));
   }
   $('#nodes .cards').replaceChildren(...cards);
 }
@@ -181,7 +186,7 @@ function drawNodes({ cluster, dated }) {
 function drawMarkets({ cluster }) {
   const wanted = $('#filter').value.toLowerCase();
   const rank = (market) => ['down', 'at-risk', 'well'].indexOf(market.verdict);
-  const rateOf = (look, market) => look.markets.get(market.market)?.rate;
+  const rateOf = (sample, market) => sample.markets.get(market.market)?.rate;
   table('#markets', cluster.markets.filter((market) => market.market.toLowerCase().includes(wanted))
     .sort((one, other) => rank(one) - rank(other)), 'None.', [
     ['market', (market) => market.market],
@@ -191,7 +196,7 @@ function drawMarkets({ cluster }) {
     ['lag', (market) => market.standbyLag, 'number'], ['ack p99', (market) => time(market.ackP99Ns), 'number'],
     ['txid', (market) => market.committedTxid, 'number'],
     ['frames/s', (market) => count(rateOf(history.at(-1), market)), 'number'],
-    ['over time', (market) => history.length > 1 ? curve((look) => rateOf(look, market)).svg : ''],
+    ['history', (market) => history.length > 1 ? curve((sample) => rateOf(sample, market)).svg : ''],
   ]);
 }
 
@@ -218,7 +223,7 @@ function drawMachine({ statuses, files, events }) {
     ['reader', (reader) => reader.reader], ['node', (reader) => reader.node],
     ['state', (reader) => element('span', reader.state === 'live' ? 'well' : 'at-risk', reader.state)],
     ['lag', (reader) => count(reader.lagFrames), 'number'], ['behind for', (reader) => time(reader.lagNs), 'number'],
-    ['frames/s', (reader) => count(reader.framesPerSecond), 'number'], ['kept', (reader) => bytes(reader.keptBytes), 'number'],
+    ['frames/s', (reader) => count(reader.framesPerSecond), 'number'], ['retained', (reader) => bytes(reader.keptBytes), 'number'],
     ['error', (reader) => reader.error ?? '', 'wide'],
   ]);
   table('#files', statuses.map((node) => ({ ...node, ...files?.find((each) => each.node === node.node) })), 'None.', [
@@ -226,33 +231,35 @@ function drawMachine({ statuses, files, events }) {
     ['disk free', (node) => node.diskBytes ? `${bytes(node.freeBytes)} of ${bytes(node.diskBytes)}` : null, 'number'],
     ['markets with a snapshot', (node) => node.markets.length ? `${snapshots(node).length} of ${node.markets.length}` : null, 'number'],
     ['newest snapshots', (node) => bytes(snapshots(node).reduce((sum, market) => sum + market.snapshotBytes, 0)), 'number'],
-    ['announced files', (node) => node.announced],
+    ['published files', (node) => DOWNLOAD_STATES[node.announced] ?? node.announced],
   ]);
   table('#events', [...events ?? []].reverse(), 'None.', [
-    ['UTC', (event) => clock(Date.parse(event.time)), 'short'], ['node', (event) => event.node, 'short'],
+    ['time, UTC', (event) => clock(Date.parse(event.time)), 'short'], ['node', (event) => event.node, 'short'],
     ['event', (event) => event.kind, 'short'], ['duration', (event) => time(event.durationNs), 'number'],
-    ['what', (event) => (event.markets.length > 4 ? event.markets.length + ' markets' : event.markets.join(', ')) +
+    ['description', (event) => (event.markets.length > 4 ? event.markets.length + ' markets' : event.markets.join(', ')) +
       (event.markets.length ? ': ' : '') + event.what + (event.cause ? '; ' + event.cause : ''), 'wide'],
   ]);
   table('#errors', ofAll('errors').sort((one, other) => other.lastMs - one.lastMs), 'None.', [
-    ['last, UTC', (error) => clock(error.lastMs), 'short'], ['node', (error) => error.node, 'short'],
-    ['times', (error) => error.count, 'number'], ['error', (error) => error.text, 'wide'],
+    ['last seen, UTC', (error) => clock(error.lastMs), 'short'], ['node', (error) => error.node, 'short'],
+    ['count', (error) => error.count, 'number'], ['error', (error) => error.text, 'wide'],
   ]);
 }
 
-function showVerdict(className, words) {
+function showVerdict(className, text, meaning) {
   $('#verdict').className = className;
-  $('#verdict').textContent = words;
-  document.title = 'Belay: ' + words;
+  $('#verdict').textContent = text;
+  $('#meaning').textContent = meaning;
+  document.title = 'Belay: ' + text;
 }
 
 function draw(isSaved) {
-  showVerdict(shown.cluster.verdict, shown.cluster.verdict.replace('-', ' ').toUpperCase());
+  showVerdict(shown.cluster.verdict, shown.cluster.verdict.replace('-', ' ').toUpperCase(),
+    HEALTH_MEANINGS[shown.cluster.verdict] ?? '');
   $('#time').textContent = (isSaved ? 'saved ' : '') + (shown.dated ? clock(shown.dated) + ' UTC' : '');
   $('#reasons').replaceChildren(...shown.cluster.reasons.map((reason) => element('li', '', reason)));
   $('#charts').hidden = isSaved && history.length < 2;
-  chart('#rate', (look) => look.rate, count);
-  chart('#latency', (look) => look.p99, time);
+  chart('#rate', (sample) => sample.rate, count);
+  chart('#latency', (sample) => sample.p99, time);
   drawNodes(shown);
   drawMarkets(shown);
   drawBackups(shown);
@@ -261,13 +268,13 @@ function draw(isSaved) {
 
 async function follow() {
   try {
-    const answer = await fetch('data.json', { signal: AbortSignal.timeout(8000) });
-    take(await answer.json());
+    const response = await fetch('data.json', { signal: AbortSignal.timeout(8000) });
+    addSample(await response.json());
     draw(false);
     document.body.className = '';
   } catch {
-    // What stands there is old, and must not look well.
-    showVerdict('down', 'NO CONNECTION');
+    // The displayed data is stale, and must not appear healthy.
+    showVerdict('down', 'NO CONNECTION', 'the data below is stale');
     document.body.className = 'stale';
   }
   setTimeout(follow, 1000);
@@ -276,7 +283,7 @@ async function follow() {
 $('#filter').addEventListener('input', () => shown && [drawMarkets, drawBackups].forEach((drawPart) => drawPart(shown)));
 const saved = JSON.parse($('#saved').textContent);
 if (saved.length) {
-  saved.forEach(take);
+  saved.forEach(addSample);
   draw(true);
 } else {
   follow();
