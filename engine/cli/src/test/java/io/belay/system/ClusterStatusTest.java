@@ -90,7 +90,7 @@ class ClusterStatusTest
             {
                 watch.awaitLine("WELL");
                 alpha.kill();
-                watch.awaitLine("- BTC-USD: on one disk, that of beta");
+                watch.awaitLine("- BTC-USD: running degraded (W=1) on beta");
                 assertTrue(watch.output().contains("NO ANSWER"), watch::output);
             }
         }
@@ -150,7 +150,7 @@ class ClusterStatusTest
         beta.crash();
         Await.until("they stop", () -> 4 == status().code(), this::status);
         final String down = status().out();
-        assertTrue(down.contains("- 300 markets: no appends until beta holds all"), down);
+        assertTrue(down.contains("- 300 markets: not accepting appends until beta has caught up"), down);
         assertEquals(List.of(), (all + down).lines().filter((line) -> line.length() > 80).toList());
     }
 }

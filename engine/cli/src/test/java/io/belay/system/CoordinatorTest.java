@@ -72,7 +72,7 @@ class CoordinatorTest
         assertRefusal(2, "'belay.coordination.members' is not set", "coordinator");
         final String members = "c1@127.0.0.1:9100";
         assertRefusal(2, "'c1' is a coordinator", "cluster", "remove", "c1", "--members", members);
-        assertRefusal(2, "no node 'gone' is configured here: give its id", "cluster", "remove", "gone", "--members", members);
+        assertRefusal(2, "no node 'gone' is configured here: specify its id", "cluster", "remove", "gone", "--members", members);
         assertRefusal(2, "no node '65535'", "cluster", "remove", "65535", "--members", members);
         final Path file = Files.writeString(directory.resolve("group.properties"), """
             belay.node = alpha
@@ -118,7 +118,7 @@ class CoordinatorTest
         running.remove().close();
         Await.until("the others go on", () -> 1 == cluster("members", file).code(), () -> cluster("members", file));
         assertTrue(cluster("status", file).out().contains(
-            "the others decide. AWAY: " + members.all().get(0).name() + ". With one more lost nobody decides"));
+            "the coordinators have a quorum. AWAY: " + members.all().get(0).name() + ". One more failure loses the quorum"));
         assertRefusal(2, "belay.coordination.member", "cluster", "members", "--self", "--config", file.toString());
         assertEquals(1, probe(file, "c1").code(), "a coordinator that is away is not ready");
         Await.until("the others are ready", () -> 0 == probe(file, "c2").code(), () -> probe(file, "c2"));
@@ -127,7 +127,7 @@ class CoordinatorTest
         Await.until("nobody decides", () -> 4 == cluster("members", file).code(), () -> cluster("members", file));
         final CommandRun one = cluster("members", file);
         assertEquals(1, one.out().lines().filter((line) -> line.endsWith("THERE")).count(), one::out);
-        assertTrue(one.out().contains("no leader answers"), one::out);
+        assertTrue(one.out().contains("\nno leader: "), one::out);
     }
 
     private CommandRun probe(final Path file, final String member)

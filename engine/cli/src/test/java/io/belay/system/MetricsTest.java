@@ -123,7 +123,7 @@ class MetricsTest
         final CommandRun other =
             CommandRun.of("dashboard", "--from", Files.writeString(directory.resolve("a"), "a,b").toString());
         assertEquals(2, other.code());
-        assertTrue(other.err().contains("holds no status"), other::err);
+        assertTrue(other.err().contains("contains no status"), other::err);
 
         final URI uri = serve("metrics", "--aeron-dir", directory.toString());
         assertEquals(503, get(uri.resolve("/healthz"), "*/*").statusCode());

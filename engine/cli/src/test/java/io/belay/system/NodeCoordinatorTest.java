@@ -221,11 +221,11 @@ class NodeCoordinatorTest
         assertEquals(4, last.code(), last::toString);
         assertTrue(last.out().endsWith("""
             beta         none: alpha is away
-            as c3 knows it by itself, for nobody decides now
+            local state of c3, which may be stale because there is no leader
             """), last::out);
         final CommandRun files = show(cluster, "files");
         assertEquals(4, files.code(), files::toString);
-        assertTrue(files.out().endsWith("as c3 knows it by itself, for nobody decides now\n"), files::out);
+        assertTrue(files.out().endsWith("local state of c3, which may be stale because there is no leader\n"), files::out);
     }
 
     @Test

@@ -392,14 +392,15 @@ class NodeStatusTest
         show("BTC-USD", MarketField.OWNER_NODE, 2);
         show("BTC-USD", MarketField.STANDBY_NODE, ALPHA);
         show("BTC-USD", MarketField.ALONE, Alone.OWNER.value());
-        assertRow("start node beta: this one may not go on alone", status());
+        assertRow("start node beta: this node is not permitted to run the market at W=1", status());
 
         show("BTC-USD", MarketField.ALONE, Alone.STANDBY.value());
-        assertRow("start node beta, or go on here: 'belay promote --node alpha --market BTC-USD'", status());
+        assertRow("start node beta, or take over on this node: 'belay promote --node alpha --market BTC-USD'", status());
         show("BTC-USD", MarketField.FAILOVER_AFTER_NS, 500_000_000);
-        assertRow("standby goes on here by itself after 500ms of silence", status());
+        assertRow("standby this node takes over automatically once the owner has been unresponsive for 500ms", status());
         show("BTC-USD", MarketField.ALONE, Alone.ARBITER.value());
-        assertRow("goes on here by itself after 500ms of silence, when the coordinators let it", status());
+        assertRow("this node takes over automatically once the owner has been unresponsive for 500ms, if the coordinators " +
+            "permit it", status());
     }
 
     @Test
@@ -412,19 +413,20 @@ class NodeStatusTest
         coordinator.setRelease(SeenCoordinators.SILENT);
         final CommandRun silent = status();
         assertEquals(1, silent.code(), silent::toString);
-        assertTrue(silent.out().contains("coordinators c1, c2: NO LEADER ANSWERS. No other market can go on alone"), silent::out);
+        assertTrue(silent.out().contains("coordinators c1, c2: NO LEADER ANSWERS. No further market can switch to W=1"),
+            silent::out);
 
         coordinator.setRelease(2);
         final CommandRun led = status();
         assertEquals(0, led.code(), led::toString);
-        assertTrue(led.out().contains("coordinators c1, c2: c2 leads\n"), led::out);
+        assertTrue(led.out().contains("coordinators c1, c2: c2 is the leader\n"), led::out);
         assertTrue(status("--format", "json").out().contains(
             "\"coordinators\":{\"names\":[\"c1\",\"c2\"],\"leader\":\"c2\",\"silent\":false,\"away\":[]}"));
 
         counters.node(NodeField.COORDINATORS_AWAY).setRelease(1);
         final CommandRun reduced = status();
         assertEquals(1, reduced.code(), reduced::toString);
-        assertTrue(reduced.out().contains("c2 leads. AWAY: c1. With one more lost nobody decides"), reduced::out);
+        assertTrue(reduced.out().contains("c2 is the leader. AWAY: c1. One more failure loses the quorum"), reduced::out);
         assertTrue(status("--format", "json").out().contains("\"silent\":false,\"away\":[\"c1\"]}"));
     }
 
@@ -438,7 +440,7 @@ class NodeStatusTest
 
         final CommandRun status = CommandRun.of("status", directory.toString());
         assertEquals(4, status.code(), status::toString);
-        assertTrue(status.out().contains(" LIVE ") && status.out().contains("  as it was last seen\n"), status::toString);
+        assertTrue(status.out().contains(" LIVE ") && status.out().contains("  last known state\n"), status::toString);
     }
 
     @Test

@@ -312,7 +312,7 @@ class ProcessTest
         Await.until("the driver misses it", () -> !NodeStatus.read(cluster.directoryOf(ALPHA)).alive());
         final CommandRun status = CommandRun.of("status", cluster.directoryOf(ALPHA).toString());
         assertEquals(4, status.code(), status::toString);
-        assertTrue(status.out().contains("STALLED: not run for "), status::toString);
+        assertTrue(status.out().contains("STALLED: no progress for "), status::toString);
         node.signal("CONT");
         node.awaitLines("READY", 2);
         assertTrue(Pattern.compile("belay: this process was paused for \\d+ s, .*; the node restarts automatically")

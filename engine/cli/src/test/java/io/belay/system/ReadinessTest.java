@@ -98,7 +98,7 @@ class ReadinessTest
             assertEquals(1, status(alpha).code(), "the cluster is not healthy");
         }
 
-        awaitProblem(alpha, "reaches no majority of the coordinators");
+        awaitProblem(alpha, "cannot reach a majority of the coordinators");
     }
 
     @Test

@@ -28,7 +28,7 @@ class ReplacedNodeTest extends ArbitratedPair
     @Test
     void shouldKnowWhoseDisksHaveASnapshotWhenBothNodesAreGone() throws IOException
     {
-        assertTrue(files().out().contains("no node has told of a snapshot"), () -> files().toString());
+        assertTrue(files().out().contains("no node has reported a snapshot"), () -> files().toString());
         final Path state = Files.writeString(directory.resolve("state"), "all that is known");
         final CommandRun stored = CommandRun.of("snapshot", state.toString(), "--aeron-dir", cluster.aeronDirectory(),
             "--node", ALPHA, "--market", BTC, "--txid", "1");
@@ -40,7 +40,7 @@ class ReplacedNodeTest extends ArbitratedPair
         final List<String> lines = files().out().lines().toList();
         assertEquals(3, lines.size(), lines::toString);
         assertTrue(lines.get(1).matches("BTC-USD +1 +17 +[0-9a-f]{16} +alpha, beta *"), lines::toString);
-        assertEquals("as each node has told last: one that is away may have lost its disk since", lines.get(2));
+        assertEquals("based on each node's last report: a node that is down may have lost its disk since", lines.get(2));
 
         coordinator.close();
         assertEquals(4, files().code());
@@ -57,7 +57,7 @@ class ReplacedNodeTest extends ArbitratedPair
         alpha.awaitOwner(BTC, 1);
         final CommandRun refused = group("remove", "2");
         assertEquals(1, refused.code(), refused::toString);
-        assertTrue(refused.out().startsWith("beta keeps BTC-USD, so nothing was done"), refused::out);
+        assertTrue(refused.out().startsWith("beta was not removed, because it is still a replica of BTC-USD:"), refused::out);
         assertTrue(group("keepers").out().endsWith("alpha        none: beta is away\n"), () -> group("keepers").out());
 
         cluster.start(GAMMA);
@@ -66,9 +66,9 @@ class ReplacedNodeTest extends ArbitratedPair
         Await.until("the group knows", () -> group("keepers").out().endsWith("alpha        gamma\n"),
             () -> group("keepers").out());
         assertTrue(files().out().contains("beta"), () -> files().out());
-        assertEquals("the coordinators have forgotten beta, until it tells them of a snapshot again\n",
+        assertEquals("the coordinators have removed beta; it will reappear if it reports a snapshot again\n",
             group("remove", BETA).out());
-        assertEquals("the coordinators know nothing of 99\n", group("remove", "99").out());
+        assertEquals("the coordinators have no record of 99\n", group("remove", "99").out());
         assertFalse(files().out().contains("beta"), () -> files().out());
 
         coordinator.close();

@@ -141,7 +141,7 @@ class SealedNodesTest
         final RunningNode beta = machines.start(BETA);
         awaitStatus(alpha, "datagrams are refused that are sealed with another secret");
         awaitStatus(beta, "datagrams are refused that are sealed with another secret");
-        assertTrue(status(alpha).contains("links sealed with " + idOf(ALPHA) + "  refused: plain 0  foreign "), status(alpha));
+        assertTrue(status(alpha).contains("links encrypted with " + idOf(ALPHA) + "  refused: plain 0  foreign "), status(alpha));
         assertNotEquals(idOf(ALPHA), idOf(BETA));
 
         machines.writeSecrets(BETA, secret);
@@ -167,13 +167,13 @@ class SealedNodesTest
     {
         final String[] elsewhere = {"belay.node.beta.clients", "192.0.2.8:20125"};
         final RunningNode alone = machines.start(ALPHA);
-        awaitStatus(alone, "links plain, on this machine only");
+        awaitStatus(alone, "links plaintext, on this machine only");
         alone.close();
         final RunningNode open = machines.start(ALPHA, elsewhere);
-        awaitStatus(open, "links plain: OPEN TO WHOEVER REACHES THE PORTS");
+        awaitStatus(open, "links plaintext: OPEN TO WHOEVER REACHES THE PORTS");
         open.close();
         final RunningNode vouched = machines.start(ALPHA, elsewhere[0], elsewhere[1], "belay.link", "network");
-        awaitStatus(vouched, "links plain, on a trusted network");
+        awaitStatus(vouched, "links plaintext, on a trusted network");
 
         assertEquals(List.of(false, true, false),
             Stream.of(alone, open, vouched).map((node) -> node.err().contains("other machines are not encrypted")).toList());
@@ -217,7 +217,7 @@ class SealedNodesTest
         final String id = idOf(ALPHA);
 
         machines.writeSecrets(ALPHA, "short");
-        awaitStatus(alpha, "links SECRET FILE REFUSED (see the driver's log), sealed with " + id);
+        awaitStatus(alpha, "links SECRET FILE REFUSED (see the driver's log), encrypted with " + id);
         machines.writeSecrets(ALPHA, "plain");
         awaitStatus(alpha, "belay.link=sealed, but the media driver");
     }

@@ -17,16 +17,20 @@ import picocli.CommandLine.Spec;
 /** The {@code belay cluster} command. Its subcommands launch an embedded media driver, so none needs to be running. */
 @Command(
     name = "cluster",
-    header = "Shows the whole cluster, and asks its coordinators.",
-    description = "'status' shows all nodes, coordinators and markets. The others ask the coordinators, which decide which of " +
-        "a market's two nodes goes on alone.",
+    header = "Shows the state of the cluster and queries its coordinators.",
+    description = "'status' shows all nodes, coordinators and markets. The other subcommands query the coordinators: a Raft " +
+        "cluster that decides which of a market's two nodes may run degraded (at W=1) when the other one fails.",
     subcommands = {ClusterStatusCommand.class, ClusterCommand.Members.class, ClusterCommand.Keepers.class,
         ClusterCommand.Files.class, ClusterRemoveCommand.class, ClusterCommand.Snapshot.class},
     mixinStandardHelpOptions = true)
 public final class ClusterCommand implements Callable<Integer>
 {
-    private static final String EXIT_CODES = "Exit codes: 0 all members are there, 1 some are away and the others";
-    private static final String MORE_EXIT_CODES = "decide, 2 wrong command line or configuration, 4 nobody decides now.";
+    private static final String EXIT_OK = "0:all coordinators are leading or following";
+    private static final String EXIT_DEGRADED = "1:some coordinators are unreachable or behind, but the others have a quorum";
+    private static final String EXIT_USAGE = "2:invalid command line or configuration";
+    private static final String EXIT_NO_LEADER = "4:the coordinators have no leader";
+    private static final String STATES = "STATE is LEADS (leader), THERE (follower), BEHIND (running, but not following";
+    private static final String MORE_STATES = "the leader) or AWAY (unreachable).";
 
     @Spec
     private CommandSpec spec;
@@ -44,7 +48,7 @@ public final class ClusterCommand implements Callable<Integer>
     {
         if (null == findings.leader())
         {
-            out.println("as " + findings.source().name() + " knows it by itself, for nobody decides now");
+            out.println("local state of " + findings.source().name() + ", which may be stale because there is no leader");
         }
     }
 
@@ -57,13 +61,15 @@ public final class ClusterCommand implements Callable<Integer>
     /** The {@code belay cluster members} command, which lists the coordinators. */
     @Command(
         name = "members",
-        description = "Shows the members: who leads, and who is away.",
-        footer = {EXIT_CODES, MORE_EXIT_CODES},
+        description = "Lists the coordinators and their states.",
+        exitCodeListHeading = "%nExit status:%n",
+        exitCodeList = {EXIT_OK, EXIT_DEGRADED, EXIT_USAGE, EXIT_NO_LEADER},
+        footer = {"", STATES, MORE_STATES},
         mixinStandardHelpOptions = true)
     static class Members extends CoordinatorQuery
     {
-        @Option(names = "--self", description = "For a readiness probe: exit status 1 only if the coordinator in " +
-            "belay.coordination.member takes no part.")
+        @Option(names = "--self", description = "For a readiness probe: exits with status 1 only if the coordinator named in " +
+            "belay.coordination.member is unreachable or behind.")
         private boolean isSelfOnly;
 
         @Override
@@ -85,8 +91,11 @@ public final class ClusterCommand implements Callable<Integer>
     /** The {@code belay cluster keepers} command, which lists the coordinators and the placement of each market. */
     @Command(
         name = "keepers",
-        description = "Shows the members, and which nodes keep the markets as these know it, also nodes that are away.",
-        footer = {EXIT_CODES, MORE_EXIT_CODES},
+        description = "Lists the coordinators, and the owner and standby of each market as the coordinators have recorded " +
+            "them, including nodes that are down.",
+        exitCodeListHeading = "%nExit status:%n",
+        exitCodeList = {EXIT_OK, EXIT_DEGRADED, EXIT_USAGE, EXIT_NO_LEADER},
+        footer = {"", STATES, MORE_STATES},
         mixinStandardHelpOptions = true)
     static final class Keepers extends Members
     {
@@ -106,9 +115,13 @@ public final class ClusterCommand implements Callable<Integer>
     /** The {@code belay cluster files} command, which lists the market snapshots that each node has reported. */
     @Command(
         name = "files",
-        description = "Shows which nodes hold which snapshots of their markets, and why others are gone, also of nodes that " +
-            "are away.",
-        footer = {"Exit codes: 0 shown, 2 wrong command line or configuration,", "4 nobody decides now."},
+        description = "Lists the market snapshots that each node has reported, including nodes that are down, and why a node " +
+            "no longer has a snapshot.",
+        exitCodeListHeading = "%nExit status:%n",
+        exitCodeList = {
+            "0:the snapshots were listed",
+            "2:invalid command line or configuration",
+            "4:the coordinators have no leader"},
         mixinStandardHelpOptions = true)
     static final class Files extends CoordinatorQuery
     {
@@ -118,7 +131,7 @@ public final class ClusterCommand implements Callable<Integer>
             final CoordinatorInquiry.Findings findings = look();
             if (null == findings.state())
             {
-                throw new UnreachableException("no coordinator answers, so nobody knows of files now");
+                throw new UnreachableException("no coordinator responds, so the snapshot files cannot be listed");
             }
 
             FileTable.print(findings.state().files().all(), nodeNames(), out);
@@ -131,9 +144,13 @@ public final class ClusterCommand implements Callable<Integer>
     /** The {@code belay cluster snapshot} command, which asks the coordinators to take a snapshot of their state. */
     @Command(
         name = "snapshot",
-        description = "Has each member write down what was decided, so that it starts from there next time. They do so by " +
-            "themselves after each 16 MB of log.",
-        footer = {"Exit codes: 0 it is being written, 2 wrong command line or configuration,", "4 no leader answers."},
+        description = "Asks each coordinator to take a snapshot of its state, from which it recovers at its next start. " +
+            "Coordinators also do this automatically after every 16 MB of log.",
+        exitCodeListHeading = "%nExit status:%n",
+        exitCodeList = {
+            "0:the snapshot is being written",
+            "2:invalid command line or configuration",
+            "4:the coordinators have no leader"},
         mixinStandardHelpOptions = true)
     static final class Snapshot extends CoordinatorQuery
     {
@@ -142,10 +159,10 @@ public final class ClusterCommand implements Callable<Integer>
         {
             if (!ask((inquiry) -> inquiry.snapshot(TIMEOUT_NS)))
             {
-                throw new UnreachableException("no leader of the group answers, so no snapshot is written");
+                throw new UnreachableException("no coordinator responds as the leader, so no snapshot was taken");
             }
 
-            out.println("the group writes a snapshot");
+            out.println("the coordinators are taking a snapshot");
 
             return ExitCodes.OK;
         }

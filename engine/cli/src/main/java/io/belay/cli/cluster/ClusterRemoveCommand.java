@@ -15,13 +15,17 @@ import picocli.CommandLine.Parameters;
 /** The {@code belay cluster remove} command, which removes a decommissioned node from the coordinators' state. */
 @Command(
     name = "remove",
-    description = "Has the coordinators forget a node that is gone for good, so that its snapshots are listed no more.",
-    footer = {"Exit codes: 0 done, 1 the node keeps markets still, 2 wrong command line",
-        "or configuration, 4 nobody decides now."},
+    description = "Removes a decommissioned node from the coordinators' state, so that its snapshots are no longer listed.",
+    exitCodeListHeading = "%nExit status:%n",
+    exitCodeList = {
+        "0:the node was removed, or was not known",
+        "1:the node is still a replica of a market",
+        "2:invalid command line or configuration",
+        "4:the coordinators have no leader"},
     mixinStandardHelpOptions = true)
 final class ClusterRemoveCommand extends CoordinatorQuery
 {
-    @Parameters(paramLabel = "NODE", description = "Its name, or its id.")
+    @Parameters(paramLabel = "NODE", description = "Name or id of the node.")
     private String node;
 
     @Override
@@ -32,21 +36,22 @@ final class ClusterRemoveCommand extends CoordinatorQuery
         final CoordinatorInquiry.Removal removal = ask((inquiry) -> inquiry.remove(nodeId, TIMEOUT_NS));
         if (null == removal)
         {
-            throw new UnreachableException("no leader of the group answers, so nothing was removed");
+            throw new UnreachableException("no coordinator responds as the leader, so nothing was removed");
         }
 
         if (removal.markets().isEmpty())
         {
             out.println(removal.isKnown() ?
-                "the coordinators have forgotten " + name + ", until it tells them of a snapshot again" :
-                "the coordinators know nothing of " + name);
+                "the coordinators have removed " + name + "; it will reappear if it reports a snapshot again" :
+                "the coordinators have no record of " + name);
 
             return ExitCodes.OK;
         }
 
-        out.println(name + " keeps " + TerminalText.of(String.join(", ", removal.markets())) + ", so nothing was done: first " +
-            "have another node take its place with 'belay assign --all-of " + name + " --standby NODE'; what it owns, 'belay " +
-            "handover' moves before");
+        out.println(name + " was not removed, because it is still a replica of " +
+            TerminalText.of(String.join(", ", removal.markets())) +
+            ": first move the markets that it owns with 'belay handover', then replace it with " +
+            "'belay assign --all-of " + name + " --standby NODE'");
 
         return ExitCodes.NEGATIVE;
     }
@@ -69,11 +74,12 @@ final class ClusterRemoveCommand extends CoordinatorQuery
 
         if (members().all().stream().anyMatch((member) -> member.name().equals(node)))
         {
-            throw usageError("'" + node + "' is a coordinator, and how many there are is fixed: start another one under its " +
-                "name, with an empty directory");
+            throw usageError("'" + node + "' is a coordinator, and the number of coordinators is fixed: to replace it, start a " +
+                "new one with the same name and an empty directory");
         }
 
         throw usageError("no node '" + node + "' is configured here" +
-            (names.isEmpty() ? ": give its id, or a --config that names it" : ", only " + String.join(", ", names.values())));
+            (names.isEmpty() ? ": specify its id, or a --config file that defines it" :
+                "; the nodes are " + String.join(", ", names.values())));
     }
 }

@@ -31,17 +31,44 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "status",
     description = {
-        "Asks each node and coordinator of a configuration, and shows them and the markets. Who does not answer is a row, too. " +
-            "It needs no coordinators, and runs on any machine that reaches the nodes' endpoints.",
-        "LAG is in entries that the standby lacks. ONE MORE LOSS says what the death of another node would do: the market goes " +
-            "on, stops, stops if it is that node, may stop with a coordinator, or loses data with its only disk.",
-        "With a secret file, it shows the ids of the secrets that each member accepts.",
-        "With a cold tier, a table shows the txid and time that a rebuild of each market would reach.",
-        "With belay.cluster.status=coordinators (a setting, a saved default or the variable BELAY_CLUSTER_STATUS) it asks only " +
-            "the coordinators, and has the output and exit codes of release 77afd287."},
-    footer = {"Exit codes: 0 well, 1 at risk: all markets take appends, but something is away",
-        "or a backup is not OK, 2 wrong command line or configuration, 4 down: a market",
-        "takes no appends, or no coordinator leads, 74 standard output cannot be written."},
+        "Shows the health of all nodes, coordinators and markets.",
+        "%nQueries every node and coordinator in the configuration, and also lists those that do not respond. The command " +
+            "works without coordinators, and runs on any machine that can reach the nodes' endpoints.",
+        "%nWith a secret file, the output includes the ids of the secrets that each node and coordinator accepts.",
+        "With a cold tier, a table shows each market's recovery point: the txid and time that a rebuild would reach.",
+        "%nWith belay.cluster.status=coordinators (as a setting, a saved default or the variable BELAY_CLUSTER_STATUS), the " +
+            "command queries only the coordinators, and has the output and exit statuses of release 77afd287."},
+    exitCodeListHeading = "%nExit status:%n",
+    exitCodeList = {
+        "0:WELL: the cluster is healthy",
+        "1:AT RISK: all markets accept appends, but a node, replica or coordinator is unavailable, or a backup is not OK",
+        "2:invalid command line or configuration",
+        "4:DOWN: a market does not accept appends, or the coordinators have no leader",
+        "74:standard output cannot be written"},
+    footerHeading = "%n",
+    footer = {
+        "Columns:",
+        "  FOR            the node's uptime",
+        "  OWNS           the number of markets that the node owns",
+        "  ACK-P99        99th percentile of the acknowledgement latency, last second",
+        "  W              the number of replicas that must fsync an append before it is",
+        "                 acknowledged; 1 means no redundancy",
+        "  LAG            the number of entries that the standby has not acknowledged",
+        "  ONE MORE LOSS  the effect of the next node failure on the market:",
+        "    goes on        it fails over or continues automatically",
+        "    stops          it accepts no appends until a node is started or promoted",
+        "    stops if NODE  it stops only if that node fails",
+        "    may stop       it stops if the coordinators also lose their quorum",
+        "    loses data     it has one replica, so losing that disk loses data",
+        "",
+        "States of a coordinator:",
+        "  LEADS          the leader",
+        "  THERE          a follower",
+        "  BEHIND         running, but not following the leader",
+        "  AWAY           unreachable",
+        "",
+        "For the states of a market and of a backup, see 'belay status --help'. UNSURE",
+        "means that the standby follows an owner that has not reported to this command."},
     sortOptions = false,
     mixinStandardHelpOptions = true)
 final class ClusterStatusCommand implements Callable<Integer>
@@ -50,24 +77,26 @@ final class ClusterStatusCommand implements Callable<Integer>
     private ConfigOptions options;
 
     @Option(names = "--members", paramLabel = "MEMBERS",
-        description = "In place of a file, for coordinators alone: c1@HOST:PORT,c2@HOST:PORT,c3@HOST:PORT.")
+        description = "Coordinators to query instead of reading a configuration file: c1@HOST:PORT,c2@HOST:PORT,c3@HOST:PORT.")
     private String members;
 
-    @Option(names = "--format", defaultValue = "text", description = "text or json (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--format", defaultValue = "text", description = "Output format: text or json (default: ${DEFAULT-VALUE}).")
     private Format format;
 
-    @Option(names = "--all", description = "A row for each market (default: of more than 12, one for all that are alike).")
+    @Option(names = "--all", description = "Prints one row per market. By default, if there are more than 12 markets, those " +
+        "with the same placement and state share a row.")
     private boolean isAll;
 
-    @Option(names = "--watch", description = "Goes on until it is interrupted. With --format json, one object a line.")
+    @Option(names = "--watch", description = "Refreshes the output until interrupted. With --format json, prints one object " +
+        "per line.")
     private boolean isToWatch;
 
     @Option(names = "--interval", paramLabel = "DURATION", defaultValue = "250ms",
-        description = "With --watch: between two looks (default: ${DEFAULT-VALUE}). Into a file or pipe, text is written only " +
-            "when a state has changed.")
+        description = "With --watch: time between updates (default: ${DEFAULT-VALUE}). When writing text to a file or pipe, " +
+            "prints an update only if a state has changed.")
     private String interval;
 
-    @Option(names = "--count", paramLabel = "N", description = "With --watch: ends after so many looks.")
+    @Option(names = "--count", paramLabel = "N", description = "With --watch: exits after this many updates.")
     private long count;
 
     @Mixin

@@ -185,7 +185,7 @@ final class ClusterText
         view.markets().stream().filter((market) -> !market.loss().isEmpty()).forEach((market) -> rights.remove(market.name()));
         if (!rights.isEmpty() && (isAll || view.nodes().isEmpty() || rights.size() <= ROWS_MAX))
         {
-            out.println(view.nodes().isEmpty() ? "" : System.lineSeparator() + "as the coordinators know it:");
+            out.println(view.nodes().isEmpty() ? "" : System.lineSeparator() + "placement recorded by the coordinators:");
             KeeperTable.print(rights, nodeNames, out);
             ClusterCommand.printSource(look.findings(), out);
         }

@@ -40,7 +40,10 @@ final class CoordinatorStatus
         {
             out.println();
             KeeperTable.printAsReleased(findings.state().rights(), CoordinatorQuery.nodeNames(settings), out);
-            ClusterCommand.printSource(findings, out);
+            if (null == findings.leader())
+            {
+                out.println("as " + findings.source().name() + " knows it by itself, for nobody decides now");
+            }
         }
 
         out.flush();
@@ -60,7 +63,7 @@ final class CoordinatorStatus
 
         if (1 != given.stream().filter(List.of("--config", "--members")::contains).count())
         {
-            throw refusal(spec, "needs either --config or --members, once");
+            throw refusal(spec, "requires exactly one of --config and --members");
         }
     }
 

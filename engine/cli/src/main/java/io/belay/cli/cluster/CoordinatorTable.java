@@ -14,6 +14,10 @@ final class CoordinatorTable
 {
     private static final int NAME_WIDTH = 12;
     private static final int ADDRESS_WIDTH = 28;
+    private static final String BEHIND = "BEHIND: running, but not following the leader. The coordinator is catching up, or " +
+        "the others are configured with a different address for it; restart it if this persists";
+    private static final String RELEASED_BEHIND = "BEHIND: it runs, and does not follow the others. It still catches up, or " +
+        "their files have another address for it; start it again when it stays so";
 
     private CoordinatorTable()
     {
@@ -36,14 +40,20 @@ final class CoordinatorTable
         final int addressMax = Math.max(ADDRESS_WIDTH, width - nameWidth - "  BEHIND:".length());
         final Function<GroupMembers.Member, String> address = (member) -> ClusterText.cutHost(addressOf(member), addressMax);
         final int addressWidth = TextTable.widthOf(members.all().stream().map(address), ADDRESS_WIDTH);
-        printRows(members, findings, nameWidth, addressWidth, address, out);
+        printRows(members, findings, nameWidth, addressWidth, address, BEHIND, out);
+        if (null == findings.leader())
+        {
+            out.println(isMajorityReachable(members, findings) ?
+                "no leader: an election is in progress, so try again in a few seconds" :
+                "no leader: there is no quorum until a majority of the coordinators is running");
+        }
         if (null == findings.leader() && findings.reached().isEmpty())
         {
-            out.println("coordinators that seal their links answer only who has their secret (--secret-file)");
+            out.println("coordinators with encrypted links respond only to a caller that has their secret (--secret-file)");
         }
         else if (null != findings.leader() && !members.all().stream().allMatch(findings::takesPart))
         {
-            out.println("the others decide" + SpareCoordinators.afterLossOf(members.all().stream()
+            out.println("the coordinators have a quorum" + SpareCoordinators.afterLossOf(members.all().stream()
                 .filter((member) -> !findings.takesPart(member)).map(GroupMembers.Member::name).toList(),
                 members.all().size()));
         }
@@ -52,7 +62,18 @@ final class CoordinatorTable
     /** Prints exactly what release 77afd287 printed: fixed column widths, its wording, and no further advice. */
     static void printAsReleased(final GroupMembers members, final CoordinatorInquiry.Findings findings, final PrintWriter out)
     {
-        printRows(members, findings, NAME_WIDTH, ADDRESS_WIDTH, CoordinatorTable::addressOf, out);
+        printRows(members, findings, NAME_WIDTH, ADDRESS_WIDTH, CoordinatorTable::addressOf, RELEASED_BEHIND, out);
+        if (null == findings.leader())
+        {
+            out.println(isMajorityReachable(members, findings) ?
+                "no leader answers: they are about to choose one, so look again in some seconds" :
+                "no leader answers: nothing is decided until more than half of the members are there");
+        }
+    }
+
+    private static boolean isMajorityReachable(final GroupMembers members, final CoordinatorInquiry.Findings findings)
+    {
+        return 2 * findings.reached().size() > members.all().size();
     }
 
     private static String addressOf(final GroupMembers.Member member)
@@ -60,11 +81,10 @@ final class CoordinatorTable
         return member.host() + ":" + member.port();
     }
 
-    private static String state(final GroupMembers.Member member, final CoordinatorInquiry.Findings findings)
+    private static String state(
+        final GroupMembers.Member member, final CoordinatorInquiry.Findings findings, final String behindText)
     {
-        return !findings.reached().contains(member.name()) ? "AWAY" : !findings.takesPart(member) ? "BEHIND: it runs, " +
-            "and does not follow the others. It still catches up, or their files have another address for it; " +
-            "start it again when it stays so" :
+        return !findings.reached().contains(member.name()) ? "AWAY" : !findings.takesPart(member) ? behindText :
             member.equals(findings.leader()) ? "LEADS" : "THERE";
     }
 
@@ -74,18 +94,13 @@ final class CoordinatorTable
         final int nameWidth,
         final int addressWidth,
         final Function<GroupMembers.Member, String> address,
+        final String behindText,
         final PrintWriter out)
     {
         final TextTable<GroupMembers.Member> table = new TextTable<>(members.all(), 1);
         table.left("MEMBER", GroupMembers.Member::name).width(nameWidth);
         table.left("ADDRESS", address).width(addressWidth);
-        table.left("STATE", (member) -> state(member, findings));
+        table.left("STATE", (member) -> state(member, findings, behindText));
         table.lines().forEach(out::println);
-        if (null == findings.leader())
-        {
-            out.println(2 * findings.reached().size() > members.all().size() ?
-                "no leader answers: they are about to choose one, so look again in some seconds" :
-                "no leader answers: nothing is decided until more than half of the members are there");
-        }
     }
 }

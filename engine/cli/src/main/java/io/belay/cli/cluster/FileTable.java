@@ -53,7 +53,7 @@ final class FileTable
 
         if (held.isEmpty())
         {
-            out.println("no node has told of a snapshot: 'belay snapshot' stores one");
+            out.println("no node has reported a snapshot: use 'belay snapshot' to store one");
 
             return;
         }
@@ -67,16 +67,16 @@ final class FileTable
             .atLeast(16).gap(2);
         table.left("GONE FROM", (file) -> String.join(", ", gone.get(file)));
         table.lines().forEach(out::println);
-        out.println("as each node has told last: one that is away may have lost its disk since");
+        out.println("based on each node's last report: a node that is down may have lost its disk since");
     }
 
     private static String why(final FileFate fate)
     {
         return switch (fate)
         {
-            case REPLACED -> "newer ones came";
-            case GIVEN_UP -> "of a history that was given up";
-            default -> "was not there any more at a start";
+            case REPLACED -> "replaced by newer snapshots";
+            case GIVEN_UP -> "belongs to a discarded part of the log";
+            default -> "missing when the node started";
         };
     }
 }

@@ -17,6 +17,9 @@ final class KeeperTable
     private static final int MARKET_WIDTH = 20;
     private static final int SINCE_WIDTH = 20;
     private static final int OWNER_WIDTH = 12;
+    private static final String MISSING_REPORT = "; %s may not run at W=1, because %s has not yet reported the market";
+    private static final String RELEASED_MISSING_REPORT =
+        "; %s may not go on alone, for %s has not told the coordinators of the market yet";
 
     private KeeperTable()
     {
@@ -25,13 +28,13 @@ final class KeeperTable
     static void print(final Map<String, Right> rights, final Map<Integer, String> nodeNames, final PrintWriter out)
     {
         print(rights, nodeNames, TextTable.widthOf(rights.keySet().stream(), MARKET_WIDTH),
-            TextTable.widthOf(nodeNames.values().stream(), OWNER_WIDTH), out);
+            TextTable.widthOf(nodeNames.values().stream(), OWNER_WIDTH), MISSING_REPORT, out);
     }
 
     /** Prints exactly what release 77afd287 printed: fixed column widths, and its wording. */
     static void printAsReleased(final Map<String, Right> rights, final Map<Integer, String> nodeNames, final PrintWriter out)
     {
-        print(rights, nodeNames, MARKET_WIDTH, OWNER_WIDTH, out);
+        print(rights, nodeNames, MARKET_WIDTH, OWNER_WIDTH, RELEASED_MISSING_REPORT, out);
     }
 
     private static void print(
@@ -39,13 +42,14 @@ final class KeeperTable
         final Map<Integer, String> nodeNames,
         final int marketWidth,
         final int ownerWidth,
+        final String noteFormat,
         final PrintWriter out)
     {
         final TextTable<Map.Entry<String, Right>> table = new TextTable<>(List.copyOf(rights.entrySet()), 1);
         table.left("MARKET", (row) -> TerminalText.of(row.getKey())).width(marketWidth);
         table.left("SINCE", (row) -> since(row.getValue())).width(SINCE_WIDTH);
         table.left("OWNER", (row) -> name(ownerId(row.getValue()), nodeNames)).width(ownerWidth);
-        table.left("STANDBY", (row) -> standby(row.getValue(), nodeNames));
+        table.left("STANDBY", (row) -> standby(row.getValue(), nodeNames, noteFormat));
         table.lines().forEach(out::println);
     }
 
@@ -59,27 +63,27 @@ final class KeeperTable
         return right.isHeld() ? right.nodeId() : right.heldBy().owner().nodeId();
     }
 
-    private static String standby(final Right right, final Map<Integer, String> nodeNames)
+    private static String standby(final Right right, final Map<Integer, String> nodeNames, final String noteFormat)
     {
         final HeldBy heldBy = right.heldBy();
         final int otherId = ownerId(right) == heldBy.owner().nodeId() ? heldBy.standby().nodeId() : heldBy.owner().nodeId();
         final String other = name(otherId, nodeNames);
 
-        return 0 == otherId ? other : right.isHeld() ? "none: " + other + " is away" : other + silence(heldBy, nodeNames);
+        return 0 == otherId ? other : right.isHeld() ? "none: " + other + " is away" :
+            other + silence(heldBy, nodeNames, noteFormat);
     }
 
     /**
      * Returns a note if one of the two nodes has not reported the market to the coordinators, or else an empty string. That is
      * the case briefly after the first start, and when one node is configured with different coordinators.
      */
-    private static String silence(final HeldBy heldBy, final Map<Integer, String> nodeNames)
+    private static String silence(final HeldBy heldBy, final Map<Integer, String> nodeNames, final String noteFormat)
     {
         final boolean isOwnerSilent = !heldBy.owner().hasTold();
         final HeldBy.Disk silent = isOwnerSilent ? heldBy.owner() : heldBy.standby();
         final HeldBy.Disk other = isOwnerSilent ? heldBy.standby() : heldBy.owner();
 
-        return silent.hasTold() ? "" : "; " + name(other.nodeId(), nodeNames) + " may not go on alone, for " +
-            name(silent.nodeId(), nodeNames) + " has not told the coordinators of the market yet";
+        return silent.hasTold() ? "" : noteFormat.formatted(name(other.nodeId(), nodeNames), name(silent.nodeId(), nodeNames));
     }
 
     private static String name(final int nodeId, final Map<Integer, String> nodeNames)

@@ -51,7 +51,7 @@ final class DiskChecks
         final String device = null == mount ? existing.toString() : mount.device();
         final long freeBytes = existing.toFile().getUsableSpace();
         checks.add(null == mount ?
-            Check.unknown(FILE_SYSTEM, DURABLE, "the kernel lists no mount above " + existing) : fileSystem(mount));
+            Check.unknown(FILE_SYSTEM, DURABLE, "the kernel lists no mount that contains " + existing) : fileSystem(mount));
         checks.add(blockSize(existing, journal.writeMode()));
         if (WriteMode.DIRECT == journal.writeMode())
         {
@@ -59,7 +59,7 @@ final class DiskChecks
         }
 
         checks.add(0 == existing.toFile().getTotalSpace() ?
-            Check.unknown("room", "-", "the file system does not say how large it is") :
+            Check.unknown("room", "-", "the file system does not report its size") :
             room(journal, node.config().readersKeepBytes(), freeBytes, device));
         checks.addAll(syncs.of(existing, device, journal, node.config().diskTimeoutNs()));
 
@@ -83,43 +83,46 @@ final class DiskChecks
         final String wanted = "writable";
         if (!Files.isDirectory(existing))
         {
-            return Check.of("directory", "a file", wanted).failure(existing + " is no directory", "set another belay.dir");
+            return Check.of("directory", "a file", wanted).failure(existing + " is not a directory", "set belay.dir to a " +
+                "different path");
         }
 
-        return Files.isWritable(existing) ? Check.of("directory", Files.exists(directory) ? wanted : "can be made", wanted) :
-            Check.of("directory", "not by this user", wanted).warning(
-                "user " + System.getProperty("user.name") + " may not write into " + existing,
-                "run this as the node's user (sudo -u belay belay doctor), or give " + directory + " to that user");
+        return Files.isWritable(existing) ? Check.of("directory", Files.exists(directory) ? wanted : "can be created", wanted) :
+            Check.of("directory", "not writable", wanted).warning(
+                "user " + System.getProperty("user.name") + " has no permission to write to " + existing,
+                "run this command as the node's user (sudo -u belay belay doctor), or make that user the owner of " + directory +
+                    "");
     }
 
     private static Check fileSystem(final Mount mount)
     {
         final Check check = Check.of(FILE_SYSTEM, mount.type(), DURABLE);
-        final String elsewhere = "belay.dir on ext4 or XFS; in a container on a volume";
+        final String elsewhere = "put belay.dir on ext4 or XFS; in a container, put it on a volume";
         final String point = mount.point().toString();
         if (mount.type().matches("tmpfs|ramfs|devtmpfs"))
         {
-            return check.failure(point + " is memory: what was acknowledged is gone with the power", elsewhere);
+            return check.failure(point + " is in memory: acknowledged data is lost on power failure", elsewhere);
         }
 
         if (mount.options().contains("nobarrier") || mount.options().contains("barrier=0"))
         {
             return Check.of(FILE_SYSTEM, mount.type() + ", nobarrier", "with barriers")
-                .failure("a sync on " + point + " ends in the disk's cache", "take that option out of /etc/fstab, and remount")
+                .failure("fsync on " + point + " does not flush the disk's write cache", "remove that option from /etc/fstab, " +
+                    "and remount")
                 .mendedBy("mount", "-o", "remount,barrier", point);
         }
 
         if (mount.type().matches("overlay|nfs4?|cifs|smb3|9p|virtiofs|fuse.*"))
         {
             return check.warning(
-                point + " is on " + mount.type() + ", which may not keep what was synced, or not hold a lock", elsewhere);
+                point + " is on " + mount.type() + ", which may lose fsynced data or may not support file locks", elsewhere);
         }
 
         if (mount.options().contains("discard"))
         {
             final Check discarding = Check.of(FILE_SYSTEM, mount.type() + ", discard", "without discard").warning(
-                "each gigabyte that is deleted on " + point + " delays all syncs by about 60 ms",
-                "mount it without discard, also in /etc/fstab, and trim it by fstrim.timer");
+                "each gigabyte deleted on " + point + " delays all fsyncs by about 60 ms",
+                "mount the file system without discard, update /etc/fstab, and use fstrim.timer instead");
 
             return "xfs".equals(mount.type()) ? discarding : // XFS does not accept this option on a remount.
                 discarding.mendedBy("mount", "-o", "remount,nodiscard", point)
@@ -138,11 +141,12 @@ final class DiskChecks
             final Check check = Check.of("block size", Check.size(bytes), wanted);
 
             return WriteMode.DIRECT != mode || bytes <= BLOCK_BYTES_MAX ? check : check.warning(
-                "the journal is written through the page cache, as safely, with longer tails", "smaller blocks under belay.dir");
+                "the journal is written through the page cache, which is equally safe but has higher tail latency",
+                    "put belay.dir on a file system with a smaller block size");
         }
         catch (final IOException | UnsupportedOperationException ex)
         {
-            return Check.unknown("block size", wanted, "Java cannot tell the file system of " + existing);
+            return Check.unknown("block size", wanted, "Java cannot identify the file system of " + existing);
         }
     }
 
@@ -166,15 +170,16 @@ final class DiskChecks
         final long wantedBytes = claimedBytesByDevice.merge(device, ownBytes, DiskChecks::sum);
         final Check check =
             Check.of("room", Check.size(freeBytes) + " free", Check.size(wantedBytes) + (isBounded ? "" : ", and more"));
-        final String mend = "make room, or " + (isBounded ? "lower" : "set") + " belay.journal.retention.bytes";
+        final String mend = "free up disk space, or " + (isBounded ? "lower" : "set") + " belay.journal.retention.bytes";
         if (freeBytes < leastBytes)
         {
-            return check.failure("the next file of the journal needs " + Check.size(leastBytes), mend);
+            return check.failure("the next journal file needs " + Check.size(leastBytes), mend);
         }
 
         return freeBytes >= wantedBytes ? check : check.warning(
-            (isBounded ? "the disk is full before retention deletes" : "the disk is nearly full, and the journal grows") +
-            (wantedBytes > ownBytes ? "; another node here needs its room too" : ""), mend);
+            (isBounded ? "the disk will fill up before retention deletes any file" : "the disk is nearly full, and the journal " +
+                "has no size limit") +
+            (wantedBytes > ownBytes ? "; another node on this machine uses the same disk" : ""), mend);
     }
 
     private static long sum(final long one, final long other)

@@ -103,7 +103,7 @@ public final class Doctor
         final Check check = Check.of("profile", profile.profileName(), hasFew ? "frugal" : "any");
 
         return !hasFew || DriverProfile.FRUGAL == profile ? check : check.warning(
-            "on " + cores + " cores, threads that poll keep the others from running", "belay.driver.profile=frugal");
+            "on " + cores + " cores, busy-polling threads starve the other threads", "set belay.driver.profile=frugal");
     }
 
     private void checkDisks(final Settings settings, final SyncChecks syncs)
@@ -116,12 +116,13 @@ public final class Doctor
         }
         else if (named.isEmpty())
         {
-            checks.add(Check.unknown(NODE, "any", "none is configured: name its file, or try a disk alone with -Dbelay.dir=DIR"));
+            checks.add(Check.unknown(NODE, "any", "no node is configured: specify a node's property file, or check only a disk " +
+                "with -Dbelay.dir=DIR"));
         }
         else if (here.isEmpty())
         {
-            checks.add(Check.unknown(NODE, "any", "no node has an address of this machine, so no disk and no port was checked; " +
-                "-Dbelay.node=NAME chooses one"));
+            checks.add(Check.unknown(NODE, "any", "no node has an address on this machine, so disks and ports were not " +
+                "checked; select a node with -Dbelay.node=NAME"));
         }
     }
 

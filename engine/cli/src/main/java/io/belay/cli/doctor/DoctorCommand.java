@@ -43,12 +43,21 @@ import picocli.CommandLine.Spec;
 /** The {@code belay doctor} command, which checks this machine against a configuration and suggests fixes. */
 @Command(
     name = "doctor",
-    header = "Checks this machine, and says how to mend it.",
-    description = "Checks Java, kernel, shared memory, disks, ports and links against what the configuration and its profile " +
-        "want, and says how to mend them. It changes nothing. Run it as the node's user.",
+    header = "Checks this machine's setup and suggests fixes.",
+    description = "Checks Java, the kernel, shared memory, disks, ports and network links against the requirements of the " +
+        "configuration and its profile, and suggests a fix for each problem. The command changes nothing. Run it as the node's " +
+        "user.",
+    exitCodeListHeading = "%nExit status:%n",
+    exitCodeList = {
+        "0:no check failed",
+        "1:a check failed, or gave a warning with --strict",
+        "2:invalid command line or configuration",
+        "6:the script cannot be written"},
+    footerHeading = "%n",
     footer = {
-        "Exit codes: 0 no failure, 1 a failure, or a warning with --strict, 2 wrong",
-        "command line or configuration, 6 the script cannot be written."},
+        "IS is the value found, and WANTED is the value required. The check 'room' is",
+        "free disk space, and the 'sync' checks measure fsync latency. In JSON, 'why' is",
+        "the reason for a result and 'mend' is the suggested fix."},
     mixinStandardHelpOptions = true)
 public final class DoctorCommand implements Callable<Integer>
 {
@@ -58,23 +67,23 @@ public final class DoctorCommand implements Callable<Integer>
     private final Network network;
 
     @Parameters(arity = "0..1", paramLabel = "FILE", converter = InputPath.class,
-        description = "Property file, as of a node (default: ~/.config/belay/belay.properties, else " +
+        description = "A node's property file (default: ~/.config/belay/belay.properties, else " +
             "/etc/belay/belay.properties, else none).")
     private Path file;
 
     @Option(names = "--probe", paramLabel = "DURATION", defaultValue = "10s",
-        description = "For how long syncs are timed on each journal's disk, which competes with a node that runs there; 0 " +
-            "leaves it out (default: ${DEFAULT-VALUE}).")
+        description = "How long to measure fsync latency on each journal's disk. The measurement competes with a node running " +
+            "on that disk; 0 skips it (default: ${DEFAULT-VALUE}).")
     private String probe;
 
-    @Option(names = "--strict", description = "A warning ends with 1 too.")
+    @Option(names = "--strict", description = "Exits with status 1 for warnings as well as failures.")
     private boolean isStrict;
 
     @Option(names = "--fix-script", paramLabel = "FILE",
-        description = "Writes a script for sh that would mend what commands can.")
+        description = "Writes a shell script with the fixes that can be automated. The script is not run.")
     private Path script;
 
-    @Option(names = "--format", defaultValue = "text", description = "text or json (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--format", defaultValue = "text", description = "Output format: text or json (default: ${DEFAULT-VALUE}).")
     private Format format;
 
     @Mixin
@@ -152,8 +161,8 @@ public final class DoctorCommand implements Callable<Integer>
         if (null != output)
         {
             output.write((stream) -> stream.write(FixScript.of(checks).getBytes(UTF_8)));
-            Paragraph.print(err, "belay: ", "nothing was changed: read the script" +
-                (output.isOrdinary() ? " " + script : "") + ", and run it with sh as root");
+            Paragraph.print(err, "belay: ", "nothing was changed: review the script" +
+                (output.isOrdinary() ? " " + script : "") + ", then run it with sh as root");
         }
 
         return isFit ? ExitCodes.OK : ExitCodes.NEGATIVE;
@@ -174,7 +183,7 @@ public final class DoctorCommand implements Callable<Integer>
             // Reported below, like a value that is out of range.
         }
 
-        throw new ParameterException(spec.commandLine(), "--probe " + probe + " is no time of up to " +
-            Durations.text(PROBE_NS_MAX) + ", such as 30s; 0 leaves the probe out");
+        throw new ParameterException(spec.commandLine(), "--probe " + probe + " is not a duration of at most " +
+            Durations.text(PROBE_NS_MAX) + ", such as 30s; 0 skips the measurement");
     }
 }

@@ -54,7 +54,7 @@ final class DoctorReport
         Paragraph.print(out, String.format("%-8s", result(check)), check.title() + ": " + check.why());
         if (!check.mend().isEmpty())
         {
-            Paragraph.print(out, "  mend: ", check.mend());
+            Paragraph.print(out, "  fix:  ", check.mend());
         }
     }
 

@@ -13,8 +13,8 @@ public final class FixScript
 {
     private static final String HEAD = """
         #!/bin/sh
-        # Written by belay doctor. Read it, run it as root, and run belay doctor again.
-        # What it writes below /sys and what it remounts holds until the machine starts again.
+        # Written by belay doctor. Review this script, run it as root, then run belay doctor again.
+        # Changes under /sys and remounts last only until the next reboot.
         failed=0
         """;
     private static final String OR_FAIL = " || failed=1\n";
@@ -37,7 +37,7 @@ public final class FixScript
             script.append('\n').append(comment(check.title() + ": " + check.why()));
             if (!check.mend().isEmpty())
             {
-                script.append(comment((check.commands().isEmpty() ? "by hand: " : "mend: ") + check.mend()));
+                script.append(comment((check.commands().isEmpty() ? "fix manually: " : "fix: ") + check.mend()));
             }
 
             check.commands().stream().filter(written::add).map(FixScript::lines).forEach(script::append);

@@ -36,9 +36,9 @@ final class Hosts
     {
         final List<String> unknown = hosts.stream().distinct().filter((host) -> addressOf(host).isEmpty()).toList();
 
-        return unknown.isEmpty() ? Check.of("host names", "all known", "all known") :
-            Check.of("host names", unknown.size() + " not known", "all known").failure(
-                "the name service does not know " + String.join(", ", unknown), "write addresses, or add them to /etc/hosts");
+        return unknown.isEmpty() ? Check.of("host names", "all resolve", "all resolve") :
+            Check.of("host names", unknown.size() + " unresolved", "all resolve").failure(
+                "cannot resolve " + String.join(", ", unknown), "use IP addresses, or add the names to /etc/hosts");
     }
 
     private Optional<InetAddress> resolve(final String host)

@@ -36,8 +36,8 @@ final class JavaChecks
             .map((name) -> " --add-opens=java.base/" + name + "=ALL-UNNAMED").collect(Collectors.joining()) +
             (isGiven.test(EXPORTED) ? "" : " --add-exports=java.base/" + EXPORTED + "=ALL-UNNAMED");
 
-        return flags.isEmpty() ? Check.of("java opens", "all", "all") : Check.of("java opens", "some lack", "all").failure(
-            "neither driver nor journal works without them, so nothing else was checked",
-            "start with the script 'belay', or give java" + flags);
+        return flags.isEmpty() ? Check.of("java opens", "all", "all") : Check.of("java opens", "some missing", "all").failure(
+            "the media driver and the journal cannot work without these JVM options, so the other checks were skipped",
+            "use the 'belay' launcher script, or start java with" + flags);
     }
 }

@@ -44,13 +44,14 @@ final class KernelChecks
             .flatMap((cpu) -> files.text(CPUS + "/" + cpu + GOVERNOR).stream()).distinct().collect(Collectors.joining(", "));
         if (governors.isEmpty())
         {
-            return Check.unknown("governor", wanted, "there is none to be seen, as in a virtual machine: its host decides");
+            return Check.unknown("governor", wanted, "no CPU frequency governor is visible; in a virtual machine, the host " +
+                "controls the frequency");
         }
 
         final Check check = Check.of("governor", governors, wanted);
 
         return !isForSpeed || wanted.equals(governors) ? check : check
-            .warning("a core that was slowed down answers late", "cpupower frequency-set -g performance")
+            .warning("a core running at a reduced frequency adds latency", "cpupower frequency-set -g performance")
             .mendedBy("sh", "-c", "echo performance | tee " + CPUS + "/cpu[0-9]*" + GOVERNOR);
     }
 
@@ -74,7 +75,7 @@ final class KernelChecks
 
         return files.find(CLOCK + "available_clocksource", "(?:^| )(tsc)(?: |$)").isPresent() ?
             check.warning(why, command).mendedBy("sh", "-c", command) :
-            check.warning(why, "the kernel offers no tsc; 'dmesg | grep -i tsc' says why");
+            check.warning(why, "the kernel does not offer tsc; run 'dmesg | grep -i tsc' to see why");
     }
 
     /** Checks for a time synchronisation service, because Java cannot ask the kernel whether the clock is synchronised. */
@@ -91,13 +92,14 @@ final class KernelChecks
 
         if (!files.isRunBySystemd() || !running.contains("systemd"))
         {
-            return Check.unknown("time sync", wanted, "no time service is to be seen from here, as in a container");
+            return Check.unknown("time sync", wanted, "no time synchronisation service is visible, which is normal in a " +
+                "container");
         }
 
-        final String why = "timestamps drift, and sealed links refuse a machine that is 5 minutes off";
+        final String why = "timestamps will drift, and encrypted links reject a machine whose clock is off by 5 minutes";
 
         return running.contains("systemd-timesyn") ?
-            Check.of("time sync", "not in step", wanted).warning(why, "'timedatectl timesync-status' says what it waits for") :
+            Check.of("time sync", "not synchronised", wanted).warning(why, "run 'timedatectl timesync-status' to see why") :
             Check.of("time sync", "none", wanted).warning(why, "timedatectl set-ntp true, or install chrony")
                 .mendedBy("timedatectl", "set-ntp", "true");
     }
@@ -115,7 +117,7 @@ final class KernelChecks
         final String command = "echo madvise > " + HUGE_PAGES;
 
         return !isForSpeed || !"always".equals(mode) ? check :
-            check.warning("a thread stands still while the kernel puts a huge page together", command)
+            check.warning("threads stall while the kernel assembles a transparent huge page", command)
                 .mendedBy("sh", "-c", command);
     }
 
@@ -133,7 +135,7 @@ final class KernelChecks
         final String setting = "vm.swappiness=" + SWAPPINESS_MAX;
 
         return hasNoSwap || Integer.parseInt(value.get()) <= SWAPPINESS_MAX ? check : check
-            .warning("shared memory that was swapped out is read from the disk within an append", "sysctl -w " + setting)
+            .warning("an append may have to wait for swapped-out shared memory to be read from disk", "sysctl -w " + setting)
             .mendedBy("sysctl", "-w", setting);
     }
 }

@@ -20,7 +20,8 @@ final class LinkChecks
 {
     private static final String SECRET = "secret file";
     private static final String COORDINATORS = "coordinators";
-    private static final String SILENCE = "or open its UDP ports to this machine, and compare 'belay link check' at both";
+    private static final String SILENCE = "or open its UDP ports to this machine, and compare the output of 'belay link check' " +
+        "on both machines";
 
     private LinkChecks()
     {
@@ -28,13 +29,13 @@ final class LinkChecks
 
     static Check secret(final LinkConfig link, final boolean needsSeal)
     {
-        final String wanted = needsSeal || LinkConfig.Mode.SEALED == link.mode() ? "seals" : "none, or a fit one";
+        final String wanted = needsSeal || LinkConfig.Mode.SEALED == link.mode() ? "encrypts" : "none, or a valid one";
         try
         {
             link.requireFileWhereSealed();
             final Keyring keyring = null == link.secretFile() ? null : new SecretFile(link).read();
             final Check check = Check.of(SECRET, null == keyring ? "none" :
-                keyring.takesPlain() ? "takes plain" : "seals with " + Secret.nameOf(keyring.sealingId()), wanted);
+                keyring.takesPlain() ? "accepts plaintext" : "encrypts with " + Secret.nameOf(keyring.sealingId()), wanted);
 
             final List<String> warnings = null == keyring ? List.of() : new SecretFile(link).warnings();
             if (!warnings.isEmpty())
@@ -43,12 +44,13 @@ final class LinkChecks
             }
 
             return !needsSeal || (null != keyring && !keyring.takesPlain()) ? check : check.warning(
-                "whoever reaches the ports can read and write all", null != keyring ? "remove 'plain' once all drivers seal" :
+                "anyone who can reach the ports can read and write all data", null != keyring ? "remove 'plain' from the " +
+                    "secret file once all media drivers encrypt" :
                 "set " + LinkConfig.FILE_KEY + " (see 'belay link'), or " + LinkConfig.MODE_KEY + "=network");
         }
         catch (final DriverRefusedException ex)
         {
-            final Check refused = Check.of(SECRET, "refused", wanted).failure(ex.getMessage(), "");
+            final Check refused = Check.of(SECRET, "rejected", wanted).failure(ex.getMessage(), "");
 
             return null != link.secretFile() && new SecretFile(link).isOpenToAll() ?
                 refused.mendedBy("chmod", "o=", link.secretFile().toAbsolutePath().toString()) : refused;
@@ -65,12 +67,13 @@ final class LinkChecks
         final String wanted = "answers";
         if (null == hasAnswered)
         {
-            return Check.unknown("link", wanted, "it was not asked").about(peer.name());
+            return Check.unknown("link", wanted, "the node was not queried").about(peer.name());
         }
 
         return (hasAnswered ? Check.of("link", wanted, wanted) :
             Check.of("link", "no answer", wanted).warning(
-                "node " + peer.name() + " does not answer at " + peer.endpoint(), "start it, " + SILENCE)).about(peer.name());
+                "node " + peer.name() + " does not respond at " + peer.endpoint(), "start the node, " +
+                    SILENCE)).about(peer.name());
     }
 
     static Check coordinators(final Network network, final GroupMembers members, final LinkConfig link, final boolean isNeeded)
@@ -83,25 +86,27 @@ final class LinkChecks
         }
         catch (final DriverRefusedException ex)
         {
-            return Check.unknown(COORDINATORS, wanted, "there is no media driver to ask them by: " + ex.getMessage());
+            return Check.unknown(COORDINATORS, wanted, "cannot start a media driver to query the coordinators: " +
+                ex.getMessage());
         }
 
         final List<String> away =
             members.all().stream().filter((member) -> !findings.takesPart(member)).map(Object::toString).toList();
         final String count = members.all().size() - away.size() + " of " + members.all().size();
         final Check check = Check.of(COORDINATORS, count + (null == findings.leader() ? ", no leader" : ""), wanted);
-        final String absent = away.isEmpty() ? "they are about to choose one" : "away or behind: " + String.join(", ", away);
-        final String mend = away.isEmpty() ? "look again in some seconds" : "start each, " + SILENCE;
+        final String absent = away.isEmpty() ? "a leader election is in progress" :
+            "unreachable or behind: " + String.join(", ", away);
+        final String mend = away.isEmpty() ? "try again in a few seconds" : "start each of these coordinators, " + SILENCE;
         if (null != findings.missing())
         {
-            return check.failure("coordinator " + findings.missing() + " leads, and is not among the members named",
-                "name all of them, as their own files do");
+            return check.failure("coordinator " + findings.missing() + " is the leader, but is not among the configured members",
+                "list all coordinators, as in their own configuration files");
         }
 
         if (null == findings.leader())
         {
             return check.ending(isNeeded ? Check.Result.FAILURE : Check.Result.WARNING,
-                "nobody decides, so no market with ARBITER survives the loss of a node; " + absent, mend);
+                "the coordinators have no leader, so markets with standby.lost=ARBITER stop if a node fails; " + absent, mend);
         }
 
         return away.isEmpty() ? check : check.warning(absent, mend);

@@ -16,7 +16,7 @@ import io.belay.transport.UdpPorts;
 /** Checks that the UDP ports of a local node are available. Each port is bound briefly, and nothing is sent. */
 final class PortChecks
 {
-    private static final String WANTED = "free, or its own";
+    private static final String WANTED = "free, or used by node";
 
     private final Hosts hosts;
     private final ConfiguredNode node;
@@ -61,28 +61,30 @@ final class PortChecks
         final InetAddress address = hosts.addressOf(endpoint.host()).orElse(null);
         if (null == address)
         {
-            return Check.unknown(name, WANTED, "the host of " + endpoint + " is not known");
+            return Check.unknown(name, WANTED, "the host of " + endpoint + " cannot be resolved");
         }
 
         if (!UdpPorts.isFree(new InetSocketAddress(address, 0)))
         {
-            return Check.of(name, "not of this machine", WANTED).failure(
-                endpoint + ": this machine has no such address now", "write one that 'ip address' shows, or set belay.node");
+            return Check.of(name, "not a local address", WANTED).failure(
+                endpoint + ": the address is not assigned to this machine", "use an address that 'ip address' lists, or set " +
+                    "belay.node");
         }
 
         final int port = IntStream.range(endpoint.port(), endpoint.port() + count)
             .filter((each) -> !UdpPorts.isFree(new InetSocketAddress(address, each))).findFirst().orElse(0);
         if (0 == port || (isRunning && holder.isEmpty()))
         {
-            return Check.of(name, endpoint.port() + (0 == port ? " free" : " of the node"), WANTED);
+            return Check.of(name, endpoint.port() + (0 == port ? " free" : " used by node"), WANTED);
         }
 
         final Check taken = Check.of(name, port + " in use", WANTED);
 
         return !holder.isEmpty() ?
-            taken.ending(Check.Result.UNKNOWN, "that is well if it is '" + holder + "'; 'ss -lunp' shows which process", "") :
-            taken.failure(endpoint + ": no node runs in " + node.config().directory() + ", and UDP port " + port +
-                " is in use, or not for this user", "'ss -lunp' shows by which process. If it is this node's driver, name the " +
-                "node's directory: -Dbelay.dir=DIR");
+            taken.ending(Check.Result.UNKNOWN, "this is expected if '" + holder + "' uses the port; 'ss -lunp' shows the process",
+            "") :
+            taken.failure(endpoint + ": no node is running in " + node.config().directory() + ", but UDP port " + port +
+                " is in use, or this user may not bind it", "run 'ss -lunp' to find the process. If it is this node's media " +
+                "driver, specify the node's directory: -Dbelay.dir=DIR");
     }
 }

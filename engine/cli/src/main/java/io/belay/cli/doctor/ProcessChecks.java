@@ -38,7 +38,7 @@ final class ProcessChecks
         this.profile = profile;
         final boolean isOfNode = pid > 0 && files.has("/proc/" + pid + "/limits");
         process = isOfNode ? "/proc/" + pid : "/proc/self";
-        whose = isOfNode ? "the node with pid " + pid : "this command, and so a node that is started like it,";
+        whose = isOfNode ? "the node with pid " + pid : "this command, like any node started the same way,";
     }
 
     List<Check> all()
@@ -63,8 +63,9 @@ final class ProcessChecks
             "processor limit", cores.map((share) -> String.format(Locale.ROOT, "%.1f cores", share)).orElse("none"), wanted);
 
         return isFrugal || cores.isEmpty() ? check : check.warning(
-            whose + " has the time of " + check.is() + ": threads that poll use it up, and then all stand still",
-            "belay.driver.profile=frugal, or cores of its own (cpuset) in place of the limit");
+            whose + " has a CPU quota of " + check.is() + ": busy-polling threads exhaust the quota, and then all threads are " +
+                "throttled",
+            "set belay.driver.profile=frugal, or replace the quota with dedicated cores (cpuset)");
     }
 
     /** Returns the directories of the process's cgroup and of all its ancestors, any of which may set a limit. */
@@ -98,8 +99,8 @@ final class ProcessChecks
         final Check check = Check.of("open files", limit, wanted);
 
         return UNLIMITED.equals(limit) || Long.parseLong(limit) >= OPEN_FILES_MIN ? check : check.warning(
-            whose + " may open " + limit + " files and sockets",
-            "LimitNOFILE=65536 by 'systemctl edit' of the service, or nofile in /etc/security/limits.conf");
+            whose + " may open only " + limit + " files and sockets",
+            "set LimitNOFILE=65536 for the service with 'systemctl edit', or raise nofile in /etc/security/limits.conf");
     }
 
     /**
@@ -121,7 +122,7 @@ final class ProcessChecks
         final String uid = files.find(process + "/status", "^Uid:\\s+(\\d{1,10})").orElse("");
         if (uid.isEmpty() || !files.isRunBySystemd())
         {
-            return Check.unknown("RemoveIPC", wanted, "no systemd is to be seen from here");
+            return Check.unknown("RemoveIPC", wanted, "systemd is not visible to this process");
         }
 
         final String user = files.find("/etc/passwd", "^([^:\\n]+):[^:\\n]*:" + uid + ":").orElse(uid);
@@ -129,8 +130,8 @@ final class ProcessChecks
             files.has("/var/lib/systemd/linger/" + user) ? "yes, user lingers" : "";
 
         return !exemption.isEmpty() ? Check.of("RemoveIPC", exemption, wanted) : Check.of("RemoveIPC", "yes", wanted)
-            .warning("systemd deletes what user " + user + " has in /dev/shm at the last logout, which ends a driver of that " +
-                "user; the package's services are safe", "loginctl enable-linger " + user)
+            .warning("systemd deletes the files of user " + user + " in /dev/shm at the last logout, which terminates that " +
+                "user's media driver; the packaged services are not affected", "loginctl enable-linger " + user)
             .mendedBy("loginctl", "enable-linger", "--", user);
     }
 

@@ -26,7 +26,7 @@ final class SyncChecks
     private static final long MS = TimeUnit.MILLISECONDS.toNanos(1);
     /** The recommended minimum ratio of {@code belay.disk.timeout} to the longest fsync. */
     private static final long MARGIN = 5;
-    private static final String FASTER = "a disk of its own for belay.dir, best one whose cache outlasts a loss of power";
+    private static final String FASTER = "put belay.dir on a dedicated disk, ideally one with power-loss protection";
 
     private final long probeNs;
     private final long medianNsMax;
@@ -57,20 +57,21 @@ final class SyncChecks
 
         if (!Files.isWritable(existing))
         {
-            return List.of(Check.unknown(SYNCS, "-", "not probed, since this user may not write into " + existing));
+            return List.of(Check.unknown(SYNCS, "-", "not measured, because this user has no permission to write to " +
+                existing));
         }
 
         if (existing.toFile().getUsableSpace() < SyncProbe.FILE_BYTES + journal.cycleBytes() + journal.reserveBytes())
         {
-            return List.of(Check.unknown(SYNCS, "-", "not probed, since the journal needs what room is left"));
+            return List.of(Check.unknown(SYNCS, "-", "not measured, because the journal needs the remaining disk space"));
         }
 
         try
         {
             if (!timesByDevice.containsKey(device))
             {
-                progress.accept("probing syncs in " + existing + " for " + Durations.text(probeNs) + ". That competes with a " +
-                    "node that runs on this disk, and slows both; --probe 0 leaves it out");
+                progress.accept("measuring fsync latency in " + existing + " for " + Durations.text(probeNs) +
+                    ". The measurement competes with a node running on this disk, and slows both; --probe 0 skips it");
                 timesByDevice.put(device, new SyncProbe().run(existing, journal.writeMode(), probeNs));
             }
 
@@ -78,8 +79,9 @@ final class SyncChecks
         }
         catch (final IOException ex)
         {
-            return List.of(Check.of(SYNCS, "refused", "done").failure(
-                "a file in " + existing + " cannot be written: " + ex.getMessage(), "see 'dmesg', or set another belay.dir"));
+            return List.of(Check.of(SYNCS, "failed", "successful").failure(
+                "a file in " + existing + " cannot be written: " + ex.getMessage(), "check 'dmesg', or set belay.dir to a " +
+                    "different path"));
         }
     }
 
@@ -88,17 +90,20 @@ final class SyncChecks
         final List<Check> checks = new ArrayList<>();
         if (WriteMode.DIRECT == mode)
         {
-            checks.add(times.directBytes() > 0 ? Check.of("direct writes", "of " + Check.size(times.directBytes()), "taken") :
-                Check.of("direct writes", "refused", "taken").warning(
-                    "the journal is written through the page cache, as safely, with longer tails", "belay.dir on ext4 or XFS"));
+            checks.add(times.directBytes() > 0 ? Check.of("direct writes", Check.size(times.directBytes()) + " blocks",
+                "supported") :
+                Check.of("direct writes", "not supported", "supported").warning(
+                    "the journal is written through the page cache, which is equally safe but has higher tail latency",
+                        "put belay.dir on ext4 or XFS"));
         }
 
-        checks.add(atMost("sync median", times.medianNs(), medianNsMax, "each append waits for a sync", FASTER));
-        checks.add(atMost("sync p99", times.p99Ns(), p99NsMax, "one sync of a hundred takes so long", FASTER));
-        final String dead = "a node counts as dead after belay.disk.timeout=" + Durations.text(timeoutNs) + ", and one of " +
-            times.count() + " syncs took " + time(times.longestNs());
+        checks.add(atMost("sync median", times.medianNs(), medianNsMax, "fsync is slow, and every append waits for one", FASTER));
+        checks.add(atMost("sync p99", times.p99Ns(), p99NsMax, "one fsync in a hundred takes at least this long", FASTER));
+        final String dead = "a node is considered failed after belay.disk.timeout=" + Durations.text(timeoutNs) +
+            ", and one of " +
+            times.count() + " fsyncs took " + time(times.longestNs());
         final Check longest = atMost("sync longest", times.longestNs(), timeoutNs / MARGIN, dead,
-            "a quieter disk, or belay.disk.timeout=" + (MARGIN * times.longestNs() / MS + 1) + "ms or more");
+            "use a less busy disk, or set belay.disk.timeout=" + (MARGIN * times.longestNs() / MS + 1) + "ms or more");
         checks.add(times.longestNs() < timeoutNs ? longest : longest.failure(dead, longest.mend()));
 
         return checks;

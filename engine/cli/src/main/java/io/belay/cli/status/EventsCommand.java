@@ -34,22 +34,29 @@ import picocli.CommandLine.Spec;
 /** The {@code belay events} command, which prints the event logs of this machine's nodes. */
 @Command(
     name = "events",
-    header = "Prints what has happened at the nodes of this machine.",
-    description = "Prints starts, stops and refusals, changes of owner, times at W=1 and operators' commands, with cause and " +
-        "duration, oldest first. Each node keeps them in " + EventFile.NAME + " in its directory, and need not run.",
-    footer = {"Exit codes: 0 printed, 2 wrong command line, 4 no node has run there,", "6 this user may not look."},
+    header = "Prints the event logs of this machine's nodes.",
+    description = "Prints node starts, stops and refused starts, changes of owner, periods of degraded operation (W=1) and " +
+        "operator commands, with their cause and duration, oldest first. Each node stores its events in " + EventFile.NAME +
+        " in its directory, and does not need to be running.",
+    exitCodeListHeading = "%nExit status:%n",
+    exitCodeList = {
+        "0:the events were printed",
+        "2:invalid command line",
+        "4:no node was found, or none has run in the directory",
+        "6:permission denied"},
     mixinStandardHelpOptions = true)
 public final class EventsCommand implements Callable<Integer>
 {
     private static final int NAMED_MAX = 4;
 
-    @Option(names = "--since", paramLabel = "TIME", description = "2h for so long ago, or a time as in '2026-11-21 09:30' (UTC).")
+    @Option(names = "--since", paramLabel = "TIME", description = "Prints only events since this time: an age such as 2h, or a " +
+        "UTC time such as '2026-11-21 09:30'.")
     private String since;
 
-    @Option(names = "--market", paramLabel = "NAME", description = "Only what concerns this market, or a whole node.")
+    @Option(names = "--market", paramLabel = "NAME", description = "Prints only events that concern this market or a whole node.")
     private String market;
 
-    @Option(names = "--format", defaultValue = "text", description = "text or json (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--format", defaultValue = "text", description = "Output format: text or json (default: ${DEFAULT-VALUE}).")
     private Format format;
 
     @Mixin
@@ -87,7 +94,8 @@ public final class EventsCommand implements Callable<Integer>
             });
             if (badCount > 0)
             {
-                FilesAction.warn(spec.commandLine().getErr(), "lines that are no events in " + directory + ": " + badCount);
+                FilesAction.warn(spec.commandLine().getErr(), "malformed lines skipped in the event log of " + directory + ": " +
+                    badCount);
             }
         }
 
@@ -118,7 +126,8 @@ public final class EventsCommand implements Callable<Integer>
         }
 
         throw new ParameterException(
-            spec.commandLine(), "--since: '" + since + "' is no time; say 2h, 90s, or '2026-11-21 09:30'");
+            spec.commandLine(), "--since: '" + since + "' is not a valid time; use a value such as 2h, 90s or '2026-11-21 " +
+                "09:30'");
     }
 
     private static Stream<String> text(final List<Event> events)

@@ -15,7 +15,7 @@ public final class SpareCoordinators
         final int spare = (count - 1) / 2 - away.size();
 
         return away.isEmpty() ? "" : ". AWAY: " + String.join(", ", away) + (spare > 0 ?
-            ". They go on deciding with " + spare + " more lost, and not with " + (spare + 1) :
-            ". With one more lost nobody decides, and no other market can go on alone: start what is away");
+            ". The quorum survives " + spare + " more down, but not " + (spare + 1) :
+            ". One more failure loses the quorum, and then no further market can switch to W=1: restart these coordinators");
     }
 }

@@ -32,60 +32,84 @@ import picocli.CommandLine.Spec;
  */
 @Command(
     name = "status",
-    header = "Shows a running node: markets, roles, lag, errors.",
-    description = "Shows the markets, roles, epochs, positions, lag and errors of a running node, and with --watch goes " +
-        "on with rates and latencies. In its columns are, of each replica, how many entries and bytes it has not " +
-        "acknowledged, and how long the oldest of them has waited; times of acks are those at the owner, in the last " +
-        "whole second.",
-    footerHeading = "%nExit codes:%n",
+    header = "Shows a node's markets, roles, lag and errors.",
+    description = "Shows the markets, roles, epochs, positions, lag and errors of a running node. With --watch, the output is " +
+        "refreshed continuously and includes rates and latencies. Its columns show, for each replica, the entries (LAG) and " +
+        "BYTES that the replica has not acknowledged, and how long the oldest of them has waited (TIME). Acknowledgement " +
+        "latencies are measured at the owner over the last full second.",
+    exitCodeListHeading = "%nExit status:%n",
+    exitCodeList = {
+        "0:the node and its markets are healthy",
+        "1:a market is not live, follows no owner or has fewer replicas than configured; a backup is not OK; the disk is " +
+            "full; a coordinator is unavailable; or the node is starting or stalled",
+        "2:invalid command line or configuration",
+        "4:the node or its media driver is not running, or no node has run in the directory",
+        "6:the node has no such market, or permission denied",
+        "70:internal error",
+        "74:standard output cannot be written, for example because the disk is full",
+        "130:interrupted (Ctrl-C)",
+        "141:standard output was closed"},
+    footerHeading = "%n",
     footer = {
-        "  0 all is well, 1 a market is not live, follows no owner or is on fewer disks",
-        "  than configured, a backup is not OK, the disk is full, a coordinator is away,",
-        "  or the node is starting or stalled, 2 wrong command line or configuration,",
-        "  4 it or its driver does not run, or none has run there, 6 it keeps no such",
-        "  market, or this user may not look, 70 a defect, 74 standard output cannot be",
-        "  written, as on a full disk, 130 interrupted, 141 it was closed.",
-        "  With --watch and --count: as it was at the last look.",
+        "With --watch and --count, the exit status reflects the last update.",
         "",
         "States of a market that this node owns:",
-        "  LIVE           takes appends",
+        "  LIVE           accepts appends",
         "  OPENING_OWN, OPENING_STANDBY, ESTABLISHING",
-        "                 an epoch begins: own journal, the standby's, then the first",
-        "                 entry on all disks",
-        "  REPAIRING      the standby is away or behind; appends are refused until it is",
-        "                 back, or the market goes on alone",
-        "  PASSING        a hand-over is under way",
-        "of one that another node owns:",
-        "  FOLLOWING      receives what the owner writes",
-        "  OPENED         is being compared",
-        "  BEHIND         lacks what was committed: it is being caught up, or the",
-        "                 owner's errors say why not",
-        "  WAITING        no owner has come yet, or none that feeds this node",
-        "  OWNER_SILENT   the owner's node is not heard; the row says what comes next",
-        "  RELEASED       the owner feeds this node no more; 'belay assign --standby'",
-        "                 brings it back. Healthy once the row says 'spare'",
-        "  BROKEN         something was lost or not stored; it is asked for again",
-        "  DIVERGED       holds entries that the owner lacks; see the errors at the",
-        "                 owner",
+        "                 a new epoch is starting: the node opens its local journal,",
+        "                 then the standby's, then commits the epoch's first entry",
+        "  REPAIRING      the standby is unreachable or behind; appends are refused",
+        "                 until it has caught up or the market switches to W=1",
+        "  PASSING        a hand-over to another node is in progress",
+        "States of a market that another node owns:",
+        "  FOLLOWING      replicates the owner's entries",
+        "  OPENED         the log is being compared with the owner's",
+        "  BEHIND         committed entries are missing; the node is catching up, or",
+        "                 the owner's errors say why it cannot",
+        "  WAITING        no owner has started to replicate to this node",
+        "  OWNER_SILENT   the owner is unresponsive; the row says what happens next",
+        "  RELEASED       the owner has stopped replicating to this node; 'belay assign",
+        "                 --standby' adds it again. Healthy once the row says 'spare'",
+        "  BROKEN         entries were lost or not stored, and are requested again",
+        "  DIVERGED       this node has entries that the owner lacks; see the owner's",
+        "                 errors",
         "",
-        "With a cold tier, a table shows the txid and time that a rebuild of each market",
-        "would reach, and the age of the oldest entry that is still PENDING. BACKUP is",
-        "OK, FAILING (uploads fail), OLD, UNKNOWN, BROKEN (a rebuild would fail) or",
-        "CONFLICT (two histories). It affects the exit code once 'belay files run' has",
-        "reported in this node's directory.",
+        "Failover:",
+        "  HEIR           the failover candidate: the standby that takes over",
+        "                 automatically if the owner is unresponsive. With '-', a",
+        "                 failover needs 'belay promote'",
+        "  AFTER          how long the owner must be unresponsive before that happens,",
+        "                 according to this node's configuration (failover.after)",
+        "  ALONE          which node may run the market degraded (at W=1) without the",
+        "                 other: the owner, the standby, the one that the coordinators",
+        "                 permit, or nobody",
         "",
-        "When the owner is silent, HEIR goes on AFTER that time by itself, by this node's",
-        "own file (failover.after); '-': not without 'belay promote'. ALONE: which of the",
-        "two nodes may go on without the other one: the owner, the standby, whichever the",
-        "coordinators let, or nobody.",
+        "With a cold tier, a table shows each market's recovery point: the txid and time",
+        "that a rebuild would reach. PENDING is the age of the oldest entry that is not",
+        "yet uploaded. BACKUP is OK, FAILING (uploads fail), OLD (uploads are late),",
+        "UNKNOWN, BROKEN (a rebuild would fail) or CONFLICT (diverged logs). It affects",
+        "the exit status once 'belay files run' has reported in this node's directory.",
         "",
-        "An epoch is one term of one owner: 7.2 is the one with number 7, of the node",
-        "with id 2. Numbers leap, by thousands when a node takes over without being able",
-        "to ask all others. JSON has them as one integer, number * 65536 + id. 'not as",
-        "configured': the journal holds who keeps the market, and the file need not be",
-        "changed. 'refused tries' counts each one, also those that a client has made",
-        "again by itself."
-    },
+        "Other terms:",
+        "  W              the number of replicas that must fsync an append before it is",
+        "                 acknowledged",
+        "  EPOCH          one term of one owner: 7.2 is epoch number 7, started by the",
+        "                 node with id 2. Numbers are not consecutive, and jump by",
+        "                 thousands when a node takes over without reaching all other",
+        "                 nodes. JSON has one integer: number * 65536 + id",
+        "  KEPT           bytes of expired journal files retained for a reader",
+        "  AWAY           coordinators that are unreachable or behind",
+        "  forces         fsyncs of the journal",
+        "  held           early acknowledgements: appends that were reported as received",
+        "                 by both nodes, but not yet fsynced",
+        "  refused tries  refused appends, including a client's automatic retries",
+        "  links refused  datagrams that were dropped: plain (not encrypted), foreign",
+        "                 (failed authentication), repeated (replayed), stale (sender's",
+        "                 clock is off) or forbidden (not permitted for its role)",
+        "  not as configured",
+        "                 the placement recorded in the journal differs from the",
+        "                 configuration, and takes precedence. The file need not be",
+        "                 changed"},
     mixinStandardHelpOptions = true)
 public final class StatusCommand implements Callable<Integer>
 {
@@ -93,35 +117,36 @@ public final class StatusCommand implements Callable<Integer>
         description = "The node's directory (belay.dir), or its property file.")
     private Path node;
 
-    @Option(names = "--format", defaultValue = "text", description = "text or json (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--format", defaultValue = "text", description = "Output format: text or json (default: ${DEFAULT-VALUE}).")
     private Format format;
 
-    @Option(names = "--market", paramLabel = "NAME", description = "Only this market; may be given several times.")
+    @Option(names = "--market", paramLabel = "NAME", description = "Shows only this market; may be repeated.")
     private final Set<String> marketNames = new LinkedHashSet<>();
 
     @Option(names = "--sort", paramLabel = "ORDER", defaultValue = "name",
-        description = "${COMPLETION-CANDIDATES}: by name, or with the fastest market, the one furthest behind or the " +
-            "one with the slowest acks first (default: ${DEFAULT-VALUE}).")
+        description = "Sort order of the markets: ${COMPLETION-CANDIDATES}. For frame rate, replica lag and acknowledgement " +
+            "latency, the highest value comes first (default: ${DEFAULT-VALUE}).")
     private MarketOrder order;
 
-    @Option(names = "--watch", description = "Goes on showing it, with rates, until it is interrupted; waits for a " +
-        "node that is not running. With --format json, one object a line.")
+    @Option(names = "--watch", description = "Refreshes the output, with rates, until interrupted, and waits for a node that " +
+        "is not running. With --format json, prints one object per line.")
     private boolean isToWatch;
 
     @Option(names = "--interval", paramLabel = "DURATION", defaultValue = "1s",
-        description = "With --watch: between two looks, with its unit: 500ms, 2s (default: ${DEFAULT-VALUE}).")
+        description = "With --watch: time between updates, such as 500ms or 2s (default: ${DEFAULT-VALUE}).")
     private String interval;
 
     @Option(names = "--count", paramLabel = "N", defaultValue = "0",
-        description = "With --watch: ends after so many pictures; 0 for no end (default: ${DEFAULT-VALUE}).")
+        description = "With --watch: exits after this many updates; 0 for no limit (default: ${DEFAULT-VALUE}).")
     private long count;
 
     @Option(names = "--rows", paramLabel = "N", defaultValue = "0",
-        description = "With --watch: rows of a picture (default: those of the terminal, else as many as it takes).")
+        description = "With --watch: maximum number of lines per update (default: the height of the terminal, or unlimited " +
+            "without one).")
     private int rows;
 
-    @Option(names = "--all-errors", description = "Shows also errors that were last seen more than ten minutes ago; " +
-        "json has them always.")
+    @Option(names = "--all-errors", description = "Also shows errors that last occurred more than ten minutes ago. JSON output " +
+        "always includes them.")
     private boolean areAllErrors;
 
     @Mixin
@@ -137,7 +162,7 @@ public final class StatusCommand implements Callable<Integer>
         if (!Files.exists(node))
         {
             spec.commandLine().getErr().println(
-                "belay: no node has run in " + node + ": there is no such directory, nor a property file of that name");
+                "belay: no node has run in " + node + ": there is no such directory or property file");
 
             return ExitCodes.UNREACHABLE;
         }
@@ -159,7 +184,7 @@ public final class StatusCommand implements Callable<Integer>
         if (status.alive() && !status.starting() && !selection.absent(status).isEmpty())
         {
             spec.commandLine().getErr().println(
-                "belay: node " + status.nodeName() + " keeps no market " + String.join(", ", selection.absent(status)));
+                "belay: node " + status.nodeName() + " has no market " + String.join(", ", selection.absent(status)));
 
             return ExitCodes.PRECONDITION;
         }
@@ -214,12 +239,12 @@ public final class StatusCommand implements Callable<Integer>
         catch (final NumberFormatException ex)
         {
             throw new ParameterException(spec.commandLine(),
-                "--interval: '" + interval + "' is no duration; say " + Durations.UNITS, ex);
+                "--interval: '" + interval + "' is not a valid duration; use " + Durations.UNITS, ex);
         }
 
         if (intervalNs <= 0)
         {
-            throw new ParameterException(spec.commandLine(), "--interval: must be above 0");
+            throw new ParameterException(spec.commandLine(), "--interval: must be greater than 0");
         }
 
         return intervalNs;

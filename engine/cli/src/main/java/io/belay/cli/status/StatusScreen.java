@@ -87,7 +87,7 @@ final class StatusScreen
         line(Instant.ofEpochMilli(System.currentTimeMillis()).toString().substring(11, 19) + "Z  node " +
             status.nodeName() + "  pid " + status.pid() + "  " + StatusText.state(status) +
             (isUp ? "  up " + ShortFigure.time((System.currentTimeMillis() - status.startMs()) * 1_000_000) :
-                ": waiting until it is started again"));
+                ": waiting for a restart"));
     }
 
     private void figures()
@@ -137,7 +137,7 @@ final class StatusScreen
                     "all markets" : String.join(", ", heir.getValue()))));
         if (namesByHeir.size() > HEIRS_MAX)
         {
-            line("heir     of the others: see them without --watch");
+            line("heir     run without --watch to see the remaining markets");
         }
     }
 
@@ -266,7 +266,7 @@ final class StatusScreen
         table.lines().forEach(this::line);
         if (readers.size() > READERS_MAX)
         {
-            line(String.format(Locale.ROOT, "and %,d more readers, less far behind", readers.size() - READERS_MAX));
+            line(String.format(Locale.ROOT, "and %,d more readers with less lag", readers.size() - READERS_MAX));
         }
     }
 

@@ -79,8 +79,9 @@ public final class StatusText
             Instant.ofEpochMilli(status.startMs()), status.aeronDirectory());
         if (status.values().isEmpty())
         {
-            out.println("it shows no figures now" + (markets.isEmpty() ? "" : "; its journal ends with these markets") +
-                ". 'belay verify' and 'belay dump' read that all the same");
+            out.println("the node is not publishing metrics" + (markets.isEmpty() ? "" : "; these markets were read from its " +
+                "journal") +
+                ". 'belay verify' and 'belay dump' can still read the journal");
         }
         else
         {
@@ -193,15 +194,15 @@ public final class StatusText
             words.add("SECRET FILE REFUSED (see the driver's log)");
         }
 
-        words.add(link.isSealing() ? "sealed with " + link.secret() : "plain");
+        words.add(link.isSealing() ? "encrypted with " + link.secret() : "plaintext");
         if (secrets > (link.isSealing() ? 1 : 0))
         {
-            words.add(secrets + (1 == secrets ? " secret opens" : " secrets open"));
+            words.add(secrets + (1 == secrets ? " secret accepted" : " secrets accepted"));
         }
 
         if (link.isSealing() && takesPlain)
         {
-            words.add("plain is taken");
+            words.add("plaintext accepted");
         }
 
         return words + (!takesPlain ? "" : switch (link.network())
@@ -226,8 +227,8 @@ public final class StatusText
     static String coordinators(final SeenCoordinators coordinators)
     {
         return "coordinators " + String.join(", ", coordinators.names()) + ": " + (coordinators.isSilent() ?
-            "NO LEADER ANSWERS. No other market can go on alone until more than half of them run" :
-            (coordinators.leader().isEmpty() ? "looking for their leader" : coordinators.leader() + " leads") +
+            "NO LEADER ANSWERS. No further market can switch to W=1 until a majority of the coordinators is running" :
+            (coordinators.leader().isEmpty() ? "looking for the leader" : coordinators.leader() + " is the leader") +
                 SpareCoordinators.afterLossOf(coordinators.away(), coordinators.names().size()));
     }
 
@@ -274,7 +275,7 @@ public final class StatusText
     {
         if (isWell && status.errors().stream().anyMatch((error) -> error.lastMs() >= fromMs))
         {
-            out.println("all is well now; reported before that:");
+            out.println("the node is healthy now; reported earlier:");
         }
 
         int oldCount = 0;
@@ -294,7 +295,7 @@ public final class StatusText
         if (oldCount > 0)
         {
             out.printf(
-                Locale.ROOT, "older than ten minutes, shown with --all-errors: %,d%n", oldCount);
+                Locale.ROOT, "errors older than ten minutes, listed with --all-errors: %,d%n", oldCount);
         }
     }
 
@@ -303,7 +304,7 @@ public final class StatusText
         final List<String> notes = new ArrayList<>();
         if (!status.alive())
         {
-            notes.add(status.values().isEmpty() ? "as its journal has it" : "as it was last seen");
+            notes.add(status.values().isEmpty() ? "read from the journal" : "last known state");
         }
 
         if (status.alive() && market.isConfirmedSpare())
@@ -319,13 +320,14 @@ public final class StatusText
         if (status.alive() && market.isOwnerSilent())
         {
             notes.add((status.value(NodeField.LINK_FOREIGN) + status.value(NodeField.LINK_PLAIN) > 0 ?
-                "datagrams were refused, so it may live and have another secret: check that first. Else " : "") +
+                "datagrams were rejected, so the owner may be running with a different secret: check that first. Otherwise " :
+                "") +
                 onSilence(status.nodeName(), market));
         }
 
         if (market.configDiffers())
         {
-            notes.add("not as configured: changed by an operator or a failover, or since a disk was away");
+            notes.add("not as configured: changed by an operator, a failover or the outage of a replica");
         }
 
         return String.join("; ", notes);
@@ -340,15 +342,15 @@ public final class StatusText
         final MayGoAlone right = market.mayGoAlone();
         if (self.equals(market.heir()))
         {
-            return "goes on here by itself after " + patience(market) + " of silence" +
-                (MayGoAlone.COORDINATORS == right ? ", when the coordinators let it" : "");
+            return "this node takes over automatically once the owner has been unresponsive for " + patience(market) +
+                (MayGoAlone.COORDINATORS == right ? ", if the coordinators permit it" : "");
         }
 
         final boolean isStandbys = MayGoAlone.STANDBY == right || MayGoAlone.COORDINATORS == right;
 
         return "start node " + market.owner() + (isStandbys && self.equals(market.standby()) ?
-            ", or go on here: 'belay promote --node " + self + " --market " + market.name() + "'" :
-            ": this one may not go on alone");
+            ", or take over on this node: 'belay promote --node " + self + " --market " + market.name() + "'" :
+            ": this node is not permitted to run the market at W=1");
     }
 
     /** Describes the state of the node's process. */
@@ -361,7 +363,7 @@ public final class StatusText
 
         if (status.isStalled())
         {
-            return "STALLED: not run for " + status.silentMs() / 1000 + " s";
+            return "STALLED: no progress for " + status.silentMs() / 1000 + " s";
         }
 
         return status.alive() ? "alive" : status.isCutOff() ? "runs WITHOUT ITS MEDIA DRIVER" : "NOT RUNNING";

@@ -32,7 +32,7 @@ final class BackupMetrics
 
     private void markets()
     {
-        gauge("belay_market_backup_info", "always 1: the state is OK, FAILING, OLD, UNKNOWN, BROKEN or CONFLICT",
+        gauge("belay_market_backup_info", "always 1: the state label is OK, FAILING, OLD, UNKNOWN, BROKEN or CONFLICT",
             (labels, backup) -> out.sample(labels + ',' + MetricWriter.labels("state", backup.state().name()), 1));
         gauge("belay_market_backup_txid", "last txid that a rebuild from the cold tier would reach", (labels, backup) ->
         {
@@ -48,7 +48,8 @@ final class BackupMetrics
                 out.seconds(labels, TimeUnit.MILLISECONDS.toNanos(backup.timeMs()));
             }
         });
-        gauge("belay_market_backup_pending_seconds", "age of the oldest committed entry that the cold tier lacks; 0 for none",
+        gauge("belay_market_backup_pending_seconds", "age of the oldest committed entry that is not yet in the cold tier; 0 if " +
+            "there is none",
             (labels, backup) ->
             {
                 if (backup.isPendingKnown())

@@ -47,7 +47,7 @@ public record BackupProblem(MarketBackup.State state, String reason, List<String
         final int others = problems.stream().skip(LISTED_MAX).mapToInt((problem) -> problem.markets.size()).sum();
 
         return Stream.concat(problems.stream().limit(LISTED_MAX).map(BackupProblem::sentence), 0 == others ? Stream.empty() :
-            Stream.of("other markets whose backup is not OK: " + others + "; --format json has every reason")).toList();
+            Stream.of("other markets whose backup is not OK: " + others + "; --format json lists every reason")).toList();
     }
 
     private String sentence()

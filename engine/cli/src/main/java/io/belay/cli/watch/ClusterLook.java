@@ -76,7 +76,8 @@ public final class ClusterLook implements AutoCloseable
             .toList();
         if (endpoints.isEmpty() && !settings.has(CoordinatorConfig.MEMBERS))
         {
-            throw new ConfigException("no node and no coordinator is configured: name a node's file by --config, or --members");
+            throw new ConfigException("no node and no coordinator is configured: specify a node's property file with --config, " +
+                "or the coordinators with --members");
         }
 
         members = settings.has(CoordinatorConfig.MEMBERS) ? CoordinatorConfig.requireMembersIn(settings) : null;

@@ -102,16 +102,17 @@ public record ClusterView(
             .forEach((advice, like) -> reasons.add((like.size() > 2 ? like.size() + " markets" :
                 like.stream().map(MarketView::name).collect(Collectors.joining(", "))) + ": " + advice));
         nodes.stream().filter((node) -> !node.isUp()).forEach((node) -> reasons.add("node " + node.name() + ": " +
-            (null != node.report() ? node.state().toLowerCase(Locale.ROOT) + "; look at 'belay status' there" :
+            (null != node.report() ? node.state().toLowerCase(Locale.ROOT) + "; run 'belay status' on its machine" :
             node.isOldVersion() ? "runs an earlier version, which cannot report its state; run 'belay status' on its machine" :
-            "dead, cut off, or with another secret")));
+            "down, unreachable, or using a different secret")));
         if (!coordinators.isEmpty() && !isDecided(coordinators))
         {
-            reasons.add("no coordinator leads: no market can go on alone until most of them run");
+            reasons.add("the coordinators have no leader: no market can switch to W=1 until a majority of them is running");
         }
 
         coordinators.stream().filter((each) -> !each.takesPart())
-            .forEach((each) -> reasons.add("coordinator " + each.name + ": " + each.state.toLowerCase(Locale.ROOT)));
+            .forEach((each) -> reasons.add("coordinator " + each.name + ": " +
+                ("BEHIND".equals(each.state) ? "running, but not following the leader" : "unreachable")));
         reasons.addAll(BackupProblem.sentences(backups));
 
         return reasons;

@@ -61,7 +61,8 @@ public final class CoordinatorMetrics
             (status) -> CoordinatorReport.Role.ELECTING == status.role() ? 0 : 1, out);
         gauge("leader", "the coordinator is the leader", known,
             (status) -> CoordinatorReport.Role.LEADER == status.role() ? 1 : 0, out);
-        gauge("start_time_seconds", "when the coordinator was started", known, (status) -> status.startMs() / 1000, out);
+        gauge("start_time_seconds", "start time of the coordinator, in seconds since the Unix epoch", known, (status) ->
+            status.startMs() / 1000, out);
     }
 
     private static void gauge(

@@ -63,9 +63,10 @@ public final class Expectations
 
         final Set<String> allReaders = new TreeSet<>(readers);
         allReaders.addAll(seenReaders.keySet());
-        family("node", "a node of the cluster's configuration", allNodes, out);
-        family("market", "a market of the cluster's configuration", allMarkets, out);
-        family("reader", "a reader that is configured, or was seen here and not forgotten", allReaders, out);
+        family("node", "a node that the cluster is configured to have", allNodes, out);
+        family("market", "a market that the cluster is configured to have", allMarkets, out);
+        family("reader", "a reader that is configured, or was observed on this machine and has not been removed with 'belay " +
+            "readers forget'", allReaders, out);
     }
 
     private void rememberReaders(final NodeStatus node)

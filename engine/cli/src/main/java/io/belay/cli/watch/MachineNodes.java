@@ -128,6 +128,6 @@ public final class MachineNodes
     /** Returns the message to show when no node is found, which says where nodes were searched for. */
     public String whyNone()
     {
-        return "no node has used the media driver in " + driverDirectory + ": start one, or name its directory";
+        return "no node has used the media driver in " + driverDirectory + ": start a node, or specify its directory";
     }
 }

@@ -49,20 +49,21 @@ public record MarketView(
         if (!takesAppends(row))
         {
             return new MarketView(name, owner, standby, row.state().replaceFirst("(OPENING)_.*|ESTABLISHING", "OPENING"), row, "",
-                Verdict.DOWN, "no appends until " + other + " holds all: start it, or look at 'belay status' of " + owner);
+                Verdict.DOWN, "not accepting appends until " + other + " has caught up: start that node, or check 'belay " +
+                    "status' of " + owner);
         }
 
         if (owners.size() > 1 && takesAppends(owners.get(1).getValue()) && 1 == row.w() && 1 == owners.get(1).getValue().w())
         {
             return new MarketView(name, owner, standby, "2 OWNERS", row, "loses data", Verdict.AT_RISK,
-                owners.get(1).getKey() + " takes appends, too: see 'Two histories' in the manual");
+                owners.get(1).getKey() + " also accepts appends, so the logs diverge: see 'Two histories' in the manual");
         }
 
         final String loss = lossOf(row, rows.get(standby), owner, other, arbitrated);
 
         return row.isShortOfDisks() ?
-            new MarketView(name, owner, standby, row.state(), row, loss, Verdict.AT_RISK, "on one disk, that of " + owner +
-                (standby.isEmpty() ? ": name a standby by 'belay assign'" : ", until " + standby + " holds all")) :
+            new MarketView(name, owner, standby, row.state(), row, loss, Verdict.AT_RISK, "running degraded (W=1) on " + owner +
+                (standby.isEmpty() ? ": add a standby with 'belay assign'" : " until " + standby + " has caught up")) :
             new MarketView(name, owner, standby, row.state(), row, loss, Verdict.WELL, "");
     }
 
@@ -105,7 +106,7 @@ public record MarketView(
         if (null == teller)
         {
             return !oldNodes.isEmpty() ? unreported(name, "", "", oldNodes) :
-                new MarketView(name, "", "", "UNKNOWN", null, "", Verdict.DOWN, "no node that answers keeps it");
+                new MarketView(name, "", "", "UNKNOWN", null, "", Verdict.DOWN, "no responding node has a replica of the market");
         }
 
         final NodeStatus.Market row = teller.getValue();
@@ -113,8 +114,9 @@ public record MarketView(
         if ("FOLLOWING".equals(row.state()))
         {
             return new MarketView(name, owner, teller.getKey(), "UNSURE", null, "", Verdict.AT_RISK,
-                "owner " + owner + (oldNodes.contains(owner) ? " runs an earlier version; " : " does not answer here, but ") +
-                teller.getKey() + " still hears it");
+                "owner " + owner + (oldNodes.contains(owner) ? " runs an earlier version; " : " does not respond to this " +
+                    "command, but ") +
+                teller.getKey() + " still receives its heartbeats");
         }
 
         // A spare may not know the market's current owner and standby.
@@ -125,11 +127,11 @@ public record MarketView(
             return unreported(name, owner, row.standby(), possibleOwners);
         }
 
-        final String next = row.isSpare() ? "" : !row.heir().isEmpty() ? "; " + row.heir() + " takes over if it may" :
+        final String next = row.isSpare() ? "" : !row.heir().isEmpty() ? "; " + row.heir() + " will take over if permitted" :
             MayGoAlone.STANDBY == row.mayGoAlone() ? ", or 'belay promote' " + teller.getKey() : "";
 
         return new MarketView(name, owner, row.standby(), "NO OWNER", null, "", Verdict.DOWN,
-            "no appends: start " + owner + next);
+            "not accepting appends: start " + owner + next);
     }
 
     /**

@@ -125,26 +125,29 @@ public final class Metrics
 
     private void nodes()
     {
-        flag("belay_node_up", "the node runs and shows its markets", all, Metrics::isUp);
-        number("belay_disk_free_bytes", "room on the disk of the node's directory", all,
+        flag("belay_node_up", "the node is running and has finished starting", all, Metrics::isUp);
+        number("belay_disk_free_bytes", "free space of the file system that holds the node's directory", all,
             (node) -> node.directory().toFile().getUsableSpace());
-        number("belay_disk_size_bytes", "size of that disk", all, (node) -> node.directory().toFile().getTotalSpace());
-        flag("belay_node_stalled", "a thread of the node has not run for 2 s, as when its disk stands still", nodes,
+        number("belay_disk_size_bytes", "size of the file system that holds the node's directory", all, (node) ->
+            node.directory().toFile().getTotalSpace());
+        flag("belay_node_stalled", "a thread of the node has made no progress for 2 s, for example because its disk has stalled",
+            nodes,
             NodeStatus::isStalled);
-        number("belay_node_start_time_seconds", "when the node was started", nodes, (node) -> node.startMs() / 1000);
+        number("belay_node_start_time_seconds", "start time of the node, in seconds since the Unix epoch", nodes, (node) ->
+            node.startMs() / 1000);
         for (final NodeField field : NodeField.values())
         {
             figure("belay_", Figure.of(field), nodes);
         }
 
-        number("belay_coordinators", "coordinators that are configured", nodes, (node) -> node.coordinators().names().size());
-        number("belay_coordinators_away", "coordinators that take no part while the others decide", nodes,
+        number("belay_coordinators", "number of configured coordinators", nodes, (node) -> node.coordinators().names().size());
+        number("belay_coordinators_away", "coordinators that are unreachable or behind while the others have a quorum", nodes,
             (node) -> node.coordinators().away().size());
-        flag("belay_coordinators_silent", "no leader of the coordinators answers", nodes,
+        flag("belay_coordinators_silent", "no coordinator responds as the leader", nodes,
             (node) -> node.coordinators().isSilent());
-        number("belay_distinct_errors", "errors with different words since the node was started", nodes,
+        number("belay_distinct_errors", "number of distinct error messages since the node started", nodes,
             (node) -> errorsOf(node).count());
-        out.begin("belay_error_last_time_seconds", "gauge", "when an error was last seen, of the ten latest");
+        out.begin("belay_error_last_time_seconds", "gauge", "time of the last occurrence of each of the ten most recent errors");
         for (final Labelled<NodeStatus> node : nodes)
         {
             final Map<String, Long> latest = new LinkedHashMap<>();
@@ -169,14 +172,14 @@ public final class Metrics
 
     private void totals()
     {
-        number("belay_failovers_total", "markets that the node has taken over by itself from a silent owner", totals,
+        number("belay_failovers_total", "markets that the node has taken over automatically from an unresponsive owner", totals,
             (shown) -> shown[NodeTotals.FAILOVERS]);
-        number("belay_takeovers_total", "markets that the node has taken over in any way", totals,
+        number("belay_takeovers_total", "markets that the node has taken over by failover, promotion or hand-over", totals,
             (shown) -> shown[NodeTotals.TAKEOVERS]);
         number("belay_link_encryption_required", "the node is configured with belay.link=sealed",
             totals.stream().filter((node) -> 0 != node.seen[NodeTotals.VERSION]).toList(),
             (shown) -> shown[NodeTotals.ENCRYPTION_REQUIRED]);
-        out.begin("belay_refusals_total", "counter", "appends refused, by the code that the client was told");
+        out.begin("belay_refusals_total", "counter", "appends refused, by the refusal code returned to the client");
         for (final Labelled<long[]> node : totals)
         {
             for (final RefusalCode code : EnumSet.complementOf(EnumSet.of(RefusalCode.NONE, RefusalCode.NULL_VAL)))
@@ -185,8 +188,9 @@ public final class Metrics
             }
         }
 
-        histogram("belay_ack_duration_seconds", "from an append's arrival at its owner to DURABLE", NodeTotals.ACKS);
-        histogram("belay_sync_duration_seconds", "of the journal's syncs", NodeTotals.SYNCS);
+        histogram("belay_ack_duration_seconds", "latency from an append's arrival at the owner to its DURABLE outcome",
+            NodeTotals.ACKS);
+        histogram("belay_sync_duration_seconds", "duration of the journal's fsyncs", NodeTotals.SYNCS);
     }
 
     private void histogram(final String name, final String help, final int first)
@@ -200,7 +204,8 @@ public final class Metrics
 
     private void markets()
     {
-        out.begin("belay_market_info", "gauge", "always 1: the labels say how the node keeps the market");
+        out.begin("belay_market_info", "gauge", "always 1: the labels give the node's role and state, and the market's " +
+            "placement");
         for (final Labelled<NodeStatus.Market> market : markets)
         {
             final NodeStatus.Market row = market.seen;
@@ -209,9 +214,10 @@ public final class Metrics
         }
 
         final List<Labelled<NodeStatus.Market>> owned = markets.stream().filter((market) -> market.seen.isOwner()).toList();
-        flag("belay_market_well", "the owner takes appends, or the standby hears its owner and holds all", markets,
+        flag("belay_market_well", "the market is healthy on this node: as the owner it accepts appends, or as the standby it " +
+            "follows the owner and has caught up", markets,
             NodeStatus.Market::isWell);
-        flag("belay_market_short_of_disks", "the market goes on with fewer disks than configured", owned,
+        flag("belay_market_short_of_disks", "the market is running degraded, with fewer replicas than configured", owned,
             NodeStatus.Market::isShortOfDisks);
         for (final MarketField field : MarketField.values())
         {
@@ -225,14 +231,17 @@ public final class Metrics
 
     private void readers()
     {
-        flag("belay_reader_up", "the reader's process runs", readers, (reader) -> NodeStatus.ReaderState.GONE != reader.state());
-        number("belay_reader_lag_entries", "committed frames that the reader has not taken", readers,
+        flag("belay_reader_up", "the reader's process is running", readers, (reader) ->
+            NodeStatus.ReaderState.GONE != reader.state());
+        number("belay_reader_lag_entries", "committed frames that the reader has not consumed", readers,
             NodeStatus.Reader::lagFrames);
-        number("belay_reader_lag_bytes", "an estimate: those frames at the mean length of the node's entries", readerBytes,
+        number("belay_reader_lag_bytes", "estimated size of the frames that the reader has not consumed, based on the node's " +
+            "mean entry length", readerBytes,
             Long::longValue);
-        number("belay_reader_lag_seconds", "for how long the reader has lacked frames", readers, NodeStatus.Reader::lagNs);
-        number("belay_reader_kept_bytes", "old files that retention keeps for the reader", readers, NodeStatus.Reader::keptBytes);
-        number("belay_reader_reconnects_total", "how often the reader went on at another node", readers,
+        number("belay_reader_lag_seconds", "how long the reader has been behind", readers, NodeStatus.Reader::lagNs);
+        number("belay_reader_kept_bytes", "size of the expired journal files that are retained for the reader", readers,
+            NodeStatus.Reader::keptBytes);
+        number("belay_reader_reconnects_total", "number of times that the reader has switched to another node", readers,
             NodeStatus.Reader::reconnectCount);
     }
 

@@ -37,10 +37,11 @@ final class PullerMetrics
             return;
         }
 
-        metrics.family("belay_files_puller_up", UP, "the puller of announced files is running, and its state can be read");
-        metrics.family("belay_files_caught_up", FilesFolder.CAUGHT_UP, "the puller has examined all earlier announcements");
-        metrics.family("belay_files_complete", FilesFolder.COMPLETE, "every announced file is on this machine");
-        metrics.family("belay_files_queue_depth", FilesFolder.QUEUE_DEPTH, "files that wait for a worker");
+        metrics.family("belay_files_puller_up", UP, "the puller, which downloads published files, is running and its state can " +
+            "be read");
+        metrics.family("belay_files_caught_up", FilesFolder.CAUGHT_UP, "the puller has processed all earlier file announcements");
+        metrics.family("belay_files_complete", FilesFolder.COMPLETE, "every published file is on this machine");
+        metrics.family("belay_files_queue_depth", FilesFolder.QUEUE_DEPTH, "files queued for a download worker");
         for (final PullCount count : PullCount.values())
         {
             metrics.family("belay_files_" + count.key() + "_total", count.key(), count.help());

@@ -46,7 +46,7 @@ public final class Readiness
 
         if (!status.alive())
         {
-            return Optional.of("does not run");
+            return Optional.of("is not running");
         }
 
         if (status.isStalled())
@@ -60,7 +60,7 @@ public final class Readiness
         }
 
         // Every node has at least one market, so an empty list means that the market table could not be read.
-        return status.markets().isEmpty() ? Optional.of("shows no markets") : Optional.empty();
+        return status.markets().isEmpty() ? Optional.of("reports no markets") : Optional.empty();
     }
 
     private static List<String> marketProblems(final NodeStatus status)
@@ -74,7 +74,7 @@ public final class Readiness
 
         if (status.coordinators().isSilent() && status.markets().stream().anyMatch(Readiness::needsCoordinators))
         {
-            listed.add("reaches no majority of the coordinators, so it could not fail over");
+            listed.add("cannot reach a majority of the coordinators, so it could not fail over");
         }
 
         return listed;
@@ -85,7 +85,7 @@ public final class Readiness
         final String name = market.name();
         if (market.isOwner())
         {
-            return unless(market.isWell(), "owns " + name + ", which takes no appends (" + market.state() + ")");
+            return unless(market.isWell(), "owns " + name + ", which is not accepting appends (" + market.state() + ")");
         }
 
         final long configuredW = market.values().getOrDefault(MarketField.CONFIGURED_W, 2L);

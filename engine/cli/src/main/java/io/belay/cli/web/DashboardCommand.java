@@ -23,25 +23,31 @@ import picocli.CommandLine.Spec;
 /** The {@code belay dashboard} command, which serves a web page with the state of the cluster. */
 @Command(
     name = "dashboard",
-    header = "Serves one live page: nodes, markets, readers, files, events.",
-    description = "Shows what 'belay cluster status' shows, over time, and of this machine's nodes also readers, files, errors " +
-        "and events. The page loads nothing from elsewhere, and changes nothing.",
-    footer = {"Exit codes: 0 with --out, 2 wrong command line, configuration or saved status,",
-        "6 cannot listen there, 143 terminated."},
+    header = "Serves a live web dashboard of the cluster.",
+    description = "Shows the information of 'belay cluster status' with charts over time, and the readers, files, errors and " +
+        "events of this machine's nodes. The page is read-only and loads no external resources.",
+    exitCodeListHeading = "%nExit status:%n",
+    exitCodeList = {
+        "0:the page was written (--out)",
+        "2:invalid command line, configuration or saved status",
+        "6:cannot listen on the address",
+        "143:terminated (SIGTERM)"},
     mixinStandardHelpOptions = true)
 public final class DashboardCommand implements Callable<Integer>
 {
     private static final String HTML = "text/html; charset=utf-8";
 
     @Option(names = "--listen", paramLabel = "HOST:PORT", defaultValue = "127.0.0.1:9465",
-        description = "Whoever reaches it can see all (default: ${DEFAULT-VALUE}).")
+        description = "Address to listen on. There is no authentication: anyone who can reach it can see everything (default: " +
+            "${DEFAULT-VALUE}).")
     private String listen;
 
     @Option(names = "--from", paramLabel = "FILE", converter = InputPath.class,
-        description = "Shows what 'status' or 'cluster status' has written with --format json, also with --watch. Needs no node.")
+        description = "Displays the saved output of 'belay status' or 'belay cluster status' with --format json, with or " +
+            "without --watch. No node needs to be running.")
     private Path saved;
 
-    @Option(names = "--out", paramLabel = "FILE", description = "Writes the page with its data into one file, and ends.")
+    @Option(names = "--out", paramLabel = "FILE", description = "Writes the page and its data to a single HTML file, and exits.")
     private Path out;
 
     @Mixin

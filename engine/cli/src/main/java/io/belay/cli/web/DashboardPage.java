@@ -92,8 +92,8 @@ final class DashboardPage
 
         if (samples.isEmpty())
         {
-            throw new ConfigException(file + " holds no status: save one by 'belay status --format json > FILE', or by " +
-                "'belay cluster status --format json'");
+            throw new ConfigException(file + " contains no status: save one with 'belay status --format json > FILE' or 'belay " +
+                "cluster status --format json'");
         }
 
         return List.copyOf(samples);
@@ -107,7 +107,8 @@ final class DashboardPage
             if (bytes.length > SAVED_BYTES_MAX)
             {
                 throw new ConfigException(
-                    file + " has more than " + (SAVED_BYTES_MAX >> 20) + " MiB: show its end, as by 'tail'");
+                    file + " is larger than " + (SAVED_BYTES_MAX >> 20) + " MiB: extract its last lines with 'tail', and use " +
+                        "those");
             }
 
             return bytes;

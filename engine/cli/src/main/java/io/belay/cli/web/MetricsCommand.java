@@ -29,23 +29,30 @@ import picocli.CommandLine.Spec;
 /** The {@code belay metrics} command: a Prometheus exporter, with liveness and readiness probes, for this machine's nodes. */
 @Command(
     name = "metrics",
-    header = "Serves the figures of this machine's nodes to Prometheus.",
+    header = "Exports the metrics of this machine's nodes to Prometheus.",
     description = {
-        "Reads shared memory when it is asked, so no node notices it. It goes on while nodes and driver come and go.",
-        "  /metrics  as Prometheus' text, or OpenMetrics where that is accepted",
-        "  /healthz  200 while each node runs, else 503",
-        "  /readyz   200 while the peer of each node may be stopped, else 503"},
-    footer = {"Exit codes: 0 with --once, 2 wrong command line or configuration, 6 cannot", "listen there, 143 terminated."},
+        "Reads the metrics from shared memory on each request, without involving the nodes. The exporter keeps running when " +
+            "nodes or the media driver restart.",
+        "  /metrics  Prometheus text format, or OpenMetrics if the client accepts it",
+        "  /healthz  200 if every node is running and not stalled, otherwise 503",
+        "  /readyz   200 if the peer of every node can safely be stopped, otherwise 503"},
+    exitCodeListHeading = "%nExit status:%n",
+    exitCodeList = {
+        "0:the metrics were printed (--once)",
+        "2:invalid command line or configuration",
+        "6:cannot listen on the address",
+        "143:terminated (SIGTERM)"},
     mixinStandardHelpOptions = true)
 public final class MetricsCommand implements Callable<Integer>
 {
     private static final String OPEN_METRICS = "application/openmetrics-text";
 
     @Option(names = "--listen", paramLabel = "HOST:PORT", defaultValue = "127.0.0.1:9464",
-        description = "Whoever reaches it can read all figures and names (default: ${DEFAULT-VALUE}).")
+        description = "Address to listen on. There is no authentication: anyone who can reach it can read all metrics and " +
+            "names (default: ${DEFAULT-VALUE}).")
     private String listen;
 
-    @Option(names = "--once", description = "Prints the metrics, and ends.")
+    @Option(names = "--once", description = "Prints the metrics once, and exits.")
     private boolean isOnce;
 
     @Option(names = "--coordinator", paramLabel = "DIR",
@@ -117,7 +124,7 @@ public final class MetricsCommand implements Callable<Integer>
         final String troubles = all.isEmpty() ? nodes.whyNone() : all.stream()
             .filter((node) -> null == node.status() || !isWell.test(node.status()))
             .map((node) -> null == node.status() ? node.trouble() : "node " + node.name() +
-                (node.status().alive() ? " is not well" : " does not run") + ": belay status " + node.directory())
+                (node.status().alive() ? " is unhealthy" : " is not running") + ": belay status " + node.directory())
             .collect(Collectors.joining("\n"));
 
         return troubles.isEmpty() ? WebServer.Answer.text(HttpURLConnection.HTTP_OK, "ok") :

@@ -83,7 +83,7 @@ final class WebServer
         if (!listen.matches(".+:\\d{1,5}") || !HostAddress.isEndpoint(listen.replaceFirst(":0$", ":1")))
         {
             throw new ParameterException(
-                spec.commandLine(), "--listen wants HOST:PORT, as in 0.0.0.0:9464, not '" + listen + "'");
+                spec.commandLine(), "--listen must be HOST:PORT, such as 0.0.0.0:9464, not '" + listen + "'");
         }
 
         address = new InetSocketAddress(listen.substring(0, colon), Integer.parseInt(listen.substring(colon + 1)));
@@ -140,7 +140,7 @@ final class WebServer
         catch (final IOException ex)
         {
             throw new IOException("cannot listen at " + address.getHostString() + ':' + address.getPort() + ": " +
-                ex.getMessage() + "; name another place by --listen", ex);
+                ex.getMessage() + "; specify a different address with --listen", ex);
         }
     }
 
@@ -176,7 +176,7 @@ final class WebServer
         if (null == page || !List.of("GET", "HEAD").contains(exchange.getRequestMethod()))
         {
             return Answer.text(null == page ? HttpURLConnection.HTTP_NOT_FOUND : HttpURLConnection.HTTP_BAD_METHOD,
-                "here are GET " + String.join(", ", pages.keySet()));
+                "this server supports only GET " + String.join(", ", pages.keySet()));
         }
 
         return build(page, locks.get(path), String.join(",", exchange.getRequestHeaders().getOrDefault("Accept", List.of())));
@@ -216,7 +216,7 @@ final class WebServer
         }
         catch (final IOException | RuntimeException ex)
         {
-            FilesAction.warn(spec.commandLine().getErr(), "cannot answer: " + ex);
+            FilesAction.warn(spec.commandLine().getErr(), "cannot build the HTTP response: " + ex);
             return Answer.text(HttpURLConnection.HTTP_INTERNAL_ERROR, ex.toString());
         }
     }

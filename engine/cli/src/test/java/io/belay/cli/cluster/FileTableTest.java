@@ -36,8 +36,8 @@ class FileTableTest
             ADA                          9,223,372,036,854,775,807          4,096  abababababababab  id 3                   \s
             XETR.DE000BASF111.CONTINUOUS          1,000          4,096  abababababababab  frankfurt-primary, beta\s
             XETR.DE000BASF111.CONTINUOUS              7          4,096  abababababababab  nobody                  \
-            frankfurt-primary (newer ones came)
-            as each node has told last: one that is away may have lost its disk since
+            frankfurt-primary (replaced by newer snapshots)
+            based on each node's last report: a node that is down may have lost its disk since
             """, out.toString());
     }
 

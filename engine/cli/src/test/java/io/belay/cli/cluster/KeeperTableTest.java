@@ -44,8 +44,8 @@ class KeeperTableTest
             MARKET               SINCE                OWNER        STANDBY
             ADA                  2025-12-22T18:00:00Z alpha        beta
             BTC                  2025-12-22T18:00:00Z beta         none: alpha is away
-            DOT                  2025-12-22T18:00:00Z alpha        beta; alpha may not go on alone, \
-            for beta has not told the coordinators of the market yet
+            DOT                  2025-12-22T18:00:00Z alpha        beta; alpha may not run at W=1, \
+            because beta has not yet reported the market
             ETH                  2025-12-22T18:00:00Z alpha        none: beta is away
             SOL                  2025-12-22T18:00:00Z alpha        none: id 3 is away
             XRP                  2025-12-22T18:00:00Z alpha        none

@@ -163,6 +163,6 @@ class SavedDefaultsTest
 
         assertTrue(run(ExitCodes.USAGE, "cluster", "status", members, "--format=json").contains("does not accept --format"));
         assertTrue(run(ExitCodes.USAGE, "cluster", "status", members, "--watch").contains("add -Dbelay.cluster.status=all"));
-        assertTrue(run(ExitCodes.USAGE, "cluster", "status").contains("needs either --config or --members"));
+        assertTrue(run(ExitCodes.USAGE, "cluster", "status").contains("requires exactly one of --config and --members"));
     }
 }

@@ -59,8 +59,8 @@ class DoctorCommandTest
     @Test
     void shouldRefuseBadInputBeforeItLooks()
     {
-        assertRefused(2, "--probe 10 is no time of up to 10m", "--probe=10");
-        assertRefused(2, "--probe 1h is no time of up to 10m", "--probe=1h");
+        assertRefused(2, "--probe 10 is not a duration of at most 10m", "--probe=10");
+        assertRefused(2, "--probe 1h is not a duration of at most 10m", "--probe=1h");
         assertRefused(2, "did you mean 'belay.disk.timeout'?", "-Dbelay.disk.timout=1s");
         assertRefused(6, "it is a directory", "--fix-script=" + directory);
     }
@@ -84,7 +84,7 @@ class DoctorCommandTest
             List.of(), out.lines().filter((line) -> line.length() > 80 && !line.contains(directory.toString())).toList());
         assertTrue(out.matches("(?s)CHECK +IS +WANTED +RESULT\n.*\nswappiness +60 +10 or less, or no swap +WARNING\n.*" +
             "\nFAILURE driver settings: aeron.rcv.initial.window.length=3145728 does not fit.*" +
-            "\n  mend: sysctl -w vm.swappiness=10\n.*\nunknown governor: .*, failure 1\n"), out);
+            "\n  fix:  sysctl -w vm.swappiness=10\n.*\nunknown governor: .*, failure 1\n"), out);
     }
 
     @Test

@@ -107,14 +107,14 @@ class DoctorTest
             assertRow("endpoint port alpha", socket.getLocalPort() + " in use: failure");
 
             machine.answers.put("alpha", true);
-            assertRow("endpoint port alpha", port + " of the node: ok");
+            assertRow("endpoint port alpha", port + " used by node: ok");
 
             machine.answers.clear();
             final ChronicleJournal journal = ChronicleJournal.open(
                 JournalConfig.of(directory.resolve("disk/alpha/journal")).withCycleBytes(4 << 20), () -> 0);
             try (journal)
             {
-                assertRow("endpoint port alpha", port + " of the node: ok");
+                assertRow("endpoint port alpha", port + " used by node: ok");
             }
         }
     }
@@ -138,7 +138,7 @@ class DoctorTest
     @Test
     void shouldCheckTheNodesOfThisMachineAndTheLinksToTheOthers()
     {
-        assertTrue(assertRow("host names", "1 not known: failure").why().endsWith("does not know there"));
+        assertTrue(assertRow("host names", "1 unresolved: failure").why().endsWith("cannot resolve there"));
         assertRow("link beta", "-: unknown");
 
         machine.answers.put("beta", false);
@@ -161,15 +161,15 @@ class DoctorTest
         assertRow("secret file", "none: ok");
 
         properties.put("belay.link", "sealed");
-        assertRow("secret file", "refused: failure");
+        assertRow("secret file", "rejected: failure");
 
         final Path file = Files.writeString(directory.resolve("secret"), SecretFile.newSecret());
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
         properties.put("belay.link.secret.file", file.toString());
-        assertEquals(List.of(List.of("chmod", "o=", file.toString())), assertRow("secret file", "refused: failure").commands());
+        assertEquals(List.of(List.of("chmod", "o=", file.toString())), assertRow("secret file", "rejected: failure").commands());
 
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r-----"));
-        assertTrue(examine().stream().anyMatch((row) -> row.is().startsWith("seals with ") && !row.isTrouble()));
+        assertTrue(examine().stream().anyMatch((row) -> row.is().startsWith("encrypts with ") && !row.isTrouble()));
     }
 
     @Test
@@ -187,7 +187,7 @@ class DoctorTest
         assertRow("coordinators", "1 of 3, no leader: failure");
 
         machine.findings = new CoordinatorInquiry.Findings(Set.of("c1", "c2"), leader, new CoordinationState(3), leader, null);
-        assertEquals("away or behind: c3@three:9100", assertRow("coordinators", "2 of 3: warning").why());
+        assertEquals("unreachable or behind: c3@three:9100", assertRow("coordinators", "2 of 3: warning").why());
 
         machine.findings =
             new CoordinatorInquiry.Findings(Set.of("c1", "c2", "c3"), leader, new CoordinationState(3), leader, null);

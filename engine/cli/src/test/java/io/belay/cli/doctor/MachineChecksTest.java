@@ -100,7 +100,7 @@ class MachineChecksTest
         assertRow("time sync", "none: warning");
 
         machine.with("/proc/300/comm", "systemd-timesyn");
-        assertRow("time sync", "not in step: warning");
+        assertRow("time sync", "not synchronised: warning");
 
         machine.with("/run/systemd/timesync/synchronized", "");
         assertRow("time sync", "by systemd: ok");
@@ -173,7 +173,7 @@ class MachineChecksTest
 
         final Check check = JavaChecks.opens((name) -> !name.equals("sun.nio.ch"));
         assertEquals(Check.Result.FAILURE, check.result());
-        assertTrue(check.mend().endsWith("give java --add-opens=java.base/sun.nio.ch=ALL-UNNAMED"), check.mend());
+        assertTrue(check.mend().endsWith("start java with --add-opens=java.base/sun.nio.ch=ALL-UNNAMED"), check.mend());
     }
 
     @Test

@@ -126,7 +126,7 @@ class StatusCommandTest
         assertTrue(run.out().contains("OPENING_STANDBY"), run::out);
         Await.until("standard error says it, too", () -> !alpha.err().isEmpty());
         assertEquals(1, alpha.err().lines().count(), alpha.err());
-        assertFalse(run.out().contains("all is well now"), run::out);
+        assertFalse(run.out().contains("the node is healthy now"), run::out);
         assertTrue(run.out().contains("\nnotice 1 times") && run.out().contains("  errors 0\n"), run::out);
 
         cluster.start(BETA);
@@ -190,7 +190,7 @@ class StatusCommandTest
         assertTrue(json.out().contains("\"text\":\"standby beta is silent\""), json::out);
 
         cluster.start(BETA);
-        awaitStatus((out) -> out.contains("all is well now; reported before that:\nerror "));
+        awaitStatus((out) -> out.contains("the node is healthy now; reported earlier:\nerror "));
     }
 
     @Test
@@ -205,7 +205,7 @@ class StatusCommandTest
         final CommandRun run = status(ALPHA);
         assertEquals(4, run.code());
         assertTrue(run.out().contains("NOT RUNNING"), run::out);
-        assertTrue(Pattern.compile("BTC-USD +owner +- +1\\.1 +2 +2 +- +" + position + " .* as its journal has it")
+        assertTrue(Pattern.compile("BTC-USD +owner +- +1\\.1 +2 +2 +- +" + position + " .* read from the journal")
             .matcher(run.out()).find(), run::out);
     }
 

@@ -129,7 +129,7 @@ class StatusWatchTest
         alpha.awaitState(BTC, "OPENING_STANDBY");
         final CommandRun run = watch(ALPHA, "--count", "1", "--market", BTC, "--market", "NO-SUCH");
         assertEquals(6, run.code(), run::toString);
-        assertEquals("belay: node alpha keeps no market NO-SUCH", run.err().strip());
+        assertEquals("belay: node alpha has no market NO-SUCH", run.err().strip());
     }
 
     @Test

@@ -72,7 +72,7 @@ class ClusterViewTest
         final ClusterView orphan = view(null, row(false, OWNER_SILENT, 2, Alone.STANDBY, 0), List.of());
 
         assertEquals("DOWN NO OWNER ", summary(orphan));
-        assertEquals("M: no appends: start alpha, or 'belay promote' beta", orphan.reasons().get(0));
+        assertEquals("M: not accepting appends: start alpha, or 'belay promote' beta", orphan.reasons().get(0));
         assertEquals("DOWN REPAIRING ",
             summary(view(row(true, OwnerState.REPAIRING.code(), 2, Alone.STANDBY, 0), null, List.of())));
     }

@@ -32,7 +32,7 @@ class ReadinessRulesTest
     {
         assertEquals(List.of("permission denied"),
             Readiness.problems(new MachineNodes.Seen(Path.of("beta"), null, "permission denied")));
-        assertEquals(List.of("node beta shows no markets: belay status beta"), problems(DECIDING, List.of()));
+        assertEquals(List.of("node beta reports no markets: belay status beta"), problems(DECIDING, List.of()));
     }
 
     @Test
